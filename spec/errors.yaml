@@ -17,16 +17,16 @@ errors:
   - code: bad_request
     status: 400
     title: Bad request
-    meaning: The bytes received are not an HTTP request this server can interpret.
+    meaning: The request is not valid HTTP.
     cause: A malformed request line or header, both Transfer-Encoding and Content-Length, a path with NUL bytes or broken percent-encoding.
-    remedy: Correct the client or the proxy in between; the connection is closed after this answer.
+    remedy: Fix the client or proxy. The server closes the connection after this response.
     retryable: "no"
     example:
       detail: The request has both Transfer-Encoding and Content-Length.
   - code: invalid_urn
     status: 400
     title: Invalid URN
-    meaning: The text given is not a ThemisDB URN. `position` is the offset of the first character that breaks the grammar.
+    meaning: The string is not a ThemisDB URN. `position` is the offset of the first invalid character.
     cause: An unknown model, a name with a character outside the grammar, a uuid of the wrong length, the nil uuid, or a URN percent-encoded twice.
     remedy: "Build URNs with the SDK's Urn type; the form is urn:themis:{model}:{namespace}:{collection}:{uuid}."
     retryable: "no"
@@ -37,8 +37,8 @@ errors:
   - code: invalid_name
     status: 400
     title: Invalid name
-    meaning: The text given cannot be the name of an entity, or is not the one whose uuid the URN ends with.
-    cause: A slash or a control character, more than 254 bytes, or a uuid with a typing error.
+    meaning: The string is not a valid entity name, or does not map to the uuid in the URN.
+    cause: A slash or a control character, more than 254 bytes, or a mistyped uuid.
     remedy: Correct the name. The SDKs check names before they send them.
     retryable: "no"
     example:
@@ -48,7 +48,7 @@ errors:
     title: Invalid JSON
     meaning: The body is not JSON (RFC 8259) in UTF-8. `position` is the byte offset where parsing stopped.
     cause: A truncated body, a trailing comma, NaN or Infinity, a lone surrogate, a byte that is not UTF-8, or an empty body.
-    remedy: Send what a JSON library produced, with allow_nan or its like switched off.
+    remedy: Serialize with a JSON library, with allow_nan or its equivalent disabled.
     retryable: "no"
     example:
       detail: "The body is not JSON: unexpected end of input at byte 17."
@@ -56,7 +56,7 @@ errors:
   - code: invalid_body
     status: 400
     title: Invalid body
-    meaning: The body is JSON, but not of the shape this operation takes. `pointer` names the place (RFC 6901).
+    meaning: The body is JSON, but does not match the operation's schema. `pointer` locates the problem (RFC 6901).
     cause: A missing or unknown member, a value of the wrong type or outside its limits, both `urns` and `items` in one batch delete.
     remedy: Compare the body with the operation's request schema.
     retryable: "no"
@@ -78,7 +78,7 @@ errors:
   - code: invalid_header
     status: 400
     title: Invalid header
-    meaning: A request header that the operation interprets has a value it cannot read. `parameter` names the header.
+    meaning: A request header has an invalid value. `parameter` names the header.
     cause: An If-Match that is not a list of quoted versions, a weak tag in If-Match, an Idempotency-Key of more than 255 characters or with invisible ones.
     remedy: Send the ETag exactly as it was received, quotes included.
     retryable: "no"
@@ -89,8 +89,8 @@ errors:
     status: 400
     title: Invalid cursor
     meaning: The cursor was not issued by this cluster for this listing, or was altered.
-    cause: A cursor used with another collection or with other parameters, cut in transit, or made by hand.
-    remedy: Start the listing again without a cursor. A cursor never expires by time.
+    cause: A cursor used with another collection or other parameters, truncated in transit, or made up.
+    remedy: Restart the listing without a cursor. Listing cursors never expire.
     retryable: "no"
     example:
       detail: The cursor belongs to another collection.
@@ -108,8 +108,8 @@ errors:
   - code: reserved_attribute
     status: 400
     title: Reserved attribute
-    meaning: The top-level names `_key`, `_id` and `_rev` belong to ThemisDB and cannot be stored. `pointer` names the one found.
-    cause: A document read through a query or exported from another database is written back as it was.
+    meaning: The top-level names `_key`, `_id` and `_rev` are reserved and cannot be stored. `pointer` names the one found.
+    cause: A document from a query or another database was written back unchanged.
     remedy: Drop these members before writing; the key is in the URN and the revision in the ETag.
     retryable: "no"
     example:
@@ -148,19 +148,19 @@ errors:
   - code: unreadable_points
     status: 400
     title: Unreadable points
-    meaning: Points that were sent cannot be read or stored. The others in the request are written; `detail` says which are not, and why.
-    cause: "A line that is no line protocol, a measurement that can be the name of no collection, a field that was a number and is now a text, a body that is no message of Prometheus, a native histogram, a point older than the retention of its collection."
-    remedy: Correct what is sent; sending the same again does not help.
+    meaning: Some points could not be parsed or stored; `detail` says which and why. The rest of the request was written.
+    cause: Invalid line protocol, a measurement that is not a valid collection name, a field that changes from number to string, an invalid Prometheus message, a native histogram, or a point older than the collection's retention.
+    remedy: Correct the points; retrying them unchanged fails again.
     retryable: "no"
     example:
       detail: "partial write: unable to parse 'cpu usage=x 1767225600000000000': invalid value 'x' (line 3) dropped=1"
       instance: /api/v2/write
   - code: query_syntax
     status: 400
-    title: Not AQL
-    meaning: The text of the query cannot be read. `line` and `column` say where, `error_num` is the number that drivers of AQL know.
-    cause: A misspelt keyword, a missing bracket or quote, `=` instead of `==`, an empty text.
-    remedy: Correct the text at that place.
+    title: Query syntax error
+    meaning: The query cannot be parsed. `line` and `column` locate the error, and `error_num` is the AQL error number.
+    cause: A misspelled keyword, a missing bracket or quote, `=` instead of `==`, or an empty query.
+    remedy: Correct the query at that position.
     retryable: "no"
     example:
       detail: 'expected IN after "FOR f"'
@@ -170,8 +170,8 @@ errors:
   - code: query_invalid
     status: 400
     title: Invalid query
-    meaning: The query can be read, but not carried out. `line` and `column` say which part of it, `error_num` is the number that drivers of AQL know.
-    cause: An unknown variable or function, a wrong number of arguments, a parameter that is missing or that the text does not use.
+    meaning: The query parses but is semantically invalid. `line` and `column` locate the error, and `error_num` is the AQL error number.
+    cause: An unknown variable or function, a wrong number of arguments, or a missing or unused bind parameter.
     remedy: Correct the query or its parameters.
     retryable: "no"
     example:
@@ -182,9 +182,9 @@ errors:
   - code: query_unsupported
     status: 400
     title: Not supported
-    meaning: The query asks for something of AQL that this server cannot do. The detail says what is missing.
-    cause: A view, or a function that needs an index of a kind that does not exist here.
-    remedy: Ask in another way; the manual says what is there.
+    meaning: The query uses an AQL feature that this server does not support. `detail` names it.
+    cause: A view, or a function that needs an unsupported index type.
+    remedy: Rewrite the query; the AQL reference lists the supported features.
     retryable: "no"
     example:
       detail: 'SEARCH is not supported: there are no views'
@@ -194,8 +194,8 @@ errors:
   - code: query_failed
     status: 400
     title: Query failed
-    meaning: The query broke off while it was carried out. `writes_executed` says how many documents it had written, if any.
-    cause: FAIL or ASSERT in the text, a FOR over a value that is no array, a warning with `fail_on_warning`.
+    meaning: The query failed during execution. `writes_executed` counts the documents already written, if any.
+    cause: FAIL or ASSERT, a FOR over a non-array, or a warning with `fail_on_warning`.
     remedy: Correct the query, or guard it against such data.
     retryable: "no"
     example:
@@ -205,10 +205,10 @@ errors:
       column: 10
   - code: query_limit
     status: 400
-    title: Query limit passed
-    meaning: The query took more time or memory, or is longer, than it may be. The detail says which limit it was, and `limit` its value.
-    cause: A query without a FILTER that sorts or groups very many documents, a subquery for each of many rows, an endless regular expression.
-    remedy: Ask for less at once, or give it more by `options.max_runtime_ms` or `options.memory_limit`.
+    title: Query limit exceeded
+    meaning: The query exceeded a time, memory or length limit. `detail` names the limit and `limit` is its value.
+    cause: Sorting or grouping very many documents without a FILTER, a subquery per row over many rows, or a runaway regular expression.
+    remedy: Process less data per query, or raise `options.max_runtime_ms` or `options.memory_limit`.
     retryable: "no"
     example:
       detail: "the query exceeded its time limit of 30 s (max_runtime_ms)"
@@ -218,9 +218,9 @@ errors:
   - code: join_token_invalid
     status: 403
     title: Join token not valid
-    meaning: The join token is not one of this cluster, or not one any more. The node was not taken in.
-    cause: A token that has expired or was revoked, one of another cluster, or a file that was cut when it was copied.
-    remedy: Make a new one with `themis-admin join-token create` and start the node with it.
+    meaning: The join token is not valid for this cluster. The node was not admitted.
+    cause: An expired or revoked token, another cluster's token, or a truncated token file.
+    remedy: Create a new token with `themis-admin join-token create` and restart the node with it.
     retryable: "no"
     scope: peer
     example:
@@ -229,9 +229,9 @@ errors:
   - code: node_removed
     status: 403
     title: Node was removed
-    meaning: The node with this data directory was removed from the cluster, and does not come back.
-    cause: A node that was away while an operator removed it is started again.
-    remedy: If the machine is wanted again, start it with an empty data directory and a join token.
+    meaning: The node with this data directory was removed from the cluster and cannot rejoin.
+    cause: A node that was removed while it was down has been restarted.
+    remedy: To reuse the machine, start it with an empty data directory and a join token.
     retryable: "no"
     scope: peer
     example:
@@ -242,7 +242,7 @@ errors:
     status: 404
     title: Route not found
     meaning: No operation has this path.
-    cause: A typing error, a URN whose reserved characters were not percent-encoded, or an operation of a newer server.
+    cause: A typo, a URN whose reserved characters were not percent-encoded, or an operation of a newer server.
     remedy: Compare the path with /openapi.json of this server.
     retryable: "no"
     example:
@@ -251,9 +251,9 @@ errors:
   - code: entity_not_found
     status: 404
     title: Entity not found
-    meaning: There is no entity with this URN now.
+    meaning: No entity has this URN.
     cause: It was never written, or it was deleted.
-    remedy: Nothing, if absence is an expected answer; the SDKs return none.
+    remedy: None, if absence is expected; the SDKs return an empty value.
     retryable: "no"
     example:
       detail: There is no entity with this URN.
@@ -271,8 +271,8 @@ errors:
     status: 404
     title: Collection not found
     meaning: There is no collection of this name in the namespace.
-    cause: It was never created or was dropped, and creation by the first write is switched off for the namespace or the server.
-    remedy: Create it with createCollection, or switch auto_create_collections on.
+    cause: It was never created or was dropped, and automatic creation is disabled for the namespace or the server.
+    remedy: Create it with createCollection, or enable auto_create_collections.
     retryable: "no"
     example:
       detail: "There is no collection 'users' in the namespace 'default'."
@@ -282,7 +282,7 @@ errors:
     title: Index not found
     meaning: The collection has no index of this name.
     cause: It was never created, or was dropped.
-    remedy: listIndexes tells which there are.
+    remedy: Check the name with listIndexes.
     retryable: "no"
     example:
       detail: "There is no index 'origin' of the collection 'flights'."
@@ -291,8 +291,8 @@ errors:
     status: 404
     title: Schema not found
     meaning: The collection has no schema.
-    cause: It was never given one, or it was dropped.
-    remedy: Nothing, if documents may be as they like; else setSchema.
+    cause: No schema was set, or it was dropped.
+    remedy: None, if the collection should be schemaless; otherwise call setSchema.
     retryable: "no"
     example:
       detail: "The collection 'users' has no schema."
@@ -301,7 +301,7 @@ errors:
     status: 404
     title: Node not found
     meaning: The cluster has no node of this id.
-    cause: A typing error, or a node that was removed.
+    cause: A typo, or a node that was removed.
     remedy: Compare with adminNodes (`themis-admin nodes`).
     retryable: "no"
     example:
@@ -311,7 +311,7 @@ errors:
     status: 404
     title: Shard not found
     meaning: The topology has no shard of this id.
-    cause: A typing error; or `metadata` on a cluster whose metadata is in etcd.
+    cause: A typo, or `metadata` on a cluster whose metadata is in etcd.
     remedy: Compare with adminShards (`themis-admin shards`).
     retryable: "no"
     example:
@@ -320,9 +320,9 @@ errors:
   - code: join_token_not_found
     status: 404
     title: Join token not found
-    meaning: There is no join token of this id, or none any more.
-    cause: It expired or was revoked before; or the token itself was given in place of its id.
-    remedy: Nothing, if it was to be revoked; adminJoinTokens lists those there are.
+    meaning: No join token has this id.
+    cause: It expired or was revoked, or the token itself was given instead of its id.
+    remedy: None, if it was to be revoked; adminJoinTokens lists the valid tokens.
     retryable: "no"
     example:
       detail: "There is no join token '3f9a1c07'."
@@ -332,7 +332,7 @@ errors:
     title: Graph not found
     meaning: There is no graph of this name in the namespace.
     cause: It was never created or has been dropped, or its name is misspelt.
-    remedy: Create it, or see with listGraphs which ones there are.
+    remedy: Create it, or check the name with listGraphs.
     retryable: "no"
     example:
       detail: "there is no graph 'network' in namespace 'default'"
@@ -342,7 +342,7 @@ errors:
     title: Saved query not found
     meaning: There is no saved query of this name in the namespace.
     cause: It was never saved or has been dropped, or its name is misspelt.
-    remedy: Save it, or see with listSavedQueries which ones there are.
+    remedy: Save it, or check the name with listSavedQueries.
     retryable: "no"
     example:
       detail: "there is no saved query 'delays' in namespace 'default'"
@@ -350,8 +350,8 @@ errors:
   - code: saved_query_limit
     status: 409
     title: Too many saved queries
-    meaning: The namespace has as many saved queries as it may have.
-    cause: A namespace has at most 1,000, and nobody has dropped old ones.
+    meaning: The namespace has reached its limit of saved queries.
+    cause: A namespace holds at most 1,000.
     remedy: Drop some with dropSavedQuery.
     retryable: "no"
     example:
@@ -360,9 +360,9 @@ errors:
   - code: cursor_not_found
     status: 404
     title: Cursor not found
-    meaning: The cursor leads nowhere (any more).
-    cause: All rows were fetched, it was closed, nobody asked for its rows for too long, or its node was restarted.
-    remedy: Ask the query again.
+    meaning: The cursor does not exist or has expired.
+    cause: It was exhausted, closed or idle for too long, or its node restarted.
+    remedy: Run the query again.
     retryable: "no"
     example:
       detail: "cursor not found: it expired after 60 s without a fetch (idle_ttl_s)"
@@ -370,18 +370,18 @@ errors:
   - code: export_not_found
     status: 404
     title: Export not found
-    meaning: There is nothing to download at this address (any more).
-    cause: It was downloaded already, nobody began to in time, it is another node's, or the node was restarted.
-    remedy: Get a new address with createExport, and fetch its `url`.
+    meaning: The export URL does not exist or has expired.
+    cause: It was already downloaded, expired unused or belongs to another node, or the node restarted.
+    remedy: Create a new export with createExport and fetch its `url`.
     retryable: "no"
     example:
       detail: "there is no such export: a download URL is valid once, for 60 s, on the node that created it"
   - code: import_not_found
     status: 404
     title: Import not found
-    meaning: There is no import of this id (any more).
-    cause: It was deleted, nobody asked about it for too long, it was done and made room for another, or its node was restarted.
-    remedy: Import the file again; rows that are stored already are not stored twice.
+    meaning: The import does not exist or has expired.
+    cause: It was deleted, was idle for too long, finished and was evicted, or its node restarted.
+    remedy: Import the file again; rows already stored are not duplicated.
     retryable: "no"
     example:
       detail: "there is no such import: it was deleted, was idle for too long, or its node was restarted"
@@ -389,7 +389,7 @@ errors:
   - code: method_not_allowed
     status: 405
     title: Method not allowed
-    meaning: The path exists, but not with this method. `allowed` and the Allow header list those it has.
+    meaning: The path does not support this method. `allowed` and the Allow header list the supported ones.
     cause: POST instead of PUT, or a method that no operation uses.
     remedy: Use one of the allowed methods.
     retryable: "no"
@@ -399,9 +399,9 @@ errors:
   - code: request_timeout
     status: 408
     title: Request timed out
-    meaning: The request did not arrive completely in time; it was not carried out.
+    meaning: The request was not received completely in time and was not executed.
     cause: A slow or stalled sender, a broken network, a body shorter than its Content-Length.
-    remedy: Send it again on a new connection; the server closes this one.
+    remedy: Retry on a new connection; the server closes this one.
     retryable: "yes"
     example:
       detail: The body did not arrive within 30 s.
@@ -430,9 +430,9 @@ errors:
   - code: index_exists
     status: 409
     title: Index exists
-    meaning: The collection has an index of this name, and it is another one than the request describes.
+    meaning: The collection has an index with this name and a different definition.
     cause: Indexes cannot be changed.
-    remedy: Give the new one another name, or drop the old one first.
+    remedy: Choose another name, or drop the existing index first.
     retryable: "no"
     example:
       detail: "The collection 'flights' has an index 'origin' already, over origin, dest."
@@ -440,9 +440,9 @@ errors:
   - code: index_limit
     status: 409
     title: Too many indexes
-    meaning: The collection has as many indexes as a collection may have; `limit` is that number.
-    cause: Each index makes every write a little dearer, so there is an end to it.
-    remedy: Drop an index that no query uses. One over several fields also serves for the first of them.
+    meaning: The collection has reached its limit of `limit` indexes.
+    cause: The number is limited because every index slows writes.
+    remedy: Drop an unused index. A compound index also serves queries on its first field.
     retryable: "no"
     example:
       detail: A collection has at most 64 indexes.
@@ -461,8 +461,8 @@ errors:
   - code: collection_model_mismatch
     status: 409
     title: Collection has another model
-    meaning: The collection exists with another model than the one in the URN or the request; `expected` is the model it has.
-    cause: A collection's name is unique in its namespace across models, and its model is fixed when it is made.
+    meaning: The collection's model differs from the one in the URN or request; `expected` is its actual model.
+    cause: A collection's name is unique in its namespace across models, and its model is fixed at creation.
     remedy: Use the model that `expected` names, or another collection.
     retryable: "no"
     example:
@@ -471,8 +471,8 @@ errors:
   - code: namespace_not_empty
     status: 409
     title: Namespace is not empty
-    meaning: The namespace still has collections, and the request did not say force=true.
-    cause: A protection against dropping data by mistake.
+    meaning: The namespace still has collections, and force=true was not given.
+    cause: This guards against dropping data by mistake.
     remedy: Drop its collections first, or repeat the request with force=true.
     retryable: "no"
     example:
@@ -481,9 +481,9 @@ errors:
   - code: metadata_conflict
     status: 409
     title: Concurrent change of the catalogue
-    meaning: The catalogue changed between reading and writing it, more often than the server was willing to repeat.
+    meaning: Concurrent catalog changes exhausted the server's retries.
     cause: Several clients alter the same namespace or collection at once.
-    remedy: Send the request again.
+    remedy: Retry the request.
     retryable: "yes"
     example:
       detail: The catalogue changed four times while the request was carried out.
@@ -491,9 +491,9 @@ errors:
   - code: topology_conflict
     status: 409
     title: Concurrent change of the topology
-    meaning: The topology changed between reading and writing it, more often than the server was willing to repeat. Nothing was changed.
+    meaning: Concurrent topology changes exhausted the server's retries. Nothing was changed.
     cause: Several operators, or an operator and the cluster's own repairs, change it at once.
-    remedy: Look at the topology, and send the request again if it is still wanted.
+    remedy: Check the topology, and retry if the change is still needed.
     retryable: "yes"
     example:
       detail: The topology changed four times while the request was carried out.
@@ -501,8 +501,8 @@ errors:
   - code: placement_refused
     status: 409
     title: Placement refused
-    meaning: A replica cannot be placed as the request wants; `detail` says why. Nothing was changed.
-    cause: A replica to a node that has one of the shard already, or from one that has none; to a node that is leaving, down or a read replica; of a shard without a leader; more replicas than are allowed.
+    meaning: The requested replica placement is not possible; `detail` says why. Nothing was changed.
+    cause: The target already has a replica of the shard, or is leaving, down or a read replica; the source has none; the shard has no leader; or too many replicas were requested.
     remedy: Choose another node, or add one first; adminShard shows where the replicas are.
     retryable: "no"
     example:
@@ -511,9 +511,9 @@ errors:
   - code: node_in_use
     status: 409
     title: Node is in use
-    meaning: The node cannot be drained or removed, for it holds what no other node would have; `detail` says what. Nothing was changed.
-    cause: A node that still holds replicas is to be removed without force=true; it is the only one that can hold data; or it has the only voter of a shard.
-    remedy: Add a node, drain this one, and remove it when it holds no replica; force=true only for a node that will never come back.
+    meaning: The node cannot be drained or removed because it holds data that no other node would have; `detail` says which. Nothing was changed.
+    cause: The node still has replicas and force=true was not given, it is the only node that can hold data, or it has a shard's only voter.
+    remedy: Add a node, drain this one, and remove it when it has no replicas. Use force=true only for a permanently lost node.
     retryable: "no"
     example:
       detail: node-2 still holds 5 replicas.
@@ -521,9 +521,9 @@ errors:
   - code: transfer_refused
     status: 409
     title: Transfer of the leader refused
-    meaning: The leader cannot be moved to this node, or did not move in time; `detail` says why. It is where it was, or where the shard has since put it.
-    cause: The node has no replica of the shard that votes, does not answer, or is too far behind; or another change of the shard is under way.
-    remedy: Choose another voter, which adminShard lists; or wait until the change is over.
+    meaning: Leadership cannot be transferred to this node, or the transfer timed out; `detail` says why. The leader is unchanged unless the shard has since elected another.
+    cause: The node is not a voter of the shard, does not respond or lags too far, or another change of the shard is in progress.
+    remedy: Choose another voter from adminShard, or wait for the change to finish.
     retryable: "no"
     example:
       detail: node-4 has no voting replica of shard_001.
@@ -531,9 +531,9 @@ errors:
   - code: duplicate_node
     status: 409
     title: Node id is taken
-    meaning: Another node of the cluster has this id and a data directory of its own.
-    cause: Two machines with the same node.id; or a node whose data directory was lost, and that comes back empty under its old name.
-    remedy: Give the node another id; if the old one is lost for good, remove it first, with force=true.
+    meaning: Another node with a different data directory has this id.
+    cause: Two machines with the same node.id, or a node that lost its data directory and restarted under its old id.
+    remedy: Give the node another id, or remove a permanently lost predecessor with force=true.
     retryable: "no"
     scope: peer
     example:
@@ -542,9 +542,9 @@ errors:
   - code: wrong_cluster
     status: 409
     title: Wrong cluster
-    meaning: The node that asks belongs to another cluster, or wants to.
-    cause: cluster.join or a certificate names another cluster than node.cluster does.
-    remedy: Correct cluster.join, or make the node a certificate of this cluster's CA.
+    meaning: The connecting node belongs to, or is joining, another cluster.
+    cause: cluster.join or a certificate names a different cluster than node.cluster.
+    remedy: Correct cluster.join, or issue the node a certificate from this cluster's CA.
     retryable: "no"
     scope: peer
     example:
@@ -564,18 +564,18 @@ errors:
   - code: import_conflict
     status: 409
     title: Import conflict
-    meaning: The import is not in a state in which this can be done.
-    cause: Parts of its file are missing, its rows are being stored, or a part of a complete file came again with other bytes.
-    remedy: Send the missing parts, wait for its end or cancel it; for another file create another import.
+    meaning: The import's state does not allow this operation.
+    cause: File parts are missing, the rows are being loaded, or a part of a complete file was resent with different bytes.
+    remedy: Upload the missing parts, or wait for or cancel the import. Create a new import for another file.
     retryable: "no"
     example:
       detail: "2 of 5 parts are missing, part 3 first"
   - code: import_limit
     status: 409
-    title: No room for the import
-    meaning: The node does not take this file.
-    cause: It is larger than one may be, the node has as many imports as it may, or its disk has no room.
-    remedy: Pack the file, delete other imports, or use `themis import`, which has no such limits.
+    title: Import limit exceeded
+    meaning: The node cannot accept this file.
+    cause: The file is too large, the node has too many imports, or its disk is too full.
+    remedy: Compress the file, delete other imports, or use `themis import`, which has no such limits.
     retryable: "no"
     example:
       detail: "the file is too large: 2,000,000,000 bytes (limit 1,073,741,824, files.import_bytes_max)"
@@ -583,9 +583,9 @@ errors:
   - code: query_conflict
     status: 409
     title: Query conflict
-    meaning: A document that the query was to write is there already, or was changed meanwhile and the query could not be evaluated again.
-    cause: INSERT with a key that exists; a `_rev` that is outdated; or other writes to the same documents, until the query's time was up or after it had written what no longer follows from them.
-    remedy: Use UPSERT or `overwriteMode`. Ask again if `writes_executed` is absent; otherwise those writes stay.
+    meaning: A document that the query writes already exists, or was changed concurrently and the query could not be re-evaluated.
+    cause: INSERT with an existing key, a stale `_rev`, or concurrent writes that outlasted the query's time limit or invalidated its earlier writes.
+    remedy: Use UPSERT or `overwriteMode`. Retry if `writes_executed` is absent; otherwise those writes remain.
     retryable: "no"
     example:
       detail: 'users/alice already exists'
@@ -593,9 +593,9 @@ errors:
   - code: query_stopped
     status: 410
     title: Query stopped
-    meaning: Somebody has stopped the query.
+    meaning: The query was cancelled.
     cause: DELETE /query/running/{query_id}, or the node was shut down.
-    remedy: Ask again if the rows are still wanted.
+    remedy: Run it again if needed.
     retryable: "no"
     example:
       detail: the query was stopped
@@ -604,9 +604,9 @@ errors:
   - code: precondition_failed
     status: 412
     title: Precondition failed
-    meaning: If-Match or If-None-Match did not hold when the write was applied, or If-Match for what was read. `version` is the current version, null if there is no entity.
-    cause: Somebody else wrote the entity since you read it, or it exists although it must not.
-    remedy: Read the entity again, decide again, and write with the new version.
+    meaning: If-Match or If-None-Match failed when the write was applied, or If-Match failed on a read. `version` is the current version, or null if there is no entity.
+    cause: The entity was changed since it was read, or it exists and must not.
+    remedy: Reread the entity and write with the new version.
     retryable: "no"
     example:
       detail: "The entity has version 347839217664000, not 347839217660001."
@@ -624,9 +624,9 @@ errors:
   - code: too_many_items
     status: 413
     title: Too many items
-    meaning: The batch has more than `limit` items (10,000 by default). Nothing of it was carried out.
+    meaning: The batch has more than `limit` items (10,000 by default). None was executed.
     cause: A batch that was not split.
-    remedy: Split it; the SDKs do it by themselves.
+    remedy: Split it; the SDKs do so automatically.
     retryable: "no"
     example:
       detail: The batch has 12000 items; the limit is 10000.
@@ -644,10 +644,10 @@ errors:
       limit: 1048576
   - code: batch_response_limit
     status: 413
-    title: Batch answer is full
-    meaning: The answer reached its size limit (32 MiB by default) before this item; the item was not read.
-    cause: Many large documents asked for at once.
-    remedy: Ask for the items that have this error again, in a batch of their own.
+    title: Batch response too large
+    meaning: The response reached its size limit (32 MiB by default) before this item, which was not read.
+    cause: Many large documents in one request.
+    remedy: Request the affected items in another batch.
     retryable: "yes"
     scope: item
     example:
@@ -657,7 +657,7 @@ errors:
     status: 414
     title: URI too long
     meaning: The request target is longer than `limit` bytes.
-    cause: A cursor or a parameter that was added again and again.
+    cause: A cursor or parameter that was appended repeatedly.
     remedy: Correct the client.
     retryable: "no"
     example:
@@ -666,7 +666,7 @@ errors:
   - code: unsupported_media_type
     status: 415
     title: Unsupported media type
-    meaning: The operation does not take a body of this Content-Type; `allowed` lists those it takes.
+    meaning: The operation does not accept this Content-Type; `allowed` lists the accepted ones.
     cause: A form encoding, text/plain, no Content-Type at all, or a charset other than UTF-8.
     remedy: "Send Content-Type: application/json."
     retryable: "no"
@@ -677,8 +677,8 @@ errors:
     status: 415
     title: Content encoding not supported
     meaning: Request bodies must not be compressed.
-    cause: A client or proxy that compresses bodies by itself.
-    remedy: Send the body as it is, without Content-Encoding.
+    cause: A client or proxy that compresses bodies automatically.
+    remedy: Send the body uncompressed, without Content-Encoding.
     retryable: "no"
     example:
       detail: "The Content-Encoding 'gzip' is not accepted."
@@ -687,9 +687,9 @@ errors:
   - code: wrong_shard
     status: 421
     title: Wrong shard
-    meaning: The node does not own the key any more and may not forward again; `owner` is the endpoint to ask and `epoch` the topology that says so.
+    meaning: The node does not own the key and may not forward the request again. `owner` is the endpoint to use, according to topology `epoch`.
     cause: The sender routed by an older topology than the node's.
-    remedy: Send the request to `owner` at once, then refresh the topology. The SDKs do.
+    remedy: Resend the request to `owner` at once, then refresh the topology, as the SDKs do.
     retryable: "yes"
     example:
       detail: The shard shard_005 is led by node-2 since epoch 42.
@@ -698,9 +698,9 @@ errors:
   - code: idempotency_key_reused
     status: 422
     title: Idempotency key reused
-    meaning: The Idempotency-Key was used before with another request, so neither repeating nor replaying is right.
+    meaning: The Idempotency-Key was already used for a different request.
     cause: A key that is constant or drawn from too small a set.
-    remedy: Use a new random key for each logical write, the same only when repeating it unchanged.
+    remedy: Use a new random key for each logical write, and reuse it only for identical retries.
     retryable: "no"
     example:
       detail: This Idempotency-Key was used for another request.
@@ -708,9 +708,9 @@ errors:
   - code: schema_violation
     status: 422
     title: Document violates the schema
-    meaning: The document is not what the schema of its collection asks for; `violations` has everything that is wrong with it. Nothing was written.
-    cause: A missing or misspelt attribute, a value of the wrong type or outside its limits, a check that does not hold, or a key that is not that of the primary key.
-    remedy: Correct the document. getSchema tells what is asked for.
+    meaning: The document violates its collection's schema; `violations` lists every problem. Nothing was written.
+    cause: A missing or misspelled attribute, a value of the wrong type or out of range, a failed check constraint, or a key that does not match the primary key.
+    remedy: Correct the document; getSchema returns the schema.
     retryable: "no"
     example:
       detail: "The document does not conform to the schema of its collection: /price: -1 is less than the minimum of 0"
@@ -719,8 +719,8 @@ errors:
   - code: too_many_requests
     status: 429
     title: Too many requests
-    meaning: The shard's queue of proposals is full; the request was not carried out. `retry_after_s` says when to try again.
-    cause: More writes than the disk or the followers take.
+    meaning: The shard's proposal queue is full and the request was not executed. `retry_after_s` says when to retry.
+    cause: More writes than the disk or the followers can sustain.
     remedy: Wait and retry with backoff; write in batches.
     retryable: "yes"
     example:
@@ -731,7 +731,7 @@ errors:
     status: 429
     title: Too many connections
     meaning: The client's address, or the node, has `limit` connections open already.
-    cause: A client without a connection pool, many clients behind one address, or more than the node has descriptors for.
+    cause: A client without a connection pool, many clients behind one address, or too few file descriptors on the node.
     remedy: Reuse connections; raise limits.connections_per_address_max if the address is shared, or the node's limit of open files.
     retryable: "yes"
     example:
@@ -741,7 +741,7 @@ errors:
   - code: headers_too_large
     status: 431
     title: Headers too large
-    meaning: The request has more header fields, or a longer one, than the server takes; `limit` is the limit that was passed.
+    meaning: The request has too many header fields, or one that is too long; `limit` is the exceeded limit.
     cause: Oversized cookies or tokens, or a proxy in a loop.
     remedy: Send fewer and shorter headers.
     retryable: "no"
@@ -752,9 +752,9 @@ errors:
   - code: internal
     status: 500
     title: Internal error
-    meaning: The server met a condition it has no answer for. It is a defect of ThemisDB.
-    cause: A bug; the log of the node has the details under the request_id.
-    remedy: Report it with the request_id. Whether a write was carried out is not known.
+    meaning: The server hit an unexpected condition. This is a bug in ThemisDB.
+    cause: A bug; the node's log has details under the request_id.
+    remedy: Report it with the request_id. A write may or may not have been applied.
     retryable: "no"
     example:
       detail: The server failed to carry out the request; see its log.
@@ -762,8 +762,8 @@ errors:
     status: 503
     title: Not ready
     meaning: The node is up, but cannot serve yet.
-    cause: It replays its log after a start, or has no metadata yet; or the request needs a release that not all nodes of the cluster run yet.
-    remedy: Wait for /health/ready, or ask another node; finish the upgrade of the cluster.
+    cause: It is replaying its log or has no metadata yet, or the request needs a release that some nodes do not run yet.
+    remedy: Wait for /health/ready, use another node, or finish the cluster upgrade.
     retryable: "yes"
     example:
       detail: "The node replays its log: 5 of 8 shards are ready."
@@ -772,9 +772,9 @@ errors:
   - code: shutting_down
     status: 503
     title: Shutting down
-    meaning: The node finishes what it accepted and takes nothing new.
+    meaning: The node is finishing accepted requests and rejects new ones.
     cause: It received SIGTERM, for an upgrade or a move.
-    remedy: Ask another node; on a cluster of one, wait for it to come back.
+    remedy: Use another node, or wait for a single node to restart.
     retryable: "yes"
     example:
       detail: The node is shutting down.
@@ -782,8 +782,8 @@ errors:
   - code: no_leader
     status: 503
     title: No leader
-    meaning: The shard has no leader at the moment; the request was not carried out.
-    cause: A leader was lost and its successor is not elected yet, or a majority of the replicas is gone.
+    meaning: The shard currently has no leader. The request was not executed.
+    cause: An election is in progress, or a majority of the replicas is down.
     remedy: Retry with backoff; an election takes about a second.
     retryable: "yes"
     example:
@@ -791,10 +791,10 @@ errors:
       retry_after_s: 1
   - code: node_unreachable
     status: 503
-    title: Node does not answer
-    meaning: A node that is needed for the request could not be reached; the request was not carried out.
-    cause: The node is down or cut off from the one that was asked, and its lease has not ended yet.
-    remedy: Retry with backoff, or ask another node; adminNodes says since when it has been away.
+    title: Node unreachable
+    meaning: A node needed for the request is unreachable. The request was not executed.
+    cause: The node is down or partitioned from the receiving node, and its lease has not expired yet.
+    remedy: Retry with backoff, or use another node; adminNodes shows how long it has been unreachable.
     retryable: "yes"
     example:
       detail: The node node-3, which leads shard_003, cannot be reached.
@@ -802,9 +802,9 @@ errors:
   - code: lag_exceeded
     status: 503
     title: No replica is fresh enough
-    meaning: No replica that can be reached could prove that it is at most `limit` milliseconds behind the leader; `lag_ms` is the least that one could prove.
-    cause: The leader was lost a moment ago, the replicas here are cut off from it, or max_lag_ms is smaller than the network allows.
-    remedy: Retry with backoff, allow a greater max_lag_ms, or read with consistency=eventual if any state will do.
+    meaning: No reachable replica could confirm a lag of at most `limit` milliseconds; `lag_ms` is the lowest confirmed lag.
+    cause: The leader has just failed, the replicas are partitioned from it, or max_lag_ms is below the network latency.
+    remedy: Retry with backoff, raise max_lag_ms, or read with consistency=eventual.
     retryable: "yes"
     example:
       detail: The nearest replica of shard_003 is 1830 ms behind; 500 ms are allowed.
@@ -814,9 +814,9 @@ errors:
   - code: session_not_reached
     status: 503
     title: Session not reached
-    meaning: No replica that can be reached has the state that Themis-Session speaks of, in the time that a read waits for it.
-    cause: The leader was lost a moment ago and the replicas here lag; or the token is of another cluster, or of one that was restored from a backup.
-    remedy: Retry with backoff; if it lasts, the token is not of this cluster's history. Begin a new session without it.
+    meaning: No reachable replica caught up with Themis-Session in time.
+    cause: The leader has just failed and the replicas lag, or the token is from another cluster or from before a restore.
+    remedy: Retry with backoff. If it persists, the token is not from this cluster's history; start a new session.
     retryable: "yes"
     example:
       detail: The session has seen version 347839217668096 of shard_003; the replicas that can be reached are at 347839217664000.
@@ -824,9 +824,9 @@ errors:
       retry_after_s: 1
   - code: stale_epoch
     status: 503
-    title: Topology of the node is old
-    meaning: The node acted on a topology older than the one it met, and was refused; the request was not carried out. `epoch` is the newer one.
-    cause: The node was paused or cut off while the topology changed, and learns of it just now.
+    title: Stale topology epoch
+    meaning: The node acted on an outdated topology and the request was not executed. `epoch` is the newer epoch.
+    cause: The node was paused or partitioned while the topology changed.
     remedy: Retry; the node refreshes its topology at once.
     retryable: "yes"
     example:
@@ -836,8 +836,8 @@ errors:
   - code: schema_changed
     status: 503
     title: Schema has just changed
-    meaning: The document was checked by a schema that is not in force any more, or a patch with a version that is not there any more; nothing was written. The node has tried again by itself, and met another change each time.
-    cause: Very many writers of one document, or a node that lags behind the metadata.
+    meaning: The document was validated against a replaced schema, or a patch against a replaced version, on every internal retry. Nothing was written.
+    cause: Very many writers of one document, or a node with stale metadata.
     remedy: Retry.
     retryable: "yes"
     example:
@@ -847,9 +847,9 @@ errors:
   - code: metadata_outdated
     status: 503
     title: Metadata store is outdated
-    meaning: The metadata store shows an older epoch of the topology than this node has seen, or another topology of the same epoch. Changes of the topology are refused; data is served on by the topology that was seen.
+    meaning: The metadata store has an older topology epoch than this node has seen, or a different topology with the same epoch. Topology changes are rejected; data is still served.
     cause: etcd was restored from an old backup, or the node was pointed at another cluster's store.
-    remedy: Restore the store to what it was; docs/operate says how to go on if that is lost.
+    remedy: Restore the current store, or write the metadata back as docs/operate/etcd.md describes.
     retryable: "no"
     example:
       detail: The metadata store is at epoch 38, this node has seen 42.
@@ -857,10 +857,10 @@ errors:
       instance: /api/admin/nodes/node-2/drain
   - code: metadata_unavailable
     status: 503
-    title: Metadata cannot be changed now
-    meaning: The metadata store does not answer, or has no majority. Nothing was changed. Reads, and writes into existing collections, go on.
-    cause: etcd is down or cannot be reached; or with embedded metadata, most of the nodes that vote on it are.
-    remedy: Bring the store back; then send the request again.
+    title: Metadata unavailable
+    meaning: The metadata store is unreachable or has no quorum. Nothing was changed. Reads, and writes to existing collections, continue.
+    cause: etcd is down or unreachable, or a majority of the embedded metadata's voters is.
+    remedy: Restore the store, then retry.
     retryable: "yes"
     example:
       detail: None of the 3 etcd members answered within 3 s.
@@ -869,18 +869,18 @@ errors:
   - code: outcome_unknown
     status: 504
     title: Outcome unknown
-    meaning: The write was accepted, but not confirmed in time. It may have been carried out, may still be, or never.
-    cause: A leader lost in the middle, a stalled disk, a majority that does not answer.
-    remedy: Repeat it with the same Idempotency-Key; without a key, read the entity and decide.
+    meaning: The write was accepted but not confirmed in time. It may have been applied, may be applied later, or never.
+    cause: A leader failure during the write, a stalled disk, or an unresponsive majority.
+    remedy: Retry with the same Idempotency-Key; without a key, read the entity to find out.
     retryable: with_key
     example:
       detail: The write was proposed, but not committed within 30 s.
   - code: disk_full
     status: 507
     title: Disk full
-    meaning: The node has no room to write; reads go on. The request was not carried out.
+    meaning: The node has no disk space for writes; reads continue. The request was not executed.
     cause: The free space fell below storage.disk_reserve_bytes.
-    remedy: Free or add space; the node takes writes again by itself.
+    remedy: Free or add space; writes resume automatically.
     retryable: "yes"
     example:
       detail: The data directory has less than 67108864 bytes free.

@@ -8,33 +8,31 @@ info:
   version: 1.0.0
   summary: One database for relational rows, documents, graphs, vectors and time series.
   description: |
-    An entity is a JSON object with a name: `urn:themis:{model}:{namespace}:{collection}:{uuid}`. Entities are spread over
-    shards by a hash of their uuid, and each shard is replicated by Raft. Any node takes any request and forwards it at
-    most once; an SDK that knows the topology asks the right node at once.
+    An entity is a JSON object identified by a URN: `urn:themis:{model}:{namespace}:{collection}:{uuid}`. Entities are
+    sharded by a hash of their uuid, and each shard is replicated by Raft. Any node accepts any request and forwards it at
+    most once; an SDK that knows the topology goes to the right node directly.
 
-    **Versions.** Each entity has a version: an integer below 2^53 that grows with every write for as long as the URN
-    exists, through deletion and re-creation, failover and moves between shards. On the wire it is the ETag.
+    **Versions.** Each entity has a version: an integer below 2^53 that increases with every write to its URN, across
+    deletion and re-creation, failover and moves between shards. It is sent as the ETag.
 
-    **Writes** are durable when they are answered. `Idempotency-Key` makes repeating one harmless; `If-Match` makes one
+    **Writes** are durable when they are acknowledged. `Idempotency-Key` makes a write safe to retry; `If-Match` makes it
     conditional on the version that was read.
 
-    **Reads** are `strong` unless asked otherwise: they see every write acknowledged before they began. `bounded` and
-    `eventual` reads are answered by any replica, the nearest one too, and say in `Themis-Role` and `Themis-Lag-Ms` who
-    answered and how far behind it may be.
+    **Reads** are `strong` by default: they see every write acknowledged before they began. Any replica can serve `bounded`
+    and `eventual` reads; `Themis-Role` and `Themis-Lag-Ms` report its role and maximum staleness.
 
-    **Sessions.** `Themis-Session` of an answer says up to which version of which shard its caller has seen the data:
-    `shard_001:347839217664000,shard_004:347839217668096`. A caller that sends it with its reads never sees an older state
-    than before, its own writes included, whichever replica answers. To merge two tokens, take the greatest version of
-    each shard; what is not named in one is taken from the other. A token is no secret, needs no clean-up, and is worth
-    keeping only as long as the caller that reads by it.
+    **Sessions.** A response's `Themis-Session` holds the version that the caller has seen of each shard:
+    `shard_001:347839217664000,shard_004:347839217668096`. Sending it with reads gives read-your-writes and monotonic reads
+    on any replica. To merge two tokens, take every shard in either, with its greatest version. A token is not secret, needs
+    no cleanup, and need not outlive its caller.
 
-    **HEAD** is answered wherever GET is, with the status and headers of the GET and no body.
+    **HEAD** is supported wherever GET is, with the same status and headers and no body.
 
-    **Browsers** find the web console at `/console/`; its files are no operations. A write whose `Sec-Fetch-Site` is
-    `cross-site` or `same-site` is refused, unless the node's `http.cors_origins` names its `Origin`.
+    **Browsers** find the web console at `/console/`; its files are not API operations. A write whose `Sec-Fetch-Site` is
+    `cross-site` or `same-site` is rejected, unless the node's `http.cors_origins` lists its `Origin`.
 
-    **Errors** are problem documents (RFC 9457, `application/problem+json`) with a stable `code`; docs/reference/errors.md
-    says what each means and what to do. `Themis-Error` names the code, too.
+    **Errors** are problem documents (RFC 9457, `application/problem+json`) with a stable `code`, which is also in
+    `Themis-Error`; docs/reference/errors.md gives the cause and remedy of each.
   license:
     name: Apache-2.0
     identifier: Apache-2.0
@@ -46,43 +44,41 @@ tags:
     description: Read and write one entity by its URN.
   - name: Batches
     description: |
-      Read, write or delete many entities with one request. Items are independent of each other: each succeeds or fails on
-      its own, and the answer has one item for each of the request, in the order asked. A batch is no transaction.
+      Read, write or delete many entities in one request. A batch is not a transaction: each item succeeds or fails
+      independently, and the response has one item per request item, in order.
   - name: Catalogue
     description: |
-      Namespaces hold collections, collections hold entities of one model. Both come into being with the first write into
-      them, unless the namespace's option or the server's configuration says otherwise.
+      Namespaces hold collections, and collections hold entities of one model. The first write creates both, unless a
+      namespace option or the server's configuration disables that.
   - name: Queries
     description: |
-      Ask over one node or many, in AQL; the manual has the language. Each query runs in a process of its own, so that one
-      that runs away is ended and nobody else notices.
+      Run AQL queries on one node or many; the manual describes the language. Each query runs in its own process, so a
+      runaway query can be terminated without affecting others.
   - name: Saved queries
-    description: Queries that people keep for later and for each other, with how they are shown.
+    description: Queries stored for reuse and sharing, with their preferred view.
   - name: Files
     description: |
-      The rows of a query as a file to download, and a file into a collection, read as `themis import` reads it. An import lives
-      on the node that created it, until it is deleted, nobody asks about it for half an hour, or that node stops; any node
-      passes requests on to that one.
+      Export query results as a file, and import files as `themis import` does. An import lives on the node that created it
+      until it is deleted, is idle for half an hour, or that node stops; other nodes forward requests to it.
   - name: Vectors
-    description: The nearest entities by their vectors.
+    description: Nearest-neighbor search over vectors.
   - name: Series
     description: |
-      Points of series: what was measured when. A series is an entity of model timeseries, known by its tags; its points are no
-      documents, and take a few bytes each.
+      Time-series points. A series is an entity of model timeseries, identified by its tags; its points are not documents,
+      and take a few bytes each.
   - name: Agents
     description: |
-      What agents of other time series databases send and ask, in their own protocols.
+      The InfluxDB and Prometheus protocols.
   - name: Graphs
     description: |
-      Edges are entities of model graph, with the ends in `_from` and `_to`: the URN of an entity, or `airports/JFK`. What can
-      be asked of them in AQL can be asked in its most frequent forms without it. A named graph says which collections belong
-      together.
+      Edges are entities of model graph whose `_from` and `_to` hold a URN or an id such as `airports/JFK`. These operations
+      run common graph searches without AQL. A named graph groups related collections.
   - name: Cluster
-    description: Where shards are, what the server can do, and whether it is well.
+    description: Topology, server features and health checks.
   - name: Administration
     description: |
-      What a dashboard needs, and what an operator does with nodes, shards and join tokens. Any node takes these requests.
-      What another node should have said and did not is shown as missing, by the name of that node, never left out.
+      Dashboard data, and management of nodes, shards and join tokens. Any node accepts these requests. Nodes that do not
+      respond are listed by name, never silently omitted.
 security: []
 
 x-themis-every-operation:
@@ -123,8 +119,8 @@ paths:
       tags: [Entities]
       summary: Read an entity.
       description: |
-        Answers the bare document, as it was stored; its version is the ETag. With `If-None-Match` an unchanged document
-        is answered by 304 without a body. `Themis-Role` and `Themis-Lag-Ms` say who answered and how far behind it may be.
+        Returns the document as stored, with its version as the ETag. With `If-None-Match`, an unchanged document returns
+        304 without a body. `Themis-Role` and `Themis-Lag-Ms` report the serving replica's role and maximum staleness.
       x-themis-routing: urn
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -164,10 +160,10 @@ paths:
     head:
       operationId: headEntity
       tags: [Entities]
-      summary: Ask whether an entity exists, and in which version.
+      summary: Check whether an entity exists, and get its version.
       description: |
-        The headers of getEntity without its body. An error has no body either (RFC 9110, section 9.3.2): its status and
-        the code in `Themis-Error` say what happened.
+        The headers of getEntity without its body. Errors have no body either (RFC 9110, section 9.3.2): use the status and
+        the code in `Themis-Error`.
       x-themis-routing: urn
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -204,9 +200,9 @@ paths:
       tags: [Entities]
       summary: Create or replace an entity.
       description: |
-        Stores the body as the document of this URN: 201 if there was none, 200 if one was replaced. `If-Match` makes it
-        replace only the version that was read, `If-None-Match: *` makes it create only. The collection is made by the
-        first write into it, with the model of the URN, unless that is switched off.
+        Stores the body as the document of this URN: 201 if created, 200 if replaced. `If-Match` replaces only the version
+        that was read; `If-None-Match: *` only creates. The first write creates the collection with the URN's model, unless
+        that is disabled.
       x-themis-routing: urn
       x-themis-idempotent: false
       x-themis-body-limit: entity
@@ -258,9 +254,9 @@ paths:
       tags: [Entities]
       summary: Change members of an entity.
       description: |
-        Merges the body into the stored document (JSON Merge Patch, RFC 7396): a member with a value replaces, a member
-        with null removes, objects are merged, arrays are replaced as a whole. The entity must exist. A merge patch cannot
-        set a member to null; use putEntity for that. What it does not name stays byte for byte.
+        Merges the body into the stored document (JSON Merge Patch, RFC 7396): values replace members, null removes them,
+        objects are merged and arrays are replaced whole. The entity must exist. A merge patch cannot set a member to null;
+        use putEntity for that. Other members are preserved byte for byte.
       x-themis-routing: urn
       x-themis-idempotent: false
       x-themis-body-limit: entity
@@ -301,8 +297,8 @@ paths:
       tags: [Entities]
       summary: Delete an entity.
       description: |
-        The version answered is that of the deletion: an entity created again under this URN gets a greater one. Deleting
-        what does not exist is 404 entity_not_found.
+        Returns the version of the deletion; an entity re-created under this URN gets a greater one. A missing entity is 404
+        entity_not_found.
       x-themis-routing: urn
       x-themis-idempotent: false
       x-themis-body-limit: small
@@ -333,7 +329,7 @@ paths:
       summary: Read many entities.
       description: |
         An item that cannot be read has an `error` instead of a `version` and a `doc`; the others are not affected. When the
-        answer reaches its size limit, the items left have the error `batch_response_limit`: ask for them again.
+        response reaches its size limit, the remaining items have the error `batch_response_limit`: request them again.
       x-themis-routing: urn
       x-themis-idempotent: true
       x-themis-body-limit: batch
@@ -360,7 +356,7 @@ paths:
                     - urn:themis:document:default:airports:5b9c2f7e-1a3d-5e8f-8c4b-7d6e5f4a3b21
       responses:
         '200':
-          description: One item for each URN, in the order asked; each is an entity or an error.
+          description: One entity or error per URN, in request order.
           headers:
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
@@ -390,9 +386,9 @@ paths:
       tags: [Batches]
       summary: Create or replace many entities.
       description: |
-        Each item is what putEntity does, and durable when answered. `if_match` makes an item conditional: the version it
-        must have, or 0 for "must not exist". One Idempotency-Key covers the whole batch. Two items with the same URN are
-        carried out in their order.
+        Each item behaves like putEntity and is durable when acknowledged. `if_match` makes an item conditional on a
+        version, or with 0 on "must not exist". One Idempotency-Key covers the whole batch. Items with the same URN are
+        applied in order.
       x-themis-routing: urn
       x-themis-idempotent: false
       x-themis-body-limit: batch
@@ -420,7 +416,7 @@ paths:
                       if_match: 0
       responses:
         '200':
-          description: One item for each of the request, in its order; each is a version or an error.
+          description: One version or error per item, in request order.
           headers:
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
@@ -450,8 +446,8 @@ paths:
       tags: [Batches]
       summary: Delete many entities.
       description: |
-        Takes either `urns`, or `items` where single deletions are to be conditional; exactly one of both. An entity that
-        does not exist is an item with the error entity_not_found.
+        Takes exactly one of `urns` and, for conditional deletes, `items`. A missing entity fails its item with
+        entity_not_found.
       x-themis-routing: urn
       x-themis-idempotent: false
       x-themis-body-limit: batch
@@ -480,7 +476,7 @@ paths:
                       if_match: 347839217664000
       responses:
         '200':
-          description: One item for each of the request, in its order; each is the version of the deletion or an error.
+          description: One deletion version or error per item, in request order.
           headers:
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
@@ -501,7 +497,7 @@ paths:
       operationId: listNamespaces
       tags: [Catalogue]
       summary: List the namespaces.
-      description: In the order of their names, page by page.
+      description: Paginated, ordered by name.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -538,7 +534,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
-        description: Its name and what is not to be as by default.
+        description: Its name and any non-default options.
         required: true
         content:
           application/json:
@@ -566,7 +562,7 @@ paths:
       operationId: getNamespace
       tags: [Catalogue]
       summary: Describe a namespace.
-      description: Answers its options and when it was created.
+      description: Returns its options and creation time.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -585,7 +581,7 @@ paths:
       operationId: alterNamespace
       tags: [Catalogue]
       summary: Change the options of a namespace.
-      description: Options that the body does not name stay as they are.
+      description: Options omitted from the body are unchanged.
       x-themis-routing: leader
       x-themis-idempotent: false
       x-themis-body-limit: small
@@ -607,7 +603,7 @@ paths:
                   options: {auto_create_collections: false}
       responses:
         '200':
-          description: The namespace as it is now.
+          description: The updated namespace.
           headers:
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
           content:
@@ -620,7 +616,8 @@ paths:
       tags: [Catalogue]
       summary: Drop a namespace.
       description: |
-        Without `force=true` only an empty namespace is dropped; with it, all its collections and their data go too.
+        Without `force=true` only an empty namespace is dropped; with it, all its collections and their data are dropped
+        too.
       x-themis-routing: leader
       x-themis-idempotent: false
       x-themis-body-limit: small
@@ -653,7 +650,7 @@ paths:
       operationId: listCollections
       tags: [Catalogue]
       summary: List the collections of a namespace.
-      description: In the order of their names, page by page.
+      description: Paginated, ordered by name.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -684,8 +681,8 @@ paths:
       tags: [Catalogue]
       summary: Create a collection.
       description: |
-        The model is fixed for the life of the collection, and its name is unique in the namespace across models: a taken
-        name is 409 collection_exists, or collection_model_mismatch if the one there has another model.
+        The model is fixed for the life of the collection. Its name is unique in the namespace across models: an existing
+        name is 409 collection_exists, or collection_model_mismatch if that collection has another model.
       x-themis-routing: leader
       x-themis-idempotent: false
       x-themis-body-limit: small
@@ -695,7 +692,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
-        description: Its name, its model, and what is not to be as by default.
+        description: Its name, its model and any non-default options.
         required: true
         content:
           application/json:
@@ -724,7 +721,7 @@ paths:
       operationId: getCollection
       tags: [Catalogue]
       summary: Describe a collection.
-      description: Answers its model, its options and when it was created.
+      description: Returns its model, options and creation time.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -743,7 +740,7 @@ paths:
       operationId: alterCollection
       tags: [Catalogue]
       summary: Change the options of a collection.
-      description: Options that the body does not name stay as they are. The model cannot be changed.
+      description: Options omitted from the body are unchanged. The model cannot be changed.
       x-themis-routing: leader
       x-themis-idempotent: false
       x-themis-body-limit: small
@@ -765,7 +762,7 @@ paths:
                   options: {cache_max_age_s: 60}
       responses:
         '200':
-          description: The collection as it is now.
+          description: The updated collection.
           headers:
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
           content:
@@ -778,7 +775,7 @@ paths:
       tags: [Catalogue]
       summary: Drop a collection with its data.
       description: |
-        When it is answered, no read finds an entity of the collection any more; the space is given back in the background.
+        After the response no read finds the collection's entities; disk space is reclaimed in the background.
       x-themis-routing: leader
       x-themis-idempotent: false
       x-themis-body-limit: small
@@ -806,7 +803,7 @@ paths:
       operationId: listIndexes
       tags: [Catalogue]
       summary: List the indexes of a collection.
-      description: In the order in which they were made, each with how far it is built.
+      description: In creation order, with their build progress.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -827,14 +824,13 @@ paths:
     post:
       operationId: createIndex
       tags: [Catalogue]
-      summary: Create an index, by which queries find documents without reading all of them.
+      summary: Create a secondary index.
       description: |
-        It is built in the background while reads and writes go on, and queries use it as soon as it is complete. If the same
-        index is there already, that one is answered.
+        The index is built online, and queries use it once it is complete. If an identical index exists, it is returned.
 
-        The fields are names of attributes. A dot leads into an object, and `[*]` to each member of an array: by an index over
-        `tags[*]` documents are found with `FILTER "new" IN doc.tags`. Of several fields the first have to be asked for values,
-        and the one behind them may be asked for a range.
+        The fields are attribute paths. A dot descends into an object and `[*]` expands an array: an index on `tags[*]`
+        serves `FILTER "new" IN doc.tags`. A compound index serves equality predicates on its leading fields, and a range on
+        the next.
       x-themis-routing: leader
       x-themis-idempotent: false
       x-themis-body-limit: small
@@ -844,7 +840,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
-        description: Its fields, and what is not to be as by default.
+        description: Its fields and any non-default options.
         required: true
         content:
           application/json:
@@ -854,7 +850,7 @@ paths:
                 value: {fields: [origin, dep_delay]}
       responses:
         '202':
-          description: The index is there and being built, or complete.
+          description: The index exists, and is being built or complete.
           headers:
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
           content:
@@ -871,7 +867,7 @@ paths:
       operationId: getIndex
       tags: [Catalogue]
       summary: Describe an index.
-      description: Answers its fields, and how far it is built.
+      description: Returns its fields and build progress.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -890,7 +886,7 @@ paths:
       operationId: dropIndex
       tags: [Catalogue]
       summary: Drop an index.
-      description: Queries go on without it. Its space is given back in the background.
+      description: Queries continue without it. Its disk space is reclaimed in the background.
       x-themis-routing: leader
       x-themis-idempotent: false
       x-themis-body-limit: small
@@ -918,10 +914,11 @@ paths:
     post:
       operationId: verifyIndex
       tags: [Catalogue]
-      summary: Compare an index with the documents.
+      summary: Verify an index against the documents.
       description: |
-        Every node reads the collection and the index from its own disks, and says what the index lacks or has too much. Reads and writes go
-        on. It takes some seconds for a million documents: give the call enough time. An index that is not sound is dropped and made anew.
+        Every node compares its local collection and index, and reports missing and surplus entries. Reads and writes
+        continue. It takes some seconds per million documents, so allow enough time. Drop and recreate an index that is not
+        sound.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -930,7 +927,7 @@ paths:
       x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found, index_not_found]
       responses:
         '200':
-          description: What was found.
+          description: The verification result.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/IndexVerified'}
@@ -947,10 +944,10 @@ paths:
     get:
       operationId: sampleFields
       tags: [Catalogue]
-      summary: Look into some documents for the fields that they have.
+      summary: Sample documents to discover their fields.
       description: |
-        Documents of a collection need not be alike. This takes some from all over the collection, and answers which fields they have and of
-        which types, the most frequent first. Members of objects have paths (`address.city`), and those of arrays a star (`tags[*]`).
+        Samples documents from across the collection and returns their fields and types, most frequent first. Object members
+        have paths (`address.city`), and array elements a star (`tags[*]`).
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -960,7 +957,7 @@ paths:
       parameters:
         - name: sample
           in: query
-          description: How many documents to look into, at most.
+          description: The maximum number of documents to sample.
           required: false
           schema: {type: integer, format: int32, minimum: 1, maximum: 10000, default: 1000}
           example: 200
@@ -986,7 +983,7 @@ paths:
       operationId: getSchema
       tags: [Catalogue]
       summary: Describe the schema of a collection.
-      description: Answers what documents have to be like, and whether those that were there before are so.
+      description: Returns the schema, and whether existing documents conform to it.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -1004,10 +1001,10 @@ paths:
     put:
       operationId: setSchema
       tags: [Catalogue]
-      summary: Say what the documents of a collection have to be like.
+      summary: Set the schema of a collection.
       description: |
-        When this is answered, every write is checked, whichever node takes it and whichever way it comes. What was there before
-        stays, and is looked at in the background. A schema replaces the one before.
+        After the response, every write is validated, on every node and route. Existing documents are kept and validated in
+        the background. The schema replaces any previous one.
       x-themis-routing: leader
       x-themis-idempotent: false
       x-themis-body-limit: small
@@ -1017,7 +1014,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
-        description: What documents have to be like.
+        description: The schema and constraints.
         required: true
         content:
           application/json:
@@ -1031,7 +1028,7 @@ paths:
                   generated: {created: now}
       responses:
         '200':
-          description: Documents are checked from now on.
+          description: Writes are now validated.
           headers:
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
           content:
@@ -1042,7 +1039,7 @@ paths:
     delete:
       operationId: dropSchema
       tags: [Catalogue]
-      summary: Let the documents of a collection be as they like.
+      summary: Drop the schema of a collection.
       description: Documents stay as they are.
       x-themis-routing: leader
       x-themis-idempotent: false
@@ -1071,7 +1068,7 @@ paths:
       operationId: countCollection
       tags: [Catalogue]
       summary: Count the entities of a collection.
-      description: Answers the sum and the count of each shard. The shards are asked at slightly different moments.
+      description: Returns the total and the count per shard. Shards are read at slightly different moments.
       x-themis-routing: all
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -1084,7 +1081,7 @@ paths:
         - $ref: '#/components/parameters/Session'
       responses:
         '200':
-          description: How many there are.
+          description: The counts.
           headers:
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
@@ -1109,8 +1106,8 @@ paths:
       tags: [Catalogue]
       summary: List the entities of a collection.
       description: |
-        In the order of their keys (the uuid, as text), the shards merged, page by page. A listing is no snapshot: an
-        entity that is there from beginning to end is listed exactly once, one written or deleted meanwhile may be or not.
+        Paginated, in uuid order across all shards. A listing is not a snapshot: an entity that exists throughout is listed
+        exactly once, and one written or deleted meanwhile may or may not be.
       x-themis-routing: all
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -1123,8 +1120,8 @@ paths:
         - name: include
           in: query
           description: |
-            What each item carries beside its URN and version: `doc` is the document, `version` nothing more. `preview` is the document with its
-            long values left out or shortened, for who looks through many.
+            What each item includes besides its URN and version: the document (`doc`), nothing (`version`), or the document
+            with long values omitted or truncated (`preview`).
           required: false
           schema: {type: string, enum: [doc, version, preview], default: doc}
           example: version
@@ -1156,8 +1153,8 @@ paths:
       tags: [Entities]
       summary: Create an entity under a new uuid.
       description: |
-        Makes a uuid, stores the body under it and answers the URN. An SDK makes the uuid itself and uses putEntity, which
-        saves a hop. A collection that does not exist is made with the model that `model` names.
+        Generates a uuid, stores the body under it and returns the URN. SDKs generate the uuid themselves and use putEntity,
+        which saves a hop. A missing collection is created with `model`.
       x-themis-routing: any
       x-themis-idempotent: false
       x-themis-body-limit: entity
@@ -1198,7 +1195,7 @@ paths:
       tags: [Entities]
       summary: Read an entity by its key.
       description: |
-        What getEntity answers. The key is the name of the entity, or its uuid.
+        Like getEntity. The key is the entity's name or uuid.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -1237,7 +1234,7 @@ paths:
     head:
       operationId: headByKey
       tags: [Entities]
-      summary: Ask by its key whether an entity exists.
+      summary: Check by key whether an entity exists.
       description: |
         The headers of getByKey without its body.
       x-themis-routing: any
@@ -1275,8 +1272,7 @@ paths:
       tags: [Entities]
       summary: Create or replace an entity under a key.
       description: |
-        What putEntity does. A key that is a name stays with the entity. A collection that does not exist is made with the model
-        that `model` names.
+        Like putEntity. A key that is a name is stored with the entity. A missing collection is created with `model`.
       x-themis-routing: any
       x-themis-idempotent: false
       x-themis-body-limit: entity
@@ -1327,7 +1323,7 @@ paths:
       tags: [Entities]
       summary: Change members of an entity by its key.
       description: |
-        What patchEntity does.
+        Like patchEntity.
       x-themis-routing: any
       x-themis-idempotent: false
       x-themis-body-limit: entity
@@ -1367,7 +1363,7 @@ paths:
       tags: [Entities]
       summary: Delete an entity by its key.
       description: |
-        What deleteEntity does.
+        Like deleteEntity.
       x-themis-routing: any
       x-themis-idempotent: false
       x-themis-body-limit: small
@@ -1396,7 +1392,7 @@ paths:
       operationId: listGraphs
       tags: [Graphs]
       summary: List the graphs of a namespace.
-      description: In the order of their names, page by page.
+      description: Paginated, ordered by name.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -1426,8 +1422,8 @@ paths:
       tags: [Graphs]
       summary: Create a graph.
       description: |
-        Says which collections belong together, so that a query can name them as one: `GRAPH "network"`. Those that are missing
-        are created, of edges with model graph, others with model document.
+        Groups collections under one name for queries: `GRAPH "network"`. Missing edge collections are created with model
+        graph, and others with model document.
       x-themis-routing: leader
       x-themis-idempotent: false
       x-themis-body-limit: small
@@ -1476,7 +1472,7 @@ paths:
         - $ref: '#/components/parameters/Cursor'
       responses:
         '200':
-          description: A page of them.
+          description: A page of saved queries.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/SavedQueryList'}
@@ -1492,8 +1488,8 @@ paths:
     put:
       operationId: saveQuery
       tags: [Saved queries]
-      summary: Save a query for later, or change one.
-      description: It is there for everybody who may read the namespace. Nothing checks or runs the text.
+      summary: Create or replace a saved query.
+      description: It is visible to all readers of the namespace. The query is neither validated nor run.
       x-themis-routing: leader
       x-themis-idempotent: false
       x-themis-body-limit: entity
@@ -1503,7 +1499,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
-        description: Its text, and how it is shown.
+        description: Its text and preferred view.
         required: true
         content:
           application/json:
@@ -1554,7 +1550,7 @@ paths:
       operationId: getGraph
       tags: [Graphs]
       summary: Describe a graph.
-      description: Answers which collections it consists of.
+      description: Returns its collections.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -1573,7 +1569,7 @@ paths:
       operationId: dropGraph
       tags: [Graphs]
       summary: Drop a graph.
-      description: Its collections stay, with all that is in them.
+      description: Its collections and their data are kept.
       x-themis-routing: leader
       x-themis-idempotent: false
       x-themis-body-limit: small
@@ -1597,10 +1593,10 @@ paths:
     post:
       operationId: graphTraverse
       tags: [Graphs]
-      summary: Find what can be reached from an entity.
+      summary: Find the entities reachable from an entity.
       description: |
-        Follows edges from `start` and answers the entities that it meets, the nearest first, each once and without the start.
-        Edges may lead to entities that do not exist; those are left out, and what lies behind them is found.
+        Follows edges from `start` and returns each entity reached once, nearest first, excluding the start. Missing
+        entities are omitted, but the traversal continues through them.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -1608,7 +1604,7 @@ paths:
       x-themis-sdk: {name: graph_traverse, result: nodes}
       x-themis-errors: [$every, $path, $body, $read, invalid_urn, query_invalid, query_limit, query_stopped, namespace_not_found, collection_not_found, too_many_requests]
       requestBody:
-        description: Where to begin, how far to go, and along which edges.
+        description: The start, depth and edges to follow.
         required: true
         content:
           application/json:
@@ -1619,7 +1615,7 @@ paths:
                 value: {start: airports/JFK, max_depth: 2, edge_type: flights, namespace: flights}
       responses:
         '200':
-          description: What was found.
+          description: The verification result.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/GraphNodes'}
@@ -1632,9 +1628,8 @@ paths:
       tags: [Graphs]
       summary: Find paths between two entities.
       description: |
-        Answers the shortest path from `start` to `target`, or the `k` shortest, the best first; no path meets an entity twice.
-        With `weight` the best is the one whose edges have the least sum of that attribute. Paths through entities that do not
-        exist are left out.
+        Returns the shortest path from `start` to `target`, or the `k` shortest, best first; no path visits an entity twice.
+        With `weight`, paths are ranked by the sum of that edge attribute. Paths through missing entities are omitted.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -1653,7 +1648,7 @@ paths:
                 value: {start: airports/JFK, target: airports/LAX, k: 2, weight: distance, edge_type: routes, namespace: flights}
       responses:
         '200':
-          description: The paths, none if there is no way.
+          description: The paths; empty if there is none.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/GraphPathList'}
@@ -1668,12 +1663,11 @@ paths:
     post:
       operationId: vectorSearch
       tags: [Vectors]
-      summary: Find the entities whose vectors are nearest to one.
+      summary: Find the nearest neighbors of a vector.
       description: |
-        Compares the vector in an attribute of each document with `embedding`, and answers the nearest that meet `filter`, as many as
-        there are up to `k`. What was written before is found; entities without a vector of this length are not. Among very many vectors
-        a few of the nearest may be missed: see `recall`. If there are documents, but none has a vector of this length in `attribute`, the
-        answer is `invalid_body`.
+        Returns up to `k` documents that match `filter` and whose vectors are nearest to `embedding`. The search sees every
+        earlier write, and skips entities without a vector of this dimension. In large collections it is approximate: see
+        `recall`. If documents exist but none has a vector of this dimension in `attribute`, it fails with `invalid_body`.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: entity
@@ -1681,7 +1675,7 @@ paths:
       x-themis-sdk: {name: vector_search, result: results}
       x-themis-errors: [$every, $path, $body, $read, integer_out_of_range, query_limit, query_stopped, namespace_not_found, collection_not_found, too_many_requests]
       requestBody:
-        description: The vector, how many are wanted, and where to look.
+        description: The query vector, the number of results and the search scope.
         required: true
         content:
           application/json:
@@ -1691,7 +1685,7 @@ paths:
                 value: {embedding: [0.1, 0.2, 0.3], k: 5, filter: {lang: de}, collection: articles}
       responses:
         '200':
-          description: The nearest, the first one first.
+          description: The matches, nearest first.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/VectorMatches'}
@@ -1709,10 +1703,10 @@ paths:
       tags: [Series]
       summary: Append points to time series.
       description: |
-        Points come in columns: times, and for each field as many values. A series is made when its first points come, and so is the
-        collection, where it may be. Times may come late and in any order. Of the same series and time the last value of each field
-        counts, so repeating a request changes nothing. If it fails, some of its points may be written. Points older than the retention
-        of the collection are an error; the others are written.
+        Points are sent as columns: times, and one value per time for each field. The first points create the series, and
+        the collection if automatic creation is enabled. Points may arrive late and out of order. The last write per series,
+        time and field wins, so the request is idempotent. After a failure, some points may have been written. Points older
+        than the collection's retention are an error; the others are written.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: batch
@@ -1734,7 +1728,7 @@ paths:
                   series: [{tags: {host: a}, time: [1767225600000, 1767225660000], values: {usage: [12.5, 13.1], cores: [8, 8]}}]
       responses:
         '200':
-          description: All of them are written.
+          description: All points were written.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/PointsAppended'}
@@ -1745,11 +1739,12 @@ paths:
     post:
       operationId: downsamplePoints
       tags: [Series]
-      summary: Keep what points come to by windows of time, in another collection.
+      summary: Downsample points into another collection.
       description: |
-        Appends one point for each series and window to `into`, which is made where it may be. Only whole windows are taken, so
-        repeating it changes nothing but the windows that have got more points since. If it fails, some of the points may be written.
-        A window that begins before the retention of `collection` does not replace what `into` has of it.
+        Appends one point per series and window to `into`, which is created if automatic creation is enabled. Only whole
+        windows are computed, so repeating the request changes only windows that have gained points. After a failure, some
+        points may have been written. A window that starts before the retention of `collection` does not overwrite a value
+        in `into`.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: entity
@@ -1757,7 +1752,7 @@ paths:
       x-themis-sdk: {name: downsample_points, result: points}
       x-themis-errors: [$every, $path, $body, unreadable_points, query_limit, too_many_requests, namespace_not_found, collection_not_found, collection_model_mismatch, not_ready, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full]
       requestBody:
-        description: Which points, which windows, and where they go.
+        description: The source, the windows and the target.
         required: true
         content:
           application/json:
@@ -1768,7 +1763,7 @@ paths:
                 value: {namespace: metrics, collection: cpu, into: cpu_hourly, every: 1h, aggregates: [avg, max]}
       responses:
         '200':
-          description: All of them are written.
+          description: All points were written.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/PointsAppended'}
@@ -1780,10 +1775,10 @@ paths:
     post:
       operationId: queryPoints
       tags: [Series]
-      summary: Read points of time series, or what they come to by windows of time.
+      summary: Read raw or aggregated time-series points.
       description: |
-        Answers the points of all series that have `tags`, as they are, or with `aggregates` one point for each window of `every`. What
-        was written before is found.
+        Returns the points of all series that match `tags`, raw or with `aggregates` per window of `every`. The query sees
+        every earlier write.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: entity
@@ -1791,7 +1786,7 @@ paths:
       x-themis-sdk: {name: query_points, result: series}
       x-themis-errors: [$every, $path, $body, $read, query_limit, namespace_not_found, collection_not_found, collection_model_mismatch, metadata_unavailable, too_many_requests]
       requestBody:
-        description: Which series, which time, and what of it.
+        description: The series, time range and aggregates.
         required: true
         content:
           application/json:
@@ -1802,7 +1797,7 @@ paths:
                 value: {namespace: metrics, collection: cpu, tags: {host: a}, from: '2026-01-01T00:00:00Z', every: 5m, aggregates: [avg]}
       responses:
         '200':
-          description: The series that have points there.
+          description: The series with points in the range.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/PointsFound'}
@@ -1816,9 +1811,10 @@ paths:
       tags: [Agents]
       summary: Append points in InfluxDB's line protocol, version 2.
       description: |
-        Takes what agents like Telegraf send to InfluxDB 2. A measurement is a collection of model timeseries, made by its first points
-        where it may be; the tags of a line are those of its series. Lines that are wrong are left out and reported, the others are
-        written. Errors have what happened in `message` and `error`, too, where such agents look for it.
+        Accepts what agents such as Telegraf send to InfluxDB 2. A measurement is a collection of model timeseries, created
+        on first write if automatic creation is enabled; a line's tags identify its series. Invalid lines are dropped and
+        reported, and the others are written. Errors also carry their detail in `message` and `error`, where such agents
+        expect it.
       x-themis-routing: any
       x-themis-idempotent: false
       x-themis-body-limit: batch
@@ -1827,31 +1823,31 @@ paths:
       parameters:
         - name: bucket
           in: query
-          description: The namespace. A retention policy behind a slash is taken and not used.
+          description: The namespace. A retention policy after a slash is ignored.
           schema: {type: string, default: default}
           example: metrics
         - name: org
           in: query
-          description: Taken and not used.
+          description: Accepted and ignored.
           schema: {type: string}
           example: themis
         - name: orgID
           in: query
-          description: Taken and not used.
+          description: Accepted and ignored.
           schema: {type: string}
           example: themis
         - name: consistency
           in: query
-          description: Taken and not used.
+          description: Accepted and ignored.
           schema: {type: string}
           example: any
         - name: precision
           in: query
-          description: What the times in the lines count, since 1970. Empty is `ns`.
+          description: The unit of the lines' Unix timestamps. Empty means `ns`.
           schema: {type: string, enum: ['', n, ns, u, us, ms, s, m, h], default: ns}
           example: ms
       requestBody:
-        description: Lines, as they are or compressed with gzip, with any Content-Type or none.
+        description: Lines, plain or gzip-compressed, with any Content-Type or none.
         required: true
         content:
           text/plain:
@@ -1879,7 +1875,7 @@ paths:
       tags: [Agents]
       summary: Append points in InfluxDB's line protocol, version 1.
       description: |
-        As writeLines, for agents that speak to InfluxDB 1.
+        Like writeLines, for InfluxDB 1 agents.
       x-themis-routing: any
       x-themis-idempotent: false
       x-themis-body-limit: batch
@@ -1893,31 +1889,31 @@ paths:
           example: metrics
         - name: rp
           in: query
-          description: Taken and not used.
+          description: Accepted and ignored.
           schema: {type: string}
           example: autogen
         - name: consistency
           in: query
-          description: Taken and not used.
+          description: Accepted and ignored.
           schema: {type: string}
           example: any
         - name: u
           in: query
-          description: Taken and not used.
+          description: Accepted and ignored.
           schema: {type: string}
           example: telegraf
         - name: p
           in: query
-          description: Taken and not used.
+          description: Accepted and ignored.
           schema: {type: string}
           example: secret
         - name: precision
           in: query
-          description: What the times in the lines count, since 1970. Empty is `ns`.
+          description: The unit of the lines' Unix timestamps. Empty means `ns`.
           schema: {type: string, enum: ['', n, ns, u, us, ms, s, m, h], default: ns}
           example: ms
       requestBody:
-        description: Lines, as they are or compressed with gzip, with any Content-Type or none.
+        description: Lines, plain or gzip-compressed, with any Content-Type or none.
         required: true
         content:
           text/plain:
@@ -1943,9 +1939,9 @@ paths:
     get:
       operationId: pingInfluxdb
       tags: [Agents]
-      summary: Tell a client of InfluxDB that the node is there.
+      summary: Respond to an InfluxDB client's ping.
       description: |
-        Answers as InfluxDB does, with `X-Influxdb-Version`: the release whose write API is served.
+        Responds like InfluxDB, with `X-Influxdb-Version`: the release whose write API is served.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -1954,27 +1950,27 @@ paths:
       parameters:
         - name: verbose
           in: query
-          description: Whether to answer with a body.
+          description: Whether to return a body.
           schema: {type: boolean, default: false}
           example: true
         - name: wait_for_leader
           in: query
-          description: Taken and not used.
+          description: Accepted and ignored.
           schema: {type: string}
           example: 5s
         - name: u
           in: query
-          description: Taken and not used.
+          description: Accepted and ignored.
           schema: {type: string}
           example: telegraf
         - name: p
           in: query
-          description: Taken and not used.
+          description: Accepted and ignored.
           schema: {type: string}
           example: secret
       responses:
         '200':
-          description: The node is there; with `verbose`.
+          description: The node is up; with `verbose`.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/InfluxdbVersion'}
@@ -1982,13 +1978,13 @@ paths:
                 version:
                   value: {version: 1.8.10}
         '204':
-          description: The node is there.
+          description: The node is up.
   /health:
     get:
       operationId: getInfluxdbHealth
       tags: [Agents]
-      summary: Answer the health check of a client of InfluxDB.
-      description: Says that the node is there, like pingInfluxdb. Load balancers ask getReady.
+      summary: Respond to an InfluxDB client's health check.
+      description: Reports that the node is up, like pingInfluxdb. Load balancers should use getReady.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -1996,7 +1992,7 @@ paths:
       x-themis-errors: [$every]
       responses:
         '200':
-          description: The node is there.
+          description: The node is up.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/InfluxdbHealth'}
@@ -2007,8 +2003,8 @@ paths:
     get:
       operationId: showInfluxdbDatabases
       tags: [Agents]
-      summary: Answer InfluxQL's SHOW DATABASES.
-      description: Lists the namespaces. Any other statement is refused.
+      summary: Run InfluxQL's SHOW DATABASES.
+      description: Lists the namespaces. Any other statement is rejected.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -2022,42 +2018,42 @@ paths:
           example: SHOW DATABASES
         - name: db
           in: query
-          description: Taken and not used.
+          description: Accepted and ignored.
           schema: {type: string}
           example: metrics
         - name: rp
           in: query
-          description: Taken and not used.
+          description: Accepted and ignored.
           schema: {type: string}
           example: autogen
         - name: u
           in: query
-          description: Taken and not used.
+          description: Accepted and ignored.
           schema: {type: string}
           example: telegraf
         - name: p
           in: query
-          description: Taken and not used.
+          description: Accepted and ignored.
           schema: {type: string}
           example: secret
         - name: epoch
           in: query
-          description: Taken and not used.
+          description: Accepted and ignored.
           schema: {type: string}
           example: ms
         - name: params
           in: query
-          description: Taken and not used.
+          description: Accepted and ignored.
           schema: {type: string}
           example: '{}'
         - name: pretty
           in: query
-          description: Taken and not used.
+          description: Accepted and ignored.
           schema: {type: string}
           example: 'true'
         - name: chunked
           in: query
-          description: Taken and not used.
+          description: Accepted and ignored.
           schema: {type: string}
           example: 'false'
       responses:
@@ -2074,7 +2070,8 @@ paths:
       tags: [Agents]
       summary: Run InfluxQL's CREATE DATABASE or SHOW DATABASES.
       description: |
-        `CREATE DATABASE name` creates the namespace unless it exists; agents send it when they start. Any other statement is refused.
+        `CREATE DATABASE name` creates the namespace unless it exists; agents send it at startup. Any other statement is
+        rejected.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -2088,42 +2085,42 @@ paths:
           example: CREATE DATABASE metrics
         - name: db
           in: query
-          description: Taken and not used.
+          description: Accepted and ignored.
           schema: {type: string}
           example: metrics
         - name: rp
           in: query
-          description: Taken and not used.
+          description: Accepted and ignored.
           schema: {type: string}
           example: autogen
         - name: u
           in: query
-          description: Taken and not used.
+          description: Accepted and ignored.
           schema: {type: string}
           example: telegraf
         - name: p
           in: query
-          description: Taken and not used.
+          description: Accepted and ignored.
           schema: {type: string}
           example: secret
         - name: epoch
           in: query
-          description: Taken and not used.
+          description: Accepted and ignored.
           schema: {type: string}
           example: ms
         - name: params
           in: query
-          description: Taken and not used.
+          description: Accepted and ignored.
           schema: {type: string}
           example: '{}'
         - name: pretty
           in: query
-          description: Taken and not used.
+          description: Accepted and ignored.
           schema: {type: string}
           example: 'true'
         - name: chunked
           in: query
-          description: Taken and not used.
+          description: Accepted and ignored.
           schema: {type: string}
           example: 'false'
       requestBody:
@@ -2153,12 +2150,12 @@ paths:
     post:
       operationId: prometheusWrite
       tags: [Agents]
-      summary: Take what Prometheus writes to remote storage.
+      summary: Accept a Prometheus remote write.
       description: |
-        Remote write 1.0, and 2.0 where the Content-Type has `proto=io.prometheus.write.v2.Request`. Each series has its labels as tags,
-        with the name of the metric as `__name__`, and the field `value`. Metadata and exemplars are not kept. Native histograms are not
-        kept either, and make the answer an error; the samples beside them are written. The headers
-        `X-Prometheus-Remote-Write-Samples-Written`, `-Histograms-Written` and `-Exemplars-Written` say what was stored.
+        Remote write 1.0, or 2.0 if the Content-Type has `proto=io.prometheus.write.v2.Request`. Labels become tags, the
+        metric name `__name__`, and the sample the field `value`. Metadata and exemplars are discarded. Native histograms
+        are dropped and cause an error response; the other samples are written. The headers
+        `X-Prometheus-Remote-Write-Samples-Written`, `-Histograms-Written` and `-Exemplars-Written` report what was stored.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: batch
@@ -2167,7 +2164,7 @@ paths:
       parameters:
         - name: namespace
           in: query
-          description: Where the collection is.
+          description: The collection's namespace.
           schema: {type: string, pattern: '^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}$', default: default}
           example: metrics
         - name: collection
@@ -2190,9 +2187,9 @@ paths:
     post:
       operationId: prometheusRead
       tags: [Agents]
-      summary: Answer what Prometheus reads from remote storage.
+      summary: Serve a Prometheus remote read.
       description: |
-        Remote read, with whole samples. Answers the series of a collection that all matchers fit.
+        Remote read with raw samples. Returns the collection's series that satisfy all matchers.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: entity
@@ -2201,7 +2198,7 @@ paths:
       parameters:
         - name: namespace
           in: query
-          description: Where the collection is.
+          description: The collection's namespace.
           schema: {type: string, pattern: '^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}$', default: default}
           example: metrics
         - name: collection
@@ -2231,15 +2228,14 @@ paths:
     post:
       operationId: queryAql
       tags: [Queries]
-      summary: Ask, or change data, in AQL.
+      summary: Run an AQL query.
       description: |
-        Answers the first rows and, where there are more, a cursor. Rows are computed as they are fetched, so the first ones
-        come at once however many there are; with `options.full_count` or a change of data the whole query runs first. A
-        collection is looked for in `namespace`, whatever its model. A query writes in parts of up to 1,000 documents,
-        and a part is atomic in each shard; if it breaks off, the error says in `writes_executed` what was written.
-        A write is conditional on the version of its document that the query has read; after a conflict the query is
-        evaluated again. With an `Idempotency-Key`, a query that writes is carried out once, through whichever node it is
-        repeated; the key belongs to the namespace, the text and the parameters, and not to the options.
+        Returns the first rows, and a cursor if there are more. Rows are computed lazily, so the first arrive at once; with
+        `options.full_count` or writes, the whole query runs first. Collections of any model are resolved in `namespace`. A
+        query writes in batches of up to 1,000 documents, each atomic per shard; after a failure, the error's
+        `writes_executed` counts the documents written. A write is conditional on the document version that the query read,
+        and a conflict re-evaluates the query. With an `Idempotency-Key`, a writing query is executed once, whichever node
+        receives a retry; the key is bound to the namespace, text and parameters, but not the options.
       x-themis-routing: any
       x-themis-idempotent: false
       x-themis-body-limit: query
@@ -2250,7 +2246,7 @@ paths:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/Session'
       requestBody:
-        description: The text, its parameters and its options.
+        description: The query, its bind parameters and its options.
         required: true
         content:
           application/json:
@@ -2296,8 +2292,8 @@ paths:
       tags: [Queries]
       summary: Fetch the next rows of a query.
       description: |
-        Any node takes it, and passes it on to the one that runs the query. A cursor that nobody asks ends after
-        `options.idle_ttl_s` seconds. Asked again for the same rows by `after`, it answers them once more, so a lost answer
+        Any node accepts this and forwards it to the node that runs the query. An idle cursor expires after
+        `options.idle_ttl_s` seconds. Repeating a request with the same `after` returns the same rows, so a lost response
         loses no row.
       x-themis-routing: any
       x-themis-idempotent: true
@@ -2306,7 +2302,7 @@ paths:
       x-themis-sdk: {by_hand: [stream]}
       x-themis-errors: [$every, $path, $body, $query, $read, $replica_read, cursor_not_found]
       requestBody:
-        description: What the caller has.
+        description: The caller's position.
         required: false
         content:
           application/json:
@@ -2336,7 +2332,7 @@ paths:
       operationId: queryClose
       tags: [Queries]
       summary: Close a cursor.
-      description: Ends the query and frees what it holds. Closing one that has ended already is no error.
+      description: Cancels the query and frees its resources. Closing a finished cursor is not an error.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -2355,10 +2351,10 @@ paths:
     post:
       operationId: queryExplain
       tags: [Queries]
-      summary: Ask how a query would be carried out.
+      summary: Explain a query.
       description: |
-        Answers the plan as a tree and as text for people, with the rules that made it. With `options.profile` the query is
-        run (it must not change data) and each step says how many rows it gave and how long it took.
+        Returns the plan as a tree and as text, with the optimizer rules applied. With `options.profile` the query, which
+        must be read-only, is run, and each step reports its rows and time.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: query
@@ -2401,8 +2397,8 @@ paths:
     get:
       operationId: queryRunning
       tags: [Queries]
-      summary: List the queries that run now.
-      description: Those of all nodes that answer; `missing` names the others.
+      summary: List the running queries.
+      description: Covers all responding nodes; `missing` lists the others.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -2429,8 +2425,8 @@ paths:
       tags: [Queries]
       summary: Stop a query.
       description: |
-        Whoever waits for it is answered query_stopped. `stopped` is false if there was no such query any more. A caller that
-        gave its query an id of its own can stop it before it has answered.
+        The query's caller gets query_stopped. `stopped` is false if the query was not running. A caller that supplied its
+        own query id can stop the query before its first response.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -2439,7 +2435,7 @@ paths:
       x-themis-errors: [$every, $path, not_ready, node_unreachable]
       responses:
         '200':
-          description: It does not run any more.
+          description: The query is no longer running.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/QueryStopped'}
@@ -2449,10 +2445,10 @@ paths:
     get:
       operationId: querySlow
       tags: [Queries]
-      summary: List the slowest queries of late.
+      summary: List recent slow queries.
       description: |
-        Of each node that answers those that took longer than `query.slow_s`, the latest first; `missing` names the nodes that
-        did not answer. Each is in the log of its node, too.
+        Queries that took longer than `query.slow_s`, latest first, from all responding nodes; `missing` lists the others.
+        Each is also in its node's log.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -2471,8 +2467,8 @@ paths:
     get:
       operationId: queryLanguage
       tags: [Queries]
-      summary: Ask for the words of the language.
-      description: What an editor needs to highlight, complete and explain, as this server understands it.
+      summary: Describe the query language.
+      description: The data that an editor needs for highlighting, completion and help, for this server's version of AQL.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -2502,10 +2498,10 @@ paths:
     post:
       operationId: createExport
       tags: [Files]
-      summary: Get an address at which the rows of a query are a file.
+      summary: Create a download URL for a query's rows.
       description: |
-        The query begins at once, and what is wrong with it up to its first rows is answered here. One that writes is refused.
-        The address is good for one download from the node that answered, which has to begin within a minute.
+        The query starts at once, and errors before its first rows are returned here. Queries that write are rejected. The
+        URL is valid for one download from the responding node, which must start within a minute.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: query
@@ -2523,7 +2519,7 @@ paths:
                 value: {query: 'FOR name IN @names RETURN {name}', params: {names: [Ann, Bob]}, format: csv, file_name: people.csv}
       responses:
         '201':
-          description: Where the file is.
+          description: The download URL.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/FileExport'}
@@ -2537,11 +2533,11 @@ paths:
     post:
       operationId: exportCollection
       tags: [Files]
-      summary: Get an address at which all of a collection is a file.
+      summary: Create a download URL for a whole collection.
       description: |
-        The file has the rows that `themis export --collection` writes: each document with its `_key`, and each point of a time
-        series. They are read during the download. The address is good for one download from the node that answered, which has
-        to begin within a minute.
+        The file has the rows that `themis export --collection` writes: each document with its `_key`, and each time-series
+        point. They are read during the download. The URL is valid for one download from the responding node, which must
+        start within a minute.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -2558,7 +2554,7 @@ paths:
                 value: {format: csv}
       responses:
         '201':
-          description: Where the file is, and what it does not keep.
+          description: The download URL, and what the file does not preserve.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/CollectionExport'}
@@ -2571,9 +2567,9 @@ paths:
       tags: [Files]
       summary: Download the rows of a query or a collection, once.
       description: |
-        Rows are computed as fast as they are taken, and sent in chunks, which needs HTTP/1.1. If the query fails on the way, the
-        connection is broken off before the last chunk, and the node logs `export.failed`. The bytes of CSV begin when the last
-        row has told which columns there are. HEAD does not use the address up.
+        Rows are streamed with chunked encoding, which needs HTTP/1.1. If the query fails, the connection is aborted before
+        the last chunk and the node logs `export.failed`. CSV output starts only after the last row, when all columns are
+        known. HEAD does not consume the URL.
       x-themis-routing: any
       x-themis-idempotent: false
       x-themis-body-limit: small
@@ -2582,7 +2578,7 @@ paths:
       parameters:
         - name: ticket
           in: path
-          description: The secret part of the address.
+          description: The secret part of the URL.
           required: true
           schema: {type: string, pattern: '^[0-9a-f]{32}$'}
           example: 9e107d9d372bb6826bd81d3542a419d6
@@ -2591,7 +2587,7 @@ paths:
           description: The file.
           headers:
             Content-Disposition:
-              description: That it is to be saved, and under which name.
+              description: Marks the response as an attachment, with its file name.
               required: true
               schema: {type: string}
               example: attachment; filename="people.csv"
@@ -2599,7 +2595,7 @@ paths:
             application/octet-stream:
               schema:
                 type: string
-                description: The rows, in the format that was asked for.
+                description: The rows, in the requested format.
               examples:
                 people:
                   value: |
@@ -2610,9 +2606,9 @@ paths:
     post:
       operationId: createImport
       tags: [Files]
-      summary: Announce a file that is to be imported.
+      summary: Create a file import.
       description: |
-        The answer says in which parts to send it.
+        The response gives the size and number of the parts to upload.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -2643,9 +2639,9 @@ paths:
     get:
       operationId: getImport
       tags: [Files]
-      summary: Tell how far an import is.
+      summary: Get the status of an import.
       description: |
-        With its preview, its questions or what became of its rows, as its state has them.
+        Includes its preview, questions or progress, depending on its state.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -2655,7 +2651,7 @@ paths:
       parameters:
         - name: max_wait_ms
           in: query
-          description: While it is `reading` or `loading`, how many milliseconds to wait for the end of that before answering.
+          description: How many milliseconds to wait for a `reading` or `loading` import to finish.
           schema: {type: integer, format: int32, minimum: 0, maximum: 20000, default: 0}
           example: 1000
       responses:
@@ -2672,7 +2668,7 @@ paths:
       tags: [Files]
       summary: Delete an import and its file.
       description: |
-        What it does is cancelled. Rows that are stored stay.
+        Cancels any work in progress. Stored rows are kept.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -2681,7 +2677,7 @@ paths:
       x-themis-errors: [$every, $path, $import]
       responses:
         '200':
-          description: The import as it was at its end.
+          description: The import's final state.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/FileImport'}
@@ -2694,9 +2690,9 @@ paths:
     post:
       operationId: sendImportPart
       tags: [Files]
-      summary: Send a part of the file of an import.
+      summary: Upload a part of an import's file.
       description: |
-        Parts may be sent in any order, at the same time, and again. Once all are there, the file does not change any more.
+        Parts may be sent in any order, concurrently and repeatedly. Once complete, the file is immutable.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: entity
@@ -2727,10 +2723,10 @@ paths:
     post:
       operationId: previewImport
       tags: [Files]
-      summary: Begin to find out what the file of an import becomes.
+      summary: Start previewing an import.
       description: |
-        All of the file is read, and nothing is written. The import is `reading`, and then `previewed`, `unclear` or `failed`.
-        A preview with other options takes the place of one that is under way.
+        Reads the whole file and writes nothing. The import is `reading`, then `previewed`, `unclear` or `failed`. A preview
+        with different options replaces one in progress.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -2738,7 +2734,7 @@ paths:
       x-themis-sdk: preview_import
       x-themis-errors: [$every, $path, $body, $import, import_conflict]
       requestBody:
-        description: How the file is read.
+        description: The parsing options.
         required: true
         content:
           application/json:
@@ -2761,10 +2757,10 @@ paths:
     post:
       operationId: startImport
       tags: [Files]
-      summary: Begin to store the rows of the file of an import.
+      summary: Start loading the rows of an import.
       description: |
-        The import is `loading`, and then `done`, `unclear` (nothing was written) or `failed`. It is no transaction. The same request
-        again changes nothing while it is `loading` or `done`; after a failure it stores what is missing.
+        The import is `loading`, then `done`, `unclear` (nothing was written) or `failed`. It is not a transaction.
+        Repeating the request has no effect while it is `loading` or `done`; after a failure it stores the missing rows.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -2772,7 +2768,7 @@ paths:
       x-themis-sdk: start_import
       x-themis-errors: [$every, $path, $body, $import, import_conflict]
       requestBody:
-        description: Where to, and how the file is read.
+        description: The target collection and parsing options.
         required: true
         content:
           application/json:
@@ -2795,9 +2791,9 @@ paths:
     post:
       operationId: cancelImport
       tags: [Files]
-      summary: Stop what an import does.
+      summary: Cancel an import's work in progress.
       description: |
-        Rows that are stored stay, which may be a few thousand more than are counted. The file stays, too.
+        The file and the stored rows are kept; there may be a few thousand more rows than were counted.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -2819,9 +2815,9 @@ paths:
     get:
       operationId: listImportRejects
       tags: [Files]
-      summary: List the rows that an import has not stored.
+      summary: List the rejected rows of an import.
       description: |
-        Those of its latest start or, after a preview, the faulty ones; the first 100,000, or 32 MiB of them.
+        The rows rejected by the latest load, or found invalid by a preview; at most 100,000 rows or 32 MiB.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -2846,12 +2842,11 @@ paths:
       tags: [Cluster]
       summary: Read the topology, or wait for a newer one.
       description: |
-        Nodes, shards and the token table, under an epoch that grows by one at every change. Leaders and the health of nodes
-        move without a new epoch: they change the ETag alone. With `after_epoch` and `wait_ms` the request waits for an epoch
-        greater than that, and is answered 304 if none came. Of two answers of the same epoch that name different leaders of
-        a shard, the one with the greater `leader_term` is right. To find the shard of a
-        uuid, hash its 36 lower-case characters by XXH64 (seed 0), and take the first token that is not below the hash,
-        unsigned; past the last token the first one follows. spec/vectors/ has examples.
+        Returns nodes, shards and the token table, with an epoch that increments on every change. Leader and health changes
+        alter only the ETag. With `after_epoch` and `wait_ms` the request long-polls for a greater epoch, and returns 304 if
+        none arrives. If two responses with the same epoch name different leaders for a shard, the greater `leader_term`
+        wins. To find a uuid's shard, hash its 36 lower-case characters with XXH64 (seed 0) and take the first token greater
+        than or equal to the hash, unsigned, wrapping around after the last. spec/vectors/ has examples.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -2861,19 +2856,19 @@ paths:
       parameters:
         - name: after_epoch
           in: query
-          description: Answer only a topology with a greater epoch than this.
+          description: Return only a topology with a greater epoch.
           required: false
           schema: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991}
           example: 41
         - name: wait_ms
           in: query
-          description: How long to wait for it, in milliseconds. 0 answers at once.
+          description: How long to wait for it, in milliseconds. 0 returns at once.
           required: false
           schema: {type: integer, format: int32, minimum: 0, maximum: 60000, default: 0}
           example: 30000
         - name: If-None-Match
           in: header
-          description: An ETag of an earlier answer; 304 if the topology, leaders and health included, is still that one.
+          description: An ETag from an earlier response; 304 if the topology, including leaders and health, is unchanged.
           required: false
           schema: {type: string, minLength: 1, maxLength: 8192}
           example: '"42-9f3c01d2"'
@@ -2935,12 +2930,12 @@ paths:
     get:
       operationId: getVersion
       tags: [Cluster]
-      summary: Ask what the server is and can do.
+      summary: Get the server's version and features.
       description: |
-        The version of the server, of this API, and the features it has. An SDK asks for a feature, never for a version.
-        `consistency`: reads other than strong ones are answered by followers too; `sessions`: Themis-Session is answered
-        and kept; `cluster`: the operations on nodes, shards and join tokens are there; `query`: so is AQL; `names`: entities may
-        be called by names, which waits until all nodes of a cluster have been upgraded.
+        Returns the server version, API version and features. SDKs should test for features, never for versions.
+        `consistency`: followers serve bounded and eventual reads; `sessions`: Themis-Session is supported; `cluster`: node,
+        shard and join token operations; `query`: AQL; `names`: named keys, enabled once all nodes of a cluster are
+        upgraded.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -2963,8 +2958,8 @@ paths:
     get:
       operationId: getLive
       tags: [Cluster]
-      summary: Ask whether the process is alive.
-      description: Answers as long as the event loop turns. Restart the process if it does not; do not ask it for readiness.
+      summary: Check whether the process is alive.
+      description: Succeeds while the event loop runs. Restart the process if it fails; do not use it as a readiness check.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -2983,7 +2978,7 @@ paths:
     get:
       operationId: getReady
       tags: [Cluster]
-      summary: Ask whether the node takes requests.
+      summary: Check whether the node accepts requests.
       description: |
         503 not_ready while it replays its log or has no metadata yet, and 503 shutting_down while it drains. Meant for load
         balancers and for scripts that wait for a start.
@@ -3057,11 +3052,11 @@ paths:
     get:
       operationId: adminTopology
       tags: [Administration]
-      summary: Read the shards as an operator sees them.
+      summary: List the shards for administration.
       description: |
-        For each shard its primary, its replicas, its health, its share of the ring and how many keys it has. The answer is
-        an object with the list in it, so that members can be added. Nodes that are down are named in `unreachable`; where
-        nobody could count the keys of a shard, `key_count_known` is false.
+        Returns each shard's primary, replicas, health, token ranges and key count. The list is wrapped in an object so that
+        members can be added. `unreachable` lists the nodes that are down; `key_count_known` is false if a shard's keys
+        could not be counted.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -3091,10 +3086,10 @@ paths:
     get:
       operationId: adminMetrics
       tags: [Administration]
-      summary: Read the figures of this node for a dashboard.
+      summary: Get a node's metrics for a dashboard.
       description: |
-        The last minutes as short series, and totals since the start, of one node: the one that answers, or the one that
-        `node_id` names, which is then asked. For monitoring use /metrics.
+        Returns short series for the last minutes and totals since startup, for the responding node or the one in `node_id`.
+        For monitoring use /metrics.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -3104,25 +3099,25 @@ paths:
       parameters:
         - name: node_id
           in: query
-          description: The node whose figures are wanted. Without it, the one that answers.
+          description: 'The node to report on. Default: the responding node.'
           required: false
           schema: {$ref: '#/components/schemas/NodeId'}
           example: node-2
         - name: span
           in: query
-          description: Adds `history`, of so many minutes, hours or days (`15m`, `6h`, `7d`). No more than seven days are kept.
+          description: Adds `history` for this many minutes, hours or days (`15m`, `6h`, `7d`). At most seven days are retained.
           required: false
           schema: {type: string, pattern: '^[1-9][0-9]{0,4}[mhd]$'}
           example: 6h
         - name: nodes
           in: query
-          description: With `all`, `history` is that of all nodes; of 15 minutes, unless `span` says otherwise.
+          description: With `all`, `history` covers all nodes, for `span` or else 15 minutes.
           required: false
           schema: {type: string, pattern: '^all$'}
           example: all
       responses:
         '200':
-          description: The figures.
+          description: The metrics.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/AdminMetrics'}
@@ -3147,10 +3142,11 @@ paths:
     get:
       operationId: adminHistory
       tags: [Administration]
-      summary: Read what all nodes have done in the last minutes, hours or days.
+      summary: Get the metrics history of all nodes.
       description: |
-        For charts without Prometheus. Each node keeps its own figures, every 5 seconds for 15 minutes, every minute for 6 hours and every 10
-        minutes for 7 days, also over a restart. The node that answers collects those of the others; who does not answer soon is in `missing`.
+        For charts without Prometheus. Each node retains its own metrics across restarts: every 5 seconds for 15 minutes,
+        every minute for 6 hours and every 10 minutes for 7 days. The responding node collects the others'; `missing` lists
+        those that do not respond in time.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -3160,13 +3156,13 @@ paths:
       parameters:
         - name: minutes
           in: query
-          description: How far to look back. The rows are the finest that reach so far.
+          description: How far to look back. The finest resolution that covers the span is used.
           required: false
           schema: {type: integer, format: int32, minimum: 1, maximum: 10080, default: 15}
           example: 360
       responses:
         '200':
-          description: The figures.
+          description: The metrics.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/AdminHistory'}
@@ -3183,10 +3179,10 @@ paths:
     get:
       operationId: adminStatus
       tags: [Administration]
-      summary: Read how the cluster is.
+      summary: Get the cluster status.
       description: |
-        One look at everything: how many nodes and shards there are and are well, whether the metadata can be changed, and in
-        `findings` what an operator should look at, the gravest first. An empty list means that all is well.
+        A summary of node and shard health and metadata availability. `findings` lists problems, most severe first, and is
+        empty if there are none.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -3195,7 +3191,7 @@ paths:
       x-themis-errors: [$every, not_ready]
       responses:
         '200':
-          description: The state of the cluster as the answering node knows it.
+          description: The cluster status, as seen by the responding node.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/ClusterStatus'}
@@ -3227,8 +3223,8 @@ paths:
       tags: [Administration]
       summary: List the nodes.
       description: |
-        Each node with its place, its health as the cluster sees it, how many replicas it holds and leads, and its disk. All
-        nodes are asked at once; one that does not answer has `reachable: false` and keeps what it last reported.
+        Returns each node's location, health, replica and leader counts, and disk. All nodes are queried concurrently; one
+        that does not respond has `reachable: false` and its last reported values.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -3281,8 +3277,7 @@ paths:
       tags: [Administration]
       summary: Describe a node.
       description: |
-        What adminNodes says of the node, and what the node says of itself: its uptime, its connections to the others and
-        each of its replicas. Of a node that does not answer, only the former.
+        Returns the node's adminNodes entry and, if it responds, its own report: uptime, peer connections and replicas.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -3323,10 +3318,10 @@ paths:
       tags: [Administration]
       summary: Remove a node from the cluster.
       description: |
-        The node is taken out of the topology and refused by all others from then on, for good: to come back, it must join
-        anew with an empty data directory. Without `force=true` only a drained node is removed. With it, its replicas are
-        given up and made anew elsewhere. Use it for a node that will never come back. A node that has the only voter of a
-        shard is not removed even so. Repeating it answers node_not_found.
+        Removes the node from the topology permanently: the others reject it, and it can rejoin only with an empty data
+        directory. Without `force=true` the node must be drained. With it, its replicas are abandoned and rebuilt elsewhere;
+        use that for a permanently lost node. A node with a shard's only voter is never removed. Repeating the request
+        returns node_not_found.
       x-themis-routing: leader
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -3355,11 +3350,11 @@ paths:
     post:
       operationId: adminDrainNode
       tags: [Administration]
-      summary: Move everything off a node.
+      summary: Drain a node.
       description: |
-        The node becomes `leaving`: it gives up its leaders, its replicas are made anew on other nodes, one at a time for each
-        shard, and then taken from it. It serves meanwhile. The answer comes at once; the node is drained when `replicas` of
-        adminNode are all 0. Repeating it does nothing more.
+        The node becomes `leaving`: it transfers its leaderships, and its replicas are rebuilt on other nodes, one at a time
+        per shard, and then removed. It keeps serving meanwhile. The request is idempotent and returns at once; the node is
+        drained when all `replicas` counts of adminNode are 0.
       x-themis-routing: leader
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -3381,10 +3376,10 @@ paths:
     post:
       operationId: adminUndrainNode
       tags: [Administration]
-      summary: Let a node that is leaving stay.
+      summary: Cancel the draining of a node.
       description: |
-        The node is `up` again and keeps what it still has; what has moved away comes back as balance asks for it. Repeating
-        it does nothing more.
+        The node is `up` again and keeps its remaining replicas; rebalancing may move others back. The request is
+        idempotent.
       x-themis-routing: leader
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -3406,8 +3401,8 @@ paths:
       tags: [Administration]
       summary: List the shards with their replicas.
       description: |
-        Each shard with its leader, and each of its replicas with how far it is. Only a leader knows how far the others are:
-        where none answered, `match` and `lag_entries` are missing, and the nodes that did not answer are named.
+        Returns each shard's leader and the progress of its replicas. Only the leader knows that progress: if it does not
+        respond, `match` and `lag_entries` are missing. Unresponsive nodes are listed.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -3444,8 +3439,8 @@ paths:
       tags: [Administration]
       summary: Describe a shard.
       description: |
-        What adminShards says of it; only the nodes that hold a replica are asked. After a change of replicas it is complete
-        when `settled` is true.
+        Returns the shard's adminShards entry, querying only the nodes with a replica. A replica change is complete when
+        `settled` is true.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -3466,11 +3461,11 @@ paths:
     post:
       operationId: adminTransferLeader
       tags: [Administration]
-      summary: Move the leader of a shard.
+      summary: Transfer the leadership of a shard.
       description: |
-        To the node that `target` names, or to the voter that is furthest if it is left out. The leader brings it up to date, then
-        lets it be elected; writes wait for a moment, none fails. Answered when the new leader leads. If it leads already,
-        nothing is done. The cluster balances leaders by itself and may move this one again.
+        Transfers it to `target`, or by default to the most current voter. The leader brings that node up to date and
+        triggers its election; writes pause briefly and none fails. Returns once the target leads, at once if it already
+        does. Automatic balancing may move the leader again.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -3478,7 +3473,7 @@ paths:
       x-themis-sdk: admin_transfer_leader
       x-themis-errors: [$every, $path, $body, not_ready, shard_not_found, node_not_found, transfer_refused, no_leader, node_unreachable, stale_epoch, outcome_unknown]
       requestBody:
-        description: To which node.
+        description: The target node.
         required: true
         content:
           application/json:
@@ -3507,10 +3502,10 @@ paths:
       tags: [Administration]
       summary: Move a replica of a shard to another node.
       description: |
-        The topology names the new place at once; then the shard makes it real: a learner catches up on `target`, both
-        change places in one step (joint consensus), and the replica on `source` is removed. Without `target` the cluster
-        chooses the place. Complete when `settled` of adminShard is true. Where `target` has the
-        replica already in place of `source`, nothing is done. Refused while the shard has no leader, unless `force` is true.
+        The topology records the new placement at once, and the shard then applies it: a learner catches up on `target`, the
+        two swap roles in one step (joint consensus), and the replica on `source` is removed. Without `target` the cluster
+        chooses a node. The move is complete when `settled` of adminShard is true. It has no effect if `target` has already
+        replaced `source`, and is rejected for a leaderless shard unless `force` is true.
       x-themis-routing: leader
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -3518,7 +3513,7 @@ paths:
       x-themis-sdk: admin_replace_replica
       x-themis-errors: [$every, $path, $body, $topology_write, shard_not_found, node_not_found, placement_refused]
       requestBody:
-        description: From which node, and to which.
+        description: The source and target nodes.
         required: true
         content:
           application/json:
@@ -3528,7 +3523,7 @@ paths:
                 value: {source: node-3, target: node-4}
       responses:
         '200':
-          description: The topology has the new place.
+          description: The topology has the new placement.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/ShardChanged'}
@@ -3545,11 +3540,11 @@ paths:
     put:
       operationId: adminSetReplicas
       tags: [Administration]
-      summary: Set how many replicas each shard shall have.
+      summary: Set the replication factor.
       description: |
-        The cluster adds or removes replicas until each shard has so many that vote, as far as there are nodes. An odd number
-        is best: four replicas survive no more losses than three. Answered at once; `unsettled` of adminStatus names the
-        shards still on their way.
+        The cluster adds or removes replicas until each shard has this many voters, limited by the number of nodes. Prefer
+        odd numbers: four replicas tolerate no more failures than three. Returns at once; `unsettled` of adminStatus lists
+        the shards still changing.
       x-themis-routing: leader
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -3557,7 +3552,7 @@ paths:
       x-themis-sdk: admin_set_replicas
       x-themis-errors: [$every, $body, $topology_write]
       requestBody:
-        description: How many.
+        description: The replication factor.
         required: true
         content:
           application/json:
@@ -3567,7 +3562,7 @@ paths:
                 value: {replicas: 3}
       responses:
         '200':
-          description: The number is set.
+          description: The replication factor was set.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/ReplicasSet'}
@@ -3579,7 +3574,7 @@ paths:
       operationId: adminJoinTokens
       tags: [Administration]
       summary: List the join tokens.
-      description: Those that have neither expired nor been revoked, by the time they were made. The tokens themselves are not kept.
+      description: Lists the valid tokens by creation time. Their secrets are not stored.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -3603,11 +3598,10 @@ paths:
     post:
       operationId: adminCreateJoinToken
       tags: [Administration]
-      summary: Make a join token.
+      summary: Create a join token.
       description: |
-        A node that shows it may join the cluster, until it expires or is revoked. The answer is the only time that the token
-        is seen: the cluster keeps a hash of it. Hand it to `themis-server start --join`, by a file.
-        Repeating it makes another one.
+        Nodes can join with the token until it expires or is revoked. It is returned only once: the cluster stores its hash.
+        Pass it to `themis-server start --join` in a file. Repeating the request creates another token.
       x-themis-routing: leader
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -3615,7 +3609,7 @@ paths:
       x-themis-sdk: admin_create_join_token
       x-themis-errors: [$every, $body, $topology_write]
       requestBody:
-        description: How long it is good, and what it is for.
+        description: Its lifetime and description.
         required: true
         content:
           application/json:
@@ -3644,7 +3638,7 @@ paths:
       operationId: adminRevokeJoinToken
       tags: [Administration]
       summary: Revoke a join token.
-      description: No node joins with it any more. Nodes that joined with it stay. Repeating it answers join_token_not_found.
+      description: No further node can join with it; existing members are unaffected. Repeating the request returns join_token_not_found.
       x-themis-routing: leader
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -3669,7 +3663,7 @@ components:
       description: |
         The URN of the entity, percent-encoded as one path segment (`urn%3Athemis%3A...`). Bare colons are understood too,
         but many URL libraries take a path that begins with `urn:` for an absolute URL. The scheme, `themis` and the uuid
-        may have any case and are normalised to lower case; model, namespace and collection are case-sensitive.
+        may have any case and are normalized to lower case; model, namespace and collection are case-sensitive.
       required: true
       schema: {$ref: '#/components/schemas/Urn'}
       example: urn:themis:document:default:airports:0e3a1c4b-6d1f-5c8e-9b57-2f4d8a1b7c60
@@ -3712,8 +3706,9 @@ components:
       name: key
       in: path
       description: |
-        The name of the entity, percent-encoded, or its uuid. A name is text of 1 to 254 bytes in UTF-8 (normalised to NFC) without `/` and control characters, neither `.` nor `..`; text of 34 to 38 hex digits and hyphens that is no uuid
-        is refused, for it was meant to be one.
+        The entity's percent-encoded name, or its uuid. A name has 1 to 254 bytes of UTF-8 (normalized to NFC), has no `/`
+        or control characters, and is neither `.` nor `..`. A string of 34 to 38 hex digits and hyphens that is not a uuid
+        is rejected as a mistyped one.
       required: true
       schema: {type: string, minLength: 1, maxLength: 254}
       example: EWR
@@ -3721,16 +3716,16 @@ components:
       name: name
       in: query
       description: |
-        The name whose uuid the URN ends with; it stays with the entity. A name's uuid is UUID v5 (RFC 9562) in the namespace
-        e58623f6-ef55-5617-8b3c-41fc1b746e35 of the JSON array that has the name as its one string, without blanks.
-        spec/vectors has examples. Without it, an entity keeps the name that it has.
+        The name that maps to the URN's uuid; it is stored with the entity. A name's uuid is the UUID v5 (RFC 9562), in the
+        namespace e58623f6-ef55-5617-8b3c-41fc1b746e35, of a JSON array holding only the name, without whitespace.
+        spec/vectors has examples. If omitted, the entity keeps its name.
       required: false
       schema: {type: string, minLength: 1, maxLength: 254}
       example: EWR
     ModelOfNew:
       name: model
       in: query
-      description: The model of the collection, if this makes it.
+      description: The model of the collection, if this request creates it.
       required: false
       schema: {type: string, enum: [relational, document, graph, vector, timeseries], default: document}
       example: document
@@ -3738,9 +3733,9 @@ components:
       name: consistency
       in: query
       description: |
-        How fresh the answer must be. `strong`: it reflects every write acknowledged before the request began. `bounded`:
-        from any replica that can prove to be at most `max_lag_ms` behind. `eventual`: from any replica. A read with a
-        `Themis-Session` also reflects what the session has seen, at each level.
+        The read consistency level. `strong`: reflects every write acknowledged before the request began. `bounded`: from
+        any replica that is provably at most `max_lag_ms` behind. `eventual`: from any replica. At every level, a read with
+        `Themis-Session` also reflects what the session has seen.
       required: false
       schema: {type: string, enum: [strong, bounded, eventual], default: strong}
       example: strong
@@ -3748,8 +3743,8 @@ components:
       name: max_lag_ms
       in: query
       description: |
-        With `consistency=bounded`, how far behind the leader the answering replica may be, in milliseconds; without it,
-        5000. 0 leaves the leader alone. Other levels have no use for it.
+        With `consistency=bounded`, the maximum lag of the serving replica in milliseconds (default 5000). With 0 only the
+        leader qualifies. Other levels do not use it.
       required: false
       schema: {type: integer, format: int64, minimum: 0, maximum: 3600000}
       example: 500
@@ -3757,11 +3752,10 @@ components:
       name: Themis-Session
       in: header
       description: |
-        What the caller has seen: `shard_id:version`, separated by commas, merged from the answers it had (the greatest
-        version of each shard). The replica that answers has applied these versions, or the read waits a little, or goes to
-        another replica. Send what you know of the shards that the request reaches, or all you know; shards that the
-        request does not reach, or that the topology does not have any more, are ignored. The header may be repeated where
-        one line would grow beyond the limit of a header. Writes ignore it.
+        The caller's session: comma-separated `shard_id:version` pairs, with the greatest version per shard from earlier
+        responses. The read waits briefly or moves to another replica until these versions are applied. Send the relevant
+        shards or all; shards that the request does not touch, or that no longer exist, are ignored. The header may be
+        repeated to stay within the header size limit. Writes ignore it.
       required: false
       schema:
         type: string
@@ -3800,7 +3794,7 @@ components:
     ShardId:
       name: shard_id
       in: path
-      description: The id of the shard. `metadata` stands for the Raft group that keeps the metadata, where it is embedded.
+      description: The id of the shard. `metadata` is the Raft group of embedded metadata.
       required: true
       schema: {$ref: '#/components/schemas/ShardId'}
       example: shard_001
@@ -3814,14 +3808,14 @@ components:
     Limit:
       name: limit
       in: query
-      description: How many items a page has at most. A page may have fewer; only a missing cursor says that it is the last.
+      description: The maximum number of items per page. A page may have fewer; only a missing cursor marks the last page.
       required: false
       schema: {type: integer, format: int32, minimum: 1, maximum: 1000, default: 100}
       example: 2
     Cursor:
       name: cursor
       in: query
-      description: The cursor of the page before, as received. It is opaque, and good for the same listing only.
+      description: The previous page's cursor, as received. It is opaque, and valid only for the same listing.
       required: false
       schema: {type: string, minLength: 1, maxLength: 1024, pattern: '^[A-Za-z0-9_=-]+$'}
       example: eyJrIjoiMGUzYTFjNGIifQ
@@ -3829,9 +3823,9 @@ components:
       name: If-Match
       in: header
       description: |
-        Carry the write out only if the entity has one of these versions: quoted, separated by commas. `*` asks only that it
-        exists. Otherwise the answer is 412 with the current version. A tag that could never match, since it is weak (`W/"..."`)
-        or was changed on the way (`"5-gzip"`), is refused, so that nobody reads and tries again for ever.
+        Apply the write only if the entity has one of these quoted, comma-separated versions; `*` requires only that it
+        exists. Otherwise the response is 412 with the current version. A tag that can never match, because it is weak
+        (`W/"..."`) or was altered in transit (`"5-gzip"`), is rejected to prevent endless retry loops.
       required: false
       schema:
         type: string
@@ -3843,8 +3837,8 @@ components:
       name: If-Match
       in: header
       description: |
-        Answer the document only if it has one of these versions: quoted, separated by commas. Otherwise the answer is 412 with
-        the current version; tags that are weak or no version never match.
+        Return the document only if it has one of these quoted, comma-separated versions. Otherwise the response is 412 with
+        the current version. Weak tags and non-versions never match.
       required: false
       schema: {type: string, minLength: 1, maxLength: 8192}
       example: '"347839217664000"'
@@ -3852,8 +3846,8 @@ components:
       name: If-None-Match
       in: header
       description: |
-        `*`: carry the write out only if there is no entity yet. Nothing else is accepted on a write, and not both this
-        and If-Match.
+        `*`: apply the write only if the entity does not exist. Writes accept no other value, and not together with
+        If-Match.
       required: false
       schema: {type: string, const: '*'}
       example: '*'
@@ -3861,9 +3855,9 @@ components:
       name: If-None-Match
       in: header
       description: |
-        The versions you have: quoted, separated by commas, `W/` before one is ignored. If the entity still has one of them,
-        or exists at all for `*`, the answer is 304 without a body. A tag that is no version (a proxy that compresses makes
-        `"5-gzip"` of `"5"`) matches none.
+        The quoted, comma-separated versions that you have; a `W/` prefix is ignored. If the entity has one of them, or
+        exists for `*`, the response is 304 without a body. A tag that is not a version (a compressing proxy turns `"5"`
+        into `"5-gzip"`) never matches.
       required: false
       schema: {type: string, minLength: 1, maxLength: 8192}
       example: '"347839217664000"'
@@ -3871,11 +3865,10 @@ components:
       name: Idempotency-Key
       in: header
       description: |
-        A name for this write, unique to it: 1 to 255 visible ASCII characters, best a random UUID. A second request with the
-        same key and the same content is not carried out again, but answered as the first one was, with
-        `Idempotency-Replayed: true`; a failed condition too. The same key with other content is answered
-        idempotency_key_reused, which is certain to be noticed only for an entity of the same shard and collection: never
-        use a key for two things. Keys are kept for a day by default.
+        A unique key for this write: 1 to 255 visible ASCII characters, preferably a random UUID. A retry with the same key
+        and content is not executed again; it gets the first response, including a failed condition, with
+        `Idempotency-Replayed: true`. The same key with other content fails with idempotency_key_reused, but detection is
+        guaranteed only within one shard and collection, so never reuse a key. Keys are retained for a day by default.
       required: false
       schema: {type: string, minLength: 1, maxLength: 255, pattern: '^[!-~]+$'}
       example: 5f2c1d0e-8f6b-4d0b-9a57-3a1e6f1c2b3d
@@ -3883,8 +3876,8 @@ components:
       name: X-Request-Id
       in: header
       description: |
-        An id of the caller's for this request, to be found in logs and in the answer: 1 to 128 letters, digits, `.`, `_` and
-        `-`. An id that is missing or of another form is replaced by one of the server's; it is never an error.
+        A caller-chosen request id, which is logged and echoed: 1 to 128 letters, digits, `.`, `_` and `-`. The server
+        replaces a missing or invalid id without an error.
       required: false
       schema: {type: string}
       example: req-7f3a9c
@@ -3896,35 +3889,34 @@ components:
       schema: {type: string, pattern: '^"[1-9][0-9]{0,15}"$'}
       example: '"347839217664000"'
     TopologyETag:
-      description: Changes with the epoch and with the leaders, which move without a new epoch. Opaque.
+      description: An opaque tag that changes with the epoch and with leader changes, which do not increment the epoch.
       required: true
       schema: {type: string, pattern: '^"[!#-~]{1,64}"$'}
       example: '"42-9f3c01d2"'
     Cache-Control:
       description: |
-        How long a cache may keep the answer. Documents: `private, no-cache` (keep it, but ask each time), or
-        `private, max-age=N` where the collection's option `cache_max_age_s` is N. Errors, and whatever else is of its moment:
-        `no-store`.
+        The caching policy. Documents: `private, no-cache` (always revalidate), or `private, max-age=N` if the collection's
+        `cache_max_age_s` is N. Errors and other transient responses: `no-store`.
       required: true
       schema: {type: string}
       example: private, no-cache
     Themis-Node:
       description: |
-        The id of the node whose replica answered, which is not the one that was asked if the request was forwarded: if
-        `Themis-Role` is leader, ask that node for this shard from now on. For an answer of several shards, the node that
-        put it together.
+        The id of the node whose replica served the request, which differs from the receiving node if it was forwarded. If
+        `Themis-Role` is leader, send this shard's requests there from now on. For a multi-shard response, the node that
+        assembled it.
       required: false
       schema: {type: string, minLength: 1, maxLength: 63}
       example: node-1
     Themis-Role:
-      description: 'The role of the replica that answered: leader, follower or learner. For an answer of several shards, the weakest.'
+      description: 'The role of the serving replica: leader, follower or learner. For a multi-shard response, the weakest.'
       required: false
       schema: {type: string, enum: [leader, follower, learner]}
       example: leader
     Themis-Lag-Ms:
       description: |
-        How far behind the leader the replica may be, in milliseconds; 0 from a leader. For several shards, the largest.
-        Missing where it is not known, which only an eventual read allows.
+        The replica's maximum lag behind the leader in milliseconds; 0 from a leader, and the largest for several shards.
+        Missing if unknown, which only an eventual read allows.
       required: false
       schema: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991}
       example: 0
@@ -3934,14 +3926,14 @@ components:
       example: EWR
     Themis-Session:
       description: |
-        Up to which version the answer has seen the shards that it touched: `shard_id:version`, separated by commas. On a
-        write, the version that it gave. Keep the greatest version of each shard, and send it with your reads. An answer
-        that touched more than 256 shards has none.
+        The versions of the shards that the response touched, as comma-separated `shard_id:version` pairs; for a write, the
+        version written. Keep the greatest version per shard and send it with your reads. Omitted if more than 256 shards
+        were touched.
       required: false
       schema: {type: string, minLength: 1, maxLength: 32768, pattern: '^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}:[1-9][0-9]{0,15}(,[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}:[1-9][0-9]{0,15})*$'}
       example: shard_001:347839217664000
     Idempotency-Replayed:
-      description: Present, and true, when the answer is that of an earlier request with the same Idempotency-Key.
+      description: Present and true if the response replays an earlier request with the same Idempotency-Key.
       required: false
       schema: {type: string, const: 'true'}
       example: 'true'
@@ -3951,24 +3943,24 @@ components:
       schema: {type: string, minLength: 1, maxLength: 128}
       example: req-7f3a9c
     Themis-Topology-Epoch:
-      description: The epoch of the answering node's topology. If it is greater than yours, refresh.
+      description: The epoch of the responding node's topology. If it is greater than yours, refresh.
       required: true
       schema: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991}
       example: 42
     Themis-Error:
       description: |
-        The code of the problem, as in the body. It is all that an answer to HEAD says of an error beside its status, as
-        that has no body (RFC 9110, section 9.3.2).
+        The error code, as in the body. For HEAD, which has no body (RFC 9110, section 9.3.2), it is the only detail besides
+        the status.
       required: true
       schema: {type: string, pattern: '^[a-z][a-z0-9_]{0,63}$'}
       example: no_leader
     Retry-After:
-      description: After how many seconds to try again.
+      description: The number of seconds to wait before retrying.
       required: false
       schema: {type: integer, format: int32, minimum: 0, maximum: 86400}
       example: 1
     Allow:
-      description: The methods that the path has.
+      description: The methods that the path supports.
       required: false
       schema: {type: string}
       example: GET, HEAD, PUT, PATCH, DELETE
@@ -4063,7 +4055,7 @@ components:
     UrnText:
       type: string
       description: |
-        A URN as the caller wrote it. Inside a batch a wrong one does not refuse the batch, but its item; it is echoed as sent.
+        A URN as the caller sent it. In a batch, an invalid one fails only its item, and is echoed as sent.
     Name:
       type: string
       description: The name of a namespace or a collection. Case-sensitive.
@@ -4108,7 +4100,7 @@ components:
       maximum: 9007199254740991
     Token:
       type: string
-      description: A place on the ring, an unsigned 64-bit number as 16 lower-case hex digits.
+      description: 'A position on the ring: an unsigned 64-bit number as 16 lower-case hex digits.'
       pattern: '^[0-9a-f]{16}$'
     Model:
       type: string
@@ -4130,7 +4122,7 @@ components:
       additionalProperties: {}
     Figures:
       type: object
-      description: Figures by name, the unit last in the name. Names may be added at any time.
+      description: Metrics by name, with the unit as the name's suffix. Names may be added at any time.
       additionalProperties: {}
 
     WriteResult:
@@ -4139,7 +4131,7 @@ components:
       required: [urn, version]
       properties:
         urn:
-          description: The URN, normalised.
+          description: The URN, normalized.
           $ref: '#/components/schemas/Urn'
         version:
           description: The version that this write gave to the entity.
@@ -4153,7 +4145,7 @@ components:
       properties:
         urns:
           type: array
-          description: The entities to read. A URN may occur twice; it is then answered twice.
+          description: The entities to read. A repeated URN is returned repeatedly.
           maxItems: 10000
           items: {$ref: '#/components/schemas/UrnText'}
     BatchPutRequest:
@@ -4180,7 +4172,7 @@ components:
           description: Its document.
           $ref: '#/components/schemas/Document'
         name:
-          description: The name whose uuid the URN ends with; it stays with the entity.
+          description: The name that maps to the URN's uuid; it is stored with the entity.
           $ref: '#/components/schemas/EntityNameText'
         if_match:
           description: The version that the entity must have; 0 if it must not exist.
@@ -4223,12 +4215,12 @@ components:
           $ref: '#/components/schemas/ExpectedVersion'
     BatchResponse:
       type: object
-      description: The answer to a batch, one item for each of the request.
+      description: The response to a batch, with one item per request item.
       required: [items]
       properties:
         items:
           type: array
-          description: The outcomes, in the order asked.
+          description: The outcomes, in request order.
           items: {$ref: '#/components/schemas/BatchItem'}
     BatchItem:
       type: object
@@ -4236,7 +4228,7 @@ components:
       required: [urn]
       properties:
         urn:
-          description: The URN, normalised; as it was sent if it is not a URN.
+          description: The URN, normalized; as it was sent if it is not a URN.
           $ref: '#/components/schemas/UrnText'
         version:
           description: The version that was read or written.
@@ -4261,8 +4253,8 @@ components:
         code: {type: string, description: The stable code., pattern: '^[a-z][a-z0-9_]*$'}
         status: {type: integer, format: int32, description: The HTTP status this failure has on its own., minimum: 400, maximum: 599}
         title: {type: string, description: The short name of the code.}
-        detail: {type: string, description: What happened this time.}
-        retryable: {type: boolean, description: Whether the item may be sent again as it is.}
+        detail: {type: string, description: The details of this occurrence.}
+        retryable: {type: boolean, description: Whether the item may be retried unchanged.}
         version:
           type: [integer, 'null']
           format: int64
@@ -4271,16 +4263,16 @@ components:
           maximum: 9007199254740991
         pointer: {type: string, description: 'Where in the document, as a JSON pointer (RFC 6901).'}
         position: {type: integer, format: int64, description: Where in the URN or in the JSON text., minimum: 0, maximum: 9007199254740991}
-        limit: {type: integer, format: int64, description: The limit that was passed., minimum: 0, maximum: 9007199254740991}
+        limit: {type: integer, format: int64, description: The limit that was exceeded., minimum: 0, maximum: 9007199254740991}
         expected: {type: string, description: What was expected.}
         owner: {type: string, description: The endpoint of the owner of the key.}
-        epoch: {description: The epoch of the topology that says so., $ref: '#/components/schemas/Epoch'}
-        retry_after_s: {type: integer, format: int32, description: After how many seconds to try again., minimum: 0, maximum: 86400}
-        lag_ms: {type: integer, format: int64, description: The least lag that a replica could prove in milliseconds., minimum: 0, maximum: 9007199254740991}
-        revision: {type: integer, format: int64, description: Which revision of the catalogue has the schema in force., minimum: 0, maximum: 9007199254740991}
+        epoch: {description: The epoch of the topology that names this owner., $ref: '#/components/schemas/Epoch'}
+        retry_after_s: {type: integer, format: int32, description: The number of seconds to wait before retrying., minimum: 0, maximum: 86400}
+        lag_ms: {type: integer, format: int64, description: 'The lowest lag that a replica could confirm, in milliseconds.', minimum: 0, maximum: 9007199254740991}
+        revision: {type: integer, format: int64, description: The catalog revision of the active schema., minimum: 0, maximum: 9007199254740991}
         violations:
           type: array
-          description: Everything that is wrong with the document.
+          description: All schema violations of the document.
           items: {$ref: '#/components/schemas/Violation'}
 
     Namespace:
@@ -4299,10 +4291,10 @@ components:
         auto_create_collections: {type: boolean, description: Whether the first write into an unknown collection creates it.}
     NamespaceOptionsChange:
       type: object
-      description: The options to set; those not named stay as they are, or as by default in a new namespace.
+      description: The options to set; omitted ones are unchanged, or have their defaults in a new namespace.
       additionalProperties: false
       properties:
-        auto_create_collections: {type: boolean, description: Whether the first write into an unknown collection creates it. At first as the server is configured.}
+        auto_create_collections: {type: boolean, description: Whether the first write into an unknown collection creates it. Initially the server's setting.}
     NamespaceCreate:
       type: object
       description: A namespace to create.
@@ -4313,7 +4305,7 @@ components:
         options: {description: Its options., $ref: '#/components/schemas/NamespaceOptionsChange'}
     NamespaceAlter:
       type: object
-      description: What to change of a namespace.
+      description: Changes to a namespace.
       additionalProperties: false
       required: [options]
       properties:
@@ -4337,7 +4329,7 @@ components:
         name: {description: Its name., $ref: '#/components/schemas/Name'}
         namespace: {description: The namespace it is in., $ref: '#/components/schemas/Name'}
         model: {description: 'Its model, fixed when it was created.', $ref: '#/components/schemas/Model'}
-        id: {type: integer, format: int64, description: 'A number that no other collection of the cluster ever has, a dropped one included.', minimum: 1, maximum: 9007199254740991}
+        id: {type: integer, format: int64, description: A number that is unique in the cluster and never reused., minimum: 1, maximum: 9007199254740991}
         options: {description: Its options., $ref: '#/components/schemas/CollectionOptions'}
         created_at: {type: string, format: date-time, description: When it was created (RFC 3339).}
     CollectionOptions:
@@ -4346,18 +4338,18 @@ components:
       required: [description, cache_max_age_s, change_feed]
       properties:
         description: {type: string, maxLength: 1000, description: What it is for.}
-        cache_max_age_s: {type: integer, format: int32, minimum: 0, maximum: 86400, description: 'How many seconds a client may keep a document without asking; 0 means that it asks each time.'}
+        cache_max_age_s: {type: integer, format: int32, minimum: 0, maximum: 86400, description: How many seconds a client may cache a document; 0 means always revalidate.}
         change_feed: {type: boolean, description: Whether changes are recorded for the change feed.}
-        points_retention_days: {type: integer, format: int32, minimum: 1, maximum: 100000, description: 'After how many days the points of its time series go. Without it, they stay.'}
+        points_retention_days: {type: integer, format: int32, minimum: 1, maximum: 100000, description: 'The retention of time-series points in days. If missing, they never expire.'}
     CollectionOptionsChange:
       type: object
-      description: The options to set; those not named stay as they are, or as by default in a new collection.
+      description: The options to set; omitted ones are unchanged, or have their defaults in a new collection.
       additionalProperties: false
       properties:
-        description: {type: string, maxLength: 1000, description: What it is for. At first empty.}
-        cache_max_age_s: {type: integer, format: int32, minimum: 0, maximum: 86400, description: How many seconds a client may keep a document without asking. At first 0.}
-        change_feed: {type: boolean, description: Whether changes are recorded for the change feed. At first true.}
-        points_retention_days: {type: integer, format: int32, minimum: 0, maximum: 100000, description: 'After how many days the points of its time series go, in UTC; 0 keeps them. At first 0.'}
+        description: {type: string, maxLength: 1000, description: What it is for. Initially empty.}
+        cache_max_age_s: {type: integer, format: int32, minimum: 0, maximum: 86400, description: How many seconds a client may cache a document. Initially 0.}
+        change_feed: {type: boolean, description: Whether changes are recorded for the change feed. Initially true.}
+        points_retention_days: {type: integer, format: int32, minimum: 0, maximum: 100000, description: The retention of time-series points in UTC days; 0 keeps them forever. Initially 0.}
     CollectionCreate:
       type: object
       description: A collection to create.
@@ -4369,7 +4361,7 @@ components:
         options: {description: Its options., $ref: '#/components/schemas/CollectionOptionsChange'}
     CollectionAlter:
       type: object
-      description: What to change of a collection.
+      description: Changes to a collection.
       additionalProperties: false
       required: [options]
       properties:
@@ -4382,38 +4374,37 @@ components:
       properties:
         fields:
           type: array
-          description: The attributes by which documents are to be found, the first one first.
+          description: The indexed attributes, in order.
           minItems: 1
           maxItems: 16
-          items: {type: string, description: 'A name, a path of names with dots, or one with `[*]` behind an array.', minLength: 1, maxLength: 1024}
-        name: {description: Its name. By default it is made of the fields., $ref: '#/components/schemas/Name'}
+          items: {type: string, description: 'A name or dotted path, with `[*]` after an array.', minLength: 1, maxLength: 1024}
+        name: {description: Its name. By default it is derived from the fields., $ref: '#/components/schemas/Name'}
         type: {description: Its type. By default persistent., $ref: '#/components/schemas/IndexType'}
-        sparse: {type: boolean, description: Whether documents are left out in which a field is null or missing. By default they are not.}
+        sparse: {type: boolean, description: 'Whether to omit documents with a null or missing field. Default: false.'}
         unique:
           type: boolean
           description: |
-            Whether no two documents may have the same values. Only false is accepted by now: such an index would need writes that are atomic
-            over shards. Keys are unique; a value that must be, can be part of the key.
+            Whether values must be unique. Only false is accepted, because a unique index needs multi-shard transactions.
+            Keys are unique, so make such a value part of the key.
         expire_after_s:
           type: integer
           format: int64
           description: |
-            For type `ttl`: how many seconds after the moment in its one field a document is deleted. The moment is a number of
-            seconds since 1970, or a date as text (ISO 8601). By default 0.
+            For type `ttl`: how many seconds after the timestamp in its single field a document is deleted. The timestamp is
+            Unix seconds or an ISO 8601 string. Default: 0.
           minimum: 0
           maximum: 3153600000
         stored:
           type: array
-          description: Further attributes that the entries carry, so that a query which needs no others reads no documents.
+          description: Additional attributes stored in the entries, so that queries which the index covers read no documents.
           minItems: 1
           maxItems: 16
-          items: {type: string, description: The name of an attribute at the top of the documents., minLength: 1, maxLength: 1024}
+          items: {type: string, description: The name of a top-level attribute., minLength: 1, maxLength: 1024}
     IndexType:
       type: string
       description: |
-        What an index is for. A `persistent` one finds values and ranges. By one of type `ttl` documents are deleted when their
-        time has come; it finds values and ranges, too. One of type `geo` finds places: its field has GeoJSON or an array
-        [longitude, latitude], or it has two fields, a latitude and a longitude.
+        The index type. `persistent` serves equality and range lookups. `ttl` does too, and deletes expired documents. `geo`
+        is a geospatial index on one field with GeoJSON or [longitude, latitude], or on two fields, latitude and longitude.
       enum: [persistent, ttl, geo]
     Index:
       type: object
@@ -4424,16 +4415,16 @@ components:
         type: {description: Its type., $ref: '#/components/schemas/IndexType'}
         fields:
           type: array
-          description: The attributes by which it finds documents.
+          description: The indexed attributes.
           items: {type: string, description: A name or a path.}
-        sparse: {type: boolean, description: Whether documents are left out in which a field is null or missing.}
-        expire_after_s: {type: integer, format: int64, minimum: 0, maximum: 3153600000, description: 'How many seconds after the moment in its field a document is deleted, for type ttl.'}
+        sparse: {type: boolean, description: Whether documents with a null or missing field are omitted.}
+        expire_after_s: {type: integer, format: int64, minimum: 0, maximum: 3153600000, description: 'For type ttl, how many seconds after its timestamp a document is deleted.'}
         stored:
           type: array
-          description: Further attributes that its entries carry; missing if there are none.
+          description: Additional attributes stored in the entries; missing if there are none.
           items: {type: string, description: A name.}
         state: {type: string, enum: [building, ready], description: 'ready: queries use it.'}
-        progress: {type: number, minimum: 0, maximum: 1, description: Which part of the collection is in it.}
+        progress: {type: number, minimum: 0, maximum: 1, description: The fraction of the collection that is indexed.}
         created_at: {type: string, format: date-time, description: When it was created (RFC 3339).}
     IndexList:
       type: object
@@ -4442,15 +4433,15 @@ components:
       properties:
         items:
           type: array
-          description: The indexes, in the order of their making.
+          description: The indexes, in creation order.
           items: {$ref: '#/components/schemas/Index'}
     SampledField:
       type: object
       description: A field that some documents have.
       required: [path, documents, types]
       properties:
-        path: {type: string, description: Where it is in them.}
-        documents: {description: How many of those looked into have it., $ref: '#/components/schemas/Count'}
+        path: {type: string, description: Its path.}
+        documents: {description: How many sampled documents have it., $ref: '#/components/schemas/Count'}
         types:
           type: object
           description: 'How many have it with each type: `null`, `boolean`, `number`, `string`, `array`, `object`.'
@@ -4458,15 +4449,15 @@ components:
         names:
           type: array
           description: |
-            The names of the members that lead to it, from the top; absent where its path goes into an array. A name may have a dot in it, so
-            two fields may have the same path.
+            The member names along its path; absent if the path enters an array. Names may contain dots, so two fields may
+            have the same path.
           items: {type: string, description: The name of a member.}
     FieldSample:
       type: object
       description: Which fields documents have.
       required: [sampled, fields]
       properties:
-        sampled: {description: How many documents were looked into., $ref: '#/components/schemas/Count'}
+        sampled: {description: How many documents were sampled., $ref: '#/components/schemas/Count'}
         fields:
           type: array
           description: The fields, the most frequent first; 500 at most.
@@ -4477,72 +4468,72 @@ components:
       required: [node_id, replicas, documents, entries, lacking, surplus, urns]
       properties:
         node_id: {description: The node., $ref: '#/components/schemas/NodeId'}
-        replicas: {description: Of how many shards it has replicas., $ref: '#/components/schemas/Count'}
+        replicas: {description: How many shard replicas it has., $ref: '#/components/schemas/Count'}
         documents: {description: How many documents it has read., $ref: '#/components/schemas/Count'}
         entries: {description: How many entries the index has., $ref: '#/components/schemas/Count'}
-        lacking: {description: How many entries should be there and are not., $ref: '#/components/schemas/Count'}
-        surplus: {description: How many entries are there and should not be., $ref: '#/components/schemas/Count'}
+        lacking: {description: How many entries are missing., $ref: '#/components/schemas/Count'}
+        surplus: {description: How many entries are surplus., $ref: '#/components/schemas/Count'}
         urns:
           type: array
           description: Some documents whose entries are wrong.
           items: {$ref: '#/components/schemas/UrnText'}
     IndexVerified:
       type: object
-      description: Whether an index has what the documents say.
+      description: The result of verifying an index against the documents.
       required: [sound, nodes, missing]
       properties:
-        sound: {type: boolean, description: Whether the index is right on all nodes that answered.}
+        sound: {type: boolean, description: Whether the index is correct on all responding nodes.}
         nodes:
           type: array
-          description: What each of them has found.
+          description: The result on each node.
           items: {$ref: '#/components/schemas/IndexOnNode'}
         missing:
           type: array
-          description: Nodes that did not answer.
+          description: Nodes that did not respond.
           items: {$ref: '#/components/schemas/NodeId'}
     CollectionSchemaChange:
       type: object
-      description: What the documents of a collection have to be like.
+      description: A collection's schema and constraints.
       additionalProperties: false
       required: [schema]
       properties:
         schema:
           type: object
           description: |
-            A JSON Schema (2020-12). It refers only to its own parts, by pointer, `$id` or `$anchor`. A `default` of an attribute is
-            written where that is missing, at any depth. Patterns are those of ECMA-262; `format` asserts nothing by default.
+            A JSON Schema (2020-12). References resolve only within it, by pointer, `$id` or `$anchor`. A `default` fills a
+            missing attribute at any depth. Patterns are ECMA-262; `format` is not enforced by default.
           additionalProperties: {}
         primary_key:
           type: array
-          description: The attributes that the key of a document is made of, so that none is there twice.
+          description: The attributes that form a document's key, and are therefore unique together.
           maxItems: 16
-          items: {type: string, minLength: 1, maxLength: 254, description: The name of an attribute that has texts or integers.}
+          items: {type: string, minLength: 1, maxLength: 254, description: The name of a string or integer attribute.}
         checks:
           type: object
-          description: 'Conditions in AQL by their names, in which NEW is the document: `{"positive": "NEW.price > 0"}`.'
+          description: 'Named AQL check constraints, in which NEW is the document: `{"positive": "NEW.price > 0"}`.'
           additionalProperties: {}
         generated:
           type: object
-          description: 'What is made for attributes that are missing: `now`, the moment as text, or `uuid`, a new uuid.'
+          description: 'Generators for missing attributes: `now` for a timestamp string, or `uuid` for a new uuid.'
           additionalProperties: {}
     CollectionSchema:
       type: object
-      description: What the documents of a collection have to be like, and whether they are.
+      description: A collection's schema and constraints, and their validation state.
       required: [schema, primary_key, checks, generated, state, violations, violating, created_at]
       properties:
         schema: {type: object, description: The JSON Schema., additionalProperties: {}}
         primary_key:
           type: array
-          description: The attributes that keys are made of.
+          description: The attributes that form the key.
           items: {type: string, description: The name of an attribute.}
-        checks: {type: object, description: Conditions in AQL by their names., additionalProperties: {}}
-        generated: {type: object, description: What is made for attributes that are missing., additionalProperties: {}}
+        checks: {type: object, description: Named AQL check constraints., additionalProperties: {}}
+        generated: {type: object, description: Generators for missing attributes., additionalProperties: {}}
         state:
           type: string
           enum: [beginning, checking, valid, violated]
           description: |
-            `beginning`: some shards do not go by it yet. `checking`: new documents conform, and old ones are being looked at. `valid`:
-            all documents conform. `violated`: some old ones do not.
+            `beginning`: some shards do not enforce it yet. `checking`: new writes conform, and existing documents are being
+            validated. `valid`: all documents conform. `violated`: some existing ones do not.
         violations: {description: How many documents are known not to conform., $ref: '#/components/schemas/Count'}
         violating:
           type: array
@@ -4551,13 +4542,13 @@ components:
         created_at: {type: string, format: date-time, description: When the schema was set (RFC 3339).}
     Violation:
       type: object
-      description: One thing in a document that the schema of its collection does not allow.
+      description: One schema violation in a document.
       required: [column, pointer, rule, message]
       properties:
-        column: {type: string, description: The attribute that is concerned; empty if it is the document as a whole.}
+        column: {type: string, description: The affected attribute; empty for the document as a whole.}
         pointer: {type: string, description: 'Where in the document, as a JSON pointer (RFC 6901).'}
-        rule: {type: string, description: 'What is broken: a keyword of JSON Schema, the name of a check, or `primary_key`.'}
-        message: {type: string, description: What is wrong. For people; do not parse it.}
+        rule: {type: string, description: 'The violated rule: a JSON Schema keyword, the name of a check, or `primary_key`.'}
+        message: {type: string, description: A human-readable message; do not parse it.}
     CollectionList:
       type: object
       description: A page of collections.
@@ -4584,7 +4575,7 @@ components:
       required: [shard_id, count]
       properties:
         shard_id: {type: string, description: The shard.}
-        count: {description: How many., $ref: '#/components/schemas/Count'}
+        count: {description: The replication factor., $ref: '#/components/schemas/Count'}
     Dropped:
       type: object
       description: What was dropped.
@@ -4609,15 +4600,15 @@ components:
         urn: {description: Its URN., $ref: '#/components/schemas/Urn'}
         version: {description: Its version., $ref: '#/components/schemas/Version'}
         name: {description: 'Its name, if it has one.', $ref: '#/components/schemas/EntityNameText'}
-        doc: {description: 'Its document, unless the listing was asked for versions only.', $ref: '#/components/schemas/Document'}
+        doc: {description: 'Its document, unless only versions were requested.', $ref: '#/components/schemas/Document'}
         cut:
           type: object
-          description: 'In a preview: the names of members that are not whole, with their sizes in bytes. Only texts are shortened, others are missing.'
+          description: 'In a preview: the names of incomplete members, with their sizes in bytes. Strings are truncated, and other values omitted.'
           additionalProperties: {}
 
     QueryView:
       type: string
-      description: How the rows of a query are best shown.
+      description: The preferred view of a query's rows.
       enum: [table, json, chart, graph, map]
     QueryToSave:
       type: object
@@ -4626,19 +4617,19 @@ components:
       required: [query]
       properties:
         query: {type: string, minLength: 1, maxLength: 65536, description: Its text.}
-        title: {type: string, minLength: 1, maxLength: 200, description: 'What people call it. Without it, its name.'}
-        params: {type: object, description: The values that its parameters begin with., additionalProperties: {}}
-        view: {description: 'How its rows are shown. Without it, as a table.', $ref: '#/components/schemas/QueryView'}
+        title: {type: string, minLength: 1, maxLength: 200, description: 'Its display title. Default: its name.'}
+        params: {type: object, description: The initial values of its bind parameters., additionalProperties: {}}
+        view: {description: 'Its preferred view. Default: a table.', $ref: '#/components/schemas/QueryView'}
     SavedQuery:
       type: object
       description: A saved query.
       required: [name, title, query, params, view, changed_at]
       properties:
         name: {description: Its name., $ref: '#/components/schemas/Name'}
-        title: {type: string, description: What people call it.}
+        title: {type: string, description: Its display title.}
         query: {type: string, description: Its text.}
-        params: {type: object, description: The values that its parameters begin with., additionalProperties: {}}
-        view: {description: How its rows are shown., $ref: '#/components/schemas/QueryView'}
+        params: {type: object, description: The initial values of its bind parameters., additionalProperties: {}}
+        view: {description: Its preferred view., $ref: '#/components/schemas/QueryView'}
         changed_at: {type: string, format: date-time, description: When it was saved last.}
     SavedQueryList:
       type: object
@@ -4652,59 +4643,59 @@ components:
         cursor: {type: string, description: Where the next page begins; missing on the last.}
     ExportFormat:
       type: string
-      description: One JSON array, a JSON value a line, or a table as `themis export` writes it.
+      description: A JSON array, JSON Lines, or a table as `themis export` writes it.
       enum: [json, ndjson, csv]
     ExportRequest:
       type: object
-      description: A query whose rows are wanted as a file.
+      description: A query to export.
       additionalProperties: false
       required: [query]
       properties:
-        query: {type: string, minLength: 1, description: The text in AQL.}
+        query: {type: string, minLength: 1, description: The AQL query.}
         params: {type: object, description: The values of its parameters., additionalProperties: {}}
-        namespace: {description: 'Where collections are looked for. Without it, `default`.', $ref: '#/components/schemas/Name'}
-        format: {description: 'The format of the file. Without it, ndjson.', $ref: '#/components/schemas/ExportFormat'}
-        file_name: {type: string, minLength: 1, maxLength: 255, description: 'What a browser calls the file. Without it, `export` and the format.'}
-        separator: {type: string, minLength: 1, maxLength: 1, pattern: '^[,;|\t]$', description: 'What stands between the cells of CSV: a comma, a semicolon, a bar or a tab. Without it, a comma.'}
-        decimal: {type: string, minLength: 1, maxLength: 1, pattern: '^[.,]$', description: 'The decimal mark in CSV. Without it, a point.'}
-        memory_limit: {type: integer, format: int64, minimum: 1048576, maximum: 9007199254740991, description: How many bytes of memory the query may take.}
+        namespace: {description: 'The namespace of the collections. Default: `default`.', $ref: '#/components/schemas/Name'}
+        format: {description: 'The format of the file. Default: ndjson.', $ref: '#/components/schemas/ExportFormat'}
+        file_name: {type: string, minLength: 1, maxLength: 255, description: "The download's file name. Default: `export`, with the format as extension."}
+        separator: {type: string, minLength: 1, maxLength: 1, pattern: '^[,;|\t]$', description: 'The CSV separator: a comma, semicolon, bar or tab. Default: a comma.'}
+        decimal: {type: string, minLength: 1, maxLength: 1, pattern: '^[.,]$', description: 'The decimal mark in CSV. Default: a point.'}
+        memory_limit: {type: integer, format: int64, minimum: 1048576, maximum: 9007199254740991, description: The query's memory limit in bytes.}
     FileExport:
       type: object
-      description: Where the rows of a query can be downloaded, once.
+      description: A single-use download of a query's rows.
       required: [path, url, file_name, query_id, expires_at]
       properties:
-        path: {type: string, description: The address on the node that answered., x-themis-secret: true}
-        url: {type: string, description: The same with the endpoint of that node before it., x-themis-secret: true}
-        file_name: {type: string, description: What a browser calls the file.}
+        path: {type: string, description: The URL path on the responding node., x-themis-secret: true}
+        url: {type: string, description: "The full URL, with that node's endpoint.", x-themis-secret: true}
+        file_name: {type: string, description: The download's file name.}
         query_id: {description: 'The id of the query, by which it is listed and stopped.', $ref: '#/components/schemas/QueryIdText'}
-        expires_at: {type: string, format: date-time, description: Until when the download has to begin.}
+        expires_at: {type: string, format: date-time, description: The deadline for starting the download.}
     CollectionExportRequest:
       type: object
-      description: How a collection is wanted as a file.
+      description: The options of a collection export.
       additionalProperties: false
       properties:
-        format: {description: 'The format of the file. Without it, ndjson.', $ref: '#/components/schemas/ExportFormat'}
-        file_name: {type: string, minLength: 1, maxLength: 255, description: 'What a browser calls the file. Without it, the collection and the format.'}
-        separator: {type: string, minLength: 1, maxLength: 1, pattern: '^[,;|\t]$', description: 'What stands between the cells of CSV: a comma, a semicolon, a bar or a tab. Without it, a comma.'}
-        decimal: {type: string, minLength: 1, maxLength: 1, pattern: '^[.,]$', description: 'The decimal mark in CSV. Without it, a point.'}
+        format: {description: 'The format of the file. Default: ndjson.', $ref: '#/components/schemas/ExportFormat'}
+        file_name: {type: string, minLength: 1, maxLength: 255, description: "The download's file name. Default: the collection's name, with the format as extension."}
+        separator: {type: string, minLength: 1, maxLength: 1, pattern: '^[,;|\t]$', description: 'The CSV separator: a comma, semicolon, bar or tab. Default: a comma.'}
+        decimal: {type: string, minLength: 1, maxLength: 1, pattern: '^[.,]$', description: 'The decimal mark in CSV. Default: a point.'}
     CollectionExport:
       type: object
-      description: Where a collection can be downloaded, once.
+      description: A single-use download of a collection.
       required: [path, url, file_name, expires_at, notes]
       properties:
-        path: {type: string, description: The address on the node that answered., x-themis-secret: true}
-        url: {type: string, description: The same with the endpoint of that node before it., x-themis-secret: true}
-        file_name: {type: string, description: What a browser calls the file.}
-        expires_at: {type: string, format: date-time, description: Until when the download has to begin.}
-        notes: {type: array, items: {type: string, description: A sentence.}, description: What an import of the file does not bring back.}
+        path: {type: string, description: The URL path on the responding node., x-themis-secret: true}
+        url: {type: string, description: "The full URL, with that node's endpoint.", x-themis-secret: true}
+        file_name: {type: string, description: The download's file name.}
+        expires_at: {type: string, format: date-time, description: The deadline for starting the download.}
+        notes: {type: array, items: {type: string, description: A sentence.}, description: What an import of the file would not restore.}
     ImportToCreate:
       type: object
-      description: A file that is to be imported.
+      description: A file to import.
       additionalProperties: false
       required: [file_name, size]
       properties:
-        file_name: {type: string, minLength: 1, maxLength: 255, description: What the file is called.}
-        size: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: How many bytes it has. An empty file is refused.}
+        file_name: {type: string, minLength: 1, maxLength: 255, description: The file's name.}
+        size: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: Its size in bytes. An empty file is rejected.}
     ImportPart:
       type: object
       description: A part of a file.
@@ -4712,108 +4703,108 @@ components:
       required: [part, data]
       properties:
         part: {type: integer, format: int32, minimum: 0, maximum: 2147483647, description: 'Which part it is, from 0.'}
-        data: {type: string, minLength: 1, description: 'Its bytes in base64: as many as the import says, in the last part the rest.'}
+        data: {type: string, minLength: 1, description: "Its bytes in base64: the import's part size, or the remainder for the last part."}
     ImportFormat:
       type: string
-      description: Whether a text is a table with separators, or JSON.
+      description: Whether a text file is delimited or JSON.
       enum: [csv, json]
     ImportDuplicates:
       type: string
-      description: What becomes of a row whose key another document has. It is rejected, left out, takes its place, or is added to it.
+      description: 'How to handle a row whose key exists: reject it, skip it, replace the document, or merge into it.'
       enum: [fail, skip, replace, merge]
     ImportSettings:
       type: object
-      description: The options of `themis import`. How a file is written is found out where they do not say it.
+      description: The options of `themis import`. Omitted ones are detected from the file.
       additionalProperties: false
       properties:
         key:
           type: array
-          description: 'The columns that name each document. Without them its `_key` or `_id` does, else a uuid made from the row.'
+          description: "The columns that form each document's key. Default: its `_key` or `_id`, or else a uuid derived from the row."
           items: {type: string, description: A column.}
-        edge_from: {type: string, minLength: 1, description: 'To make edges, the column with their beginnings; `airports/origin` says that it has keys of airports.'}
-        edge_to: {type: string, minLength: 1, description: 'The column with the ends of edges, likewise. The two go together.'}
-        on_duplicate: {description: 'What happens if another document has the key. Without it, the row is rejected.', $ref: '#/components/schemas/ImportDuplicates'}
-        table: {type: boolean, description: 'Whether a new collection takes only rows with these columns, and of their types.'}
-        model: {description: 'The model of a new collection. Without it, graph for edges, timeseries for points, relational for a table, else document.', $ref: '#/components/schemas/Model'}
-        reject_faulty: {type: boolean, description: 'Whether rows that do not fit the table are rejected without a question.'}
-        format: {description: 'What the file is, if neither name nor content tell.', $ref: '#/components/schemas/ImportFormat'}
-        encoding: {type: string, minLength: 1, maxLength: 64, description: 'How its text is written, such as cp1250 or shift_jis.'}
-        separator: {type: string, minLength: 1, maxLength: 8, description: 'What stands between cells; the word tab for a tab.'}
-        header: {type: integer, format: int32, minimum: 0, maximum: 2147483647, description: 'The row with the names of the columns, from 1; 0 if there is none.'}
-        last_row: {type: integer, format: int32, minimum: 1, maximum: 2147483647, description: The row below which all is left out.}
+        edge_from: {type: string, minLength: 1, description: 'To create edges, the source column; `airports/origin` means that it holds keys of airports.'}
+        edge_to: {type: string, minLength: 1, description: 'The target column of edges, in the same form. Both must be given.'}
+        on_duplicate: {description: How to handle an existing key. By default the row is rejected., $ref: '#/components/schemas/ImportDuplicates'}
+        table: {type: boolean, description: Whether a new collection gets a schema with these columns and types.}
+        model: {description: 'The model of a new collection. Default: graph for edges, timeseries for points, relational for a table, else document.', $ref: '#/components/schemas/Model'}
+        reject_faulty: {type: boolean, description: Whether to reject malformed rows without asking.}
+        format: {description: 'The file format, if name and content are ambiguous.', $ref: '#/components/schemas/ImportFormat'}
+        encoding: {type: string, minLength: 1, maxLength: 64, description: 'The text encoding, such as cp1250 or shift_jis.'}
+        separator: {type: string, minLength: 1, maxLength: 8, description: The cell separator; the word tab for a tab.}
+        header: {type: integer, format: int32, minimum: 0, maximum: 2147483647, description: 'The header row, from 1; 0 if there is none.'}
+        last_row: {type: integer, format: int32, minimum: 1, maximum: 2147483647, description: The last row to import.}
         decimal: {type: string, minLength: 1, maxLength: 1, pattern: '^[.,]$', description: 'The decimal mark, a point or a comma.'}
-        dates: {type: string, pattern: '^(day|month|year)-first$', description: 'How 1/2/2024 is meant: `day-first`, `month-first` or `year-first`.'}
-        types: {type: object, description: 'What columns are, by their names: text, number, fraction, boolean, date or json.', additionalProperties: {}}
+        dates: {type: string, pattern: '^(day|month|year)-first$', description: 'The order in dates such as 1/2/2024: `day-first`, `month-first` or `year-first`.'}
+        types: {type: object, description: 'Column types by name: text, number, fraction, boolean, date or json.', additionalProperties: {}}
         nulls:
           type: array
-          description: What stands for no value, beside empty cells.
+          description: Null markers, besides empty cells.
           items: {type: string, description: The text of a cell.}
         sheet: {type: string, minLength: 1, description: The sheet of a workbook.}
         records: {type: string, minLength: 1, description: The member of a JSON object that has the records.}
     ImportToPreview:
       type: object
-      description: How a file is read for a preview.
+      description: The options of a preview.
       additionalProperties: false
       properties:
-        options: {description: How it is read., $ref: '#/components/schemas/ImportSettings'}
+        options: {description: The parsing options., $ref: '#/components/schemas/ImportSettings'}
     ImportToStart:
       type: object
-      description: Where the rows of a file go, and how it is read.
+      description: The target and options of a load.
       additionalProperties: false
       required: [collection]
       properties:
-        collection: {description: Where to; it is made if there is none., $ref: '#/components/schemas/Name'}
-        namespace: {description: 'Where that is. Without it, `default`.', $ref: '#/components/schemas/Name'}
-        options: {description: How it is read and stored. Those of a preview are not remembered., $ref: '#/components/schemas/ImportSettings'}
+        collection: {description: The target collection; it is created if missing., $ref: '#/components/schemas/Name'}
+        namespace: {description: 'Its namespace. Default: `default`.', $ref: '#/components/schemas/Name'}
+        options: {description: The parsing and loading options. A preview's options are not reused., $ref: '#/components/schemas/ImportSettings'}
     ImportState:
       type: string
       description: |
-        Parts are missing (`receiving`), or all are there (`received`). The node works on a preview (`reading`) or stores rows
-        (`loading`). The others say how that has ended.
+        The file is incomplete (`receiving`) or complete (`received`), or the node is previewing (`reading`) or storing rows
+        (`loading`). The other states are outcomes.
       enum: [receiving, received, reading, previewed, unclear, loading, done, failed, cancelled]
     FileImport:
       type: object
-      description: A file on its way into a collection.
+      description: A file import.
       required: [import_id, file_name, size, part_bytes, parts, parts_received, state, questions]
       properties:
         import_id: {type: string, description: Its id.}
-        file_name: {type: string, description: What the file is called.}
+        file_name: {type: string, description: The file's name.}
         size: {description: How many bytes it has., $ref: '#/components/schemas/Count'}
         part_bytes: {description: How many bytes each part but the last has., $ref: '#/components/schemas/Count'}
         parts: {description: How many parts there are., $ref: '#/components/schemas/Count'}
-        parts_received: {description: How many of them are here., $ref: '#/components/schemas/Count'}
-        state: {description: How far it is., $ref: '#/components/schemas/ImportState'}
+        parts_received: {description: How many parts were received., $ref: '#/components/schemas/Count'}
+        state: {description: Its state., $ref: '#/components/schemas/ImportState'}
         questions:
           type: array
-          description: What has to be said if it is `unclear`. Answers may lead to further questions.
+          description: The ambiguities to resolve if it is `unclear`. Answers may raise further questions.
           items: {$ref: '#/components/schemas/ImportQuestion'}
-        preview: {description: 'What the file becomes, when a preview has ended well.', $ref: '#/components/schemas/ImportPreview'}
-        progress: {description: 'What became of the rows, from the first that were stored on.', $ref: '#/components/schemas/ImportProgress'}
-        error: {type: string, description: Why it has `failed`. For people.}
+        preview: {description: The result of a successful preview., $ref: '#/components/schemas/ImportPreview'}
+        progress: {description: 'Row counts, once loading has begun.', $ref: '#/components/schemas/ImportProgress'}
+        error: {type: string, description: A human-readable reason if it has `failed`.}
     ImportQuestion:
       type: object
-      description: Something in a file that can be read in several ways.
+      description: An ambiguity in a file.
       required: [text, choices]
       properties:
-        text: {type: string, description: What is unclear. For people.}
+        text: {type: string, description: A human-readable question.}
         choices:
           type: array
-          description: The ways to read it.
+          description: The possible interpretations.
           items: {$ref: '#/components/schemas/ImportChoice'}
     ImportChoice:
       type: object
-      description: A way to read something, and the option that says so.
+      description: One interpretation, and the option that selects it.
       required: [meaning, option, value]
       properties:
-        meaning: {type: string, description: What comes of it. For people.}
+        meaning: {type: string, description: Its human-readable effect.}
         option: {type: string, description: 'The member of the options to set, such as `dates` or `last_row`.'}
         value: {description: 'What to set it to. For `types` an object and for `nulls` a list, to be added to what the option has.'}
     ImportPreview:
       type: object
-      description: What a file becomes.
+      description: The preview of an import.
       required: [about, rows, columns, notes, faulty, faulty_rows]
       properties:
-        about: {type: string, description: 'What the file is, such as its encoding and separator. For people.'}
+        about: {type: string, description: 'A human-readable description of the file, such as its encoding and separator.'}
         rows: {description: 'How many rows it has, faulty ones included.', $ref: '#/components/schemas/Count'}
         columns:
           type: array
@@ -4821,8 +4812,8 @@ components:
           items: {$ref: '#/components/schemas/ImportColumn'}
         notes:
           type: array
-          description: What is left out, and what was taken for granted.
-          items: {type: string, description: A note. For people.}
+          description: What was skipped or assumed.
+          items: {type: string, description: A human-readable note.}
         faulty: {description: 'How many rows will be rejected, whatever the collection holds.', $ref: '#/components/schemas/Count'}
         faulty_rows:
           type: array
@@ -4830,35 +4821,35 @@ components:
           items: {$ref: '#/components/schemas/RejectedRow'}
     ImportColumn:
       type: object
-      description: What a column becomes.
+      description: The inferred mapping of a column.
       required: [name, type, examples, notes]
       properties:
         name: {type: string, description: The name of the member.}
-        type: {type: string, description: 'What it is, such as text, number or date. For people.'}
+        type: {type: string, description: 'Its human-readable type, such as text, number or date.'}
         examples:
           type: array
           description: Up to three of its values.
           items: {$ref: '#/components/schemas/ImportExample'}
         notes:
           type: array
-          description: What is worth knowing of it.
-          items: {type: string, description: A note. For people.}
+          description: Notes on the column.
+          items: {type: string, description: A human-readable note.}
     ImportExample:
       type: object
       description: A value of a column, cut to 200 characters.
       required: [written, stored]
       properties:
-        written: {type: string, description: As the file has it.}
-        stored: {type: string, description: 'As it is stored: a text as it is, anything else in JSON.'}
+        written: {type: string, description: The value in the file.}
+        stored: {type: string, description: 'The stored value: a string as is, anything else as JSON.'}
     ImportProgress:
       type: object
-      description: What became of the rows of a file so far.
+      description: The progress of an import.
       required: [share, written, unchanged, skipped, rejected, rejected_rows, notes]
       properties:
-        share: {type: number, minimum: 0, maximum: 1, description: How much of the file is done.}
+        share: {type: number, minimum: 0, maximum: 1, description: The fraction of the file that is processed.}
         written: {description: How many rows were stored., $ref: '#/components/schemas/Count'}
-        unchanged: {description: How many were there already., $ref: '#/components/schemas/Count'}
-        skipped: {description: 'How many were left out, for their keys were taken.', $ref: '#/components/schemas/Count'}
+        unchanged: {description: How many were already stored., $ref: '#/components/schemas/Count'}
+        skipped: {description: How many were skipped because their keys exist., $ref: '#/components/schemas/Count'}
         rejected: {description: How many were rejected., $ref: '#/components/schemas/Count'}
         rejected_rows:
           type: array
@@ -4866,19 +4857,19 @@ components:
           items: {$ref: '#/components/schemas/RejectedRow'}
         notes:
           type: array
-          description: What is left out, and what was taken for granted.
-          items: {type: string, description: A note. For people.}
+          description: What was skipped or assumed.
+          items: {type: string, description: A human-readable note.}
     RejectedRow:
       type: object
-      description: A row that is not stored.
+      description: A rejected row.
       required: [row, reason, record]
       properties:
-        row: {description: 'Its number, as spreadsheets count.', $ref: '#/components/schemas/Count'}
-        reason: {type: string, description: Why. For people.}
+        row: {description: 'Its row number, as in a spreadsheet.', $ref: '#/components/schemas/Count'}
+        reason: {type: string, description: A human-readable reason.}
         record: {type: string, description: 'What it holds, in JSON, cut to 1,000 characters.'}
     RejectList:
       type: object
-      description: A page of rows that are not stored.
+      description: A page of rejected rows.
       required: [items]
       properties:
         items:
@@ -4928,7 +4919,7 @@ components:
         cursor: {type: string, description: Where the next page begins; missing on the last.}
     EdgeDefinition:
       type: object
-      description: A collection of edges for a graph, and what they lead from and to.
+      description: An edge collection of a graph, with its source and target collections.
       additionalProperties: false
       required: [collection, from, to]
       properties:
@@ -4962,7 +4953,7 @@ components:
       enum: [outbound, inbound, any]
     VectorSearch:
       type: object
-      description: The vector to compare with, how many are wanted, and where to look.
+      description: A nearest-neighbor search.
       additionalProperties: false
       required: [embedding]
       properties:
@@ -4972,52 +4963,53 @@ components:
           minItems: 1
           maxItems: 16384
           items: {type: number, description: One of its numbers.}
-        k: {type: integer, format: int32, minimum: 1, maximum: 10000, description: 'How many are answered at most. Without it, 10.'}
+        k: {type: integer, format: int32, minimum: 1, maximum: 10000, description: 'The maximum number of results. Default: 10.'}
         filter:
           type: object
           description: |
-            What the documents must have: values by names or paths (`address.city`), or objects of comparisons: `{"year": {"$gte": 2020}}`
-            with `$eq`, `$ne`, `$gt`, `$gte`, `$lt`, `$lte`, `$in` and `$nin`. Ranges match only values of the bound's type. `$and` and `$or`
-            join arrays of filters, `$not` negates a filter or comparisons. At most 256 comparisons, nested 16 deep.
+            A metadata filter: values by name or path (`address.city`), or comparisons such as `{"year": {"$gte": 2020}}`
+            with `$eq`, `$ne`, `$gt`, `$gte`, `$lt`, `$lte`, `$in` and `$nin`. Ranges match only values of the bound's type.
+            `$and` and `$or` combine arrays of filters; `$not` negates a filter or comparisons. At most 256 comparisons,
+            nested 16 deep.
           additionalProperties: {}
-        collection: {description: 'Where to look. Without it, in all collections of model vector.', $ref: '#/components/schemas/Name'}
-        attribute: {type: string, minLength: 1, maxLength: 1024, description: 'The attribute that has the vectors. Without it, `embedding`.'}
-        metric: {description: 'How two vectors are compared. Without it, cosine.', $ref: '#/components/schemas/VectorMetric'}
+        collection: {description: 'The collection to search. Default: all collections of model vector.', $ref: '#/components/schemas/Name'}
+        attribute: {type: string, minLength: 1, maxLength: 1024, description: 'The attribute that has the vectors. Default: `embedding`.'}
+        metric: {description: 'The similarity metric. Default: cosine.', $ref: '#/components/schemas/VectorMetric'}
         recall:
           type: number
           exclusiveMinimum: 0
           maximum: 1
           description: |
-            Which part of the nearest has to be found on average: with 1 all of them. Without it, 0.95. Up to some ten thousand vectors all
-            are found in any case.
+            The target mean recall; 1 is exact. Default: 0.95. Up to some tens of thousands of vectors, the search is always
+            exact.
         text:
           type: string
           maxLength: 10000
           description: |
-            Words to look for as well. The nearest and the best by BM25 are then merged by their ranks: the score is the sum of
-            1 / (60 + rank) over both lists.
-        text_attribute: {type: string, minLength: 1, maxLength: 1024, description: 'The attribute that has the texts. Without it, `text`.'}
-        analyzer: {type: string, maxLength: 100, description: 'What makes words of texts, such as `text_de`. Without it, `text_en`.'}
-        namespace: {description: 'Where the collection is. Without it, `default`.', $ref: '#/components/schemas/Name'}
+            A full-text query for hybrid search. Vector and BM25 results are merged by reciprocal rank fusion: the score is
+            the sum of 1 / (60 + rank) over both lists.
+        text_attribute: {type: string, minLength: 1, maxLength: 1024, description: 'The attribute for the full-text search. Default: `text`.'}
+        analyzer: {type: string, maxLength: 100, description: 'The full-text analyzer, such as `text_de`. Default: `text_en`.'}
+        namespace: {description: "The collection's namespace. Default: `default`.", $ref: '#/components/schemas/Name'}
     VectorMetric:
       type: string
       description: |
-        How two vectors are compared, and the score: `cosine` is their cosine, `dot` the sum of their products, `l2` 1 / (1 + distance).
-        A greater score is nearer in each.
+        The similarity metric and its score: the `cosine`, the `dot` product, or for `l2` 1 / (1 + distance). A greater
+        score is always nearer.
       enum: [cosine, dot, l2]
     VectorMatch:
       type: object
-      description: An entity that is near.
+      description: A match of a vector search.
       required: [uuid, score, urn, doc]
       properties:
         uuid: {type: string, description: Its uuid.}
-        score: {type: number, description: How near it is.}
+        score: {type: number, description: Its similarity score.}
         urn: {description: Its URN., $ref: '#/components/schemas/UrnText'}
-        doc: {type: object, description: 'The document as AQL has it, without the vector.', additionalProperties: {}}
+        doc: {type: object, description: 'The document as AQL returns it, without the vector.', additionalProperties: {}}
         key: {type: string, description: 'Its name, or its uuid if it has none. Nodes before release 0.4 leave it out.'}
     VectorMatches:
       type: object
-      description: What a search has found.
+      description: The result of a vector search.
       required: [results]
       properties:
         results:
@@ -5029,7 +5021,7 @@ components:
       description: Lines of InfluxDB's line protocol.
     InfluxdbHealth:
       type: object
-      description: What InfluxDB answers to a health check.
+      description: InfluxDB's health check response.
       required: [name, status, version]
       properties:
         name: {type: string, description: Always `influxdb`.}
@@ -5040,7 +5032,7 @@ components:
       description: A URL-encoded form with a statement of InfluxQL as `q`.
     InfluxdbResults:
       type: object
-      description: What InfluxDB answers to a statement.
+      description: InfluxDB's response to a statement.
       required: [results]
       properties:
         results:
@@ -5049,7 +5041,7 @@ components:
           items: {type: object, description: Its `statement_id` and any `series`., additionalProperties: {}}
     InfluxdbVersion:
       type: object
-      description: What InfluxDB answers to a verbose ping.
+      description: InfluxDB's response to a verbose ping.
       required: [version]
       properties:
         version: {type: string, description: The release of InfluxDB whose write API is served.}
@@ -5069,8 +5061,8 @@ components:
           minItems: 1
           maxItems: 100000
           items: {$ref: '#/components/schemas/SeriesToAppend'}
-        unit: {description: 'What a number stands for that is a time. Without it, ms.', $ref: '#/components/schemas/TimeUnit'}
-        namespace: {description: 'Where the collection is. Without it, `default`.', $ref: '#/components/schemas/Name'}
+        unit: {description: 'The unit of numeric times. Default: ms.', $ref: '#/components/schemas/TimeUnit'}
+        namespace: {description: "The collection's namespace. Default: `default`.", $ref: '#/components/schemas/Name'}
     SeriesToAppend:
       type: object
       description: Points of one series, in columns.
@@ -5079,25 +5071,25 @@ components:
       properties:
         tags:
           type: object
-          description: The texts by names that tell this series from others. Without them, the one that has none.
+          description: 'The tags that identify the series. Default: the series without tags.'
           additionalProperties: {}
         time:
           type: array
-          description: When each point is.
+          description: The time of each point.
           maxItems: 100000
-          items: {description: 'A number of milliseconds since 1970 (or what `unit` says), or a text as ISO 8601 has it.'}
+          items: {description: 'Unix time in milliseconds (or `unit`), or an ISO 8601 string.'}
         values:
           type: object
           description: |
-            For each field an array with its value at each of the times: numbers, texts or booleans, and null where there is none.
+            For each field, an array with one value per time: numbers, strings or booleans, and null for none.
           additionalProperties: {}
         infinite_fields:
           type: array
-          description: The fields in whose values the texts `Infinity` and `-Infinity` stand for those numbers.
+          description: The fields in which the strings `Infinity` and `-Infinity` stand for those numbers.
           items: {type: string, description: The name of a field.}
     TimeUnit:
       type: string
-      description: What a time that is a number counts, since 1970.
+      description: The unit of a numeric Unix time.
       enum: [s, ms, us, ns]
     PointsAppended:
       type: object
@@ -5107,67 +5099,67 @@ components:
         points: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: How many points.}
     PointsQuery:
       type: object
-      description: Which series, which time, and what of it.
+      description: The series, time range and aggregates.
       additionalProperties: false
       required: [collection]
       properties:
         collection: {description: A collection of model timeseries., $ref: '#/components/schemas/Name'}
         tags:
           type: object
-          description: 'What the series must have: by the name of each tag a text, or an array of texts of which it is one. Without it, all.'
+          description: 'The tags that series must have, each with a string or an array of allowed strings. Default: all series.'
           additionalProperties: {}
-        from: {description: 'The first time: a number, a text as ISO 8601 has it, or one like `-1h`, for an hour ago. Without it, from the first point on.'}
-        to: {description: 'The time behind the last, likewise. Without it, up to the last point.'}
+        from: {description: 'The inclusive start: a number, an ISO 8601 string, or a relative time such as `-1h`. Default: the first point.'}
+        to: {description: 'The exclusive end, in the same forms. By default all later points are included.'}
         fields:
           type: array
-          description: The fields that are wanted. Without it, all.
+          description: 'The fields to return. Default: all.'
           minItems: 1
           maxItems: 1000
           items: {type: string, description: A name.}
-        every: {type: string, maxLength: 100, description: 'How long windows are: `30s`, `5m`, `1h`, `1d`, `1w`, `1mo`, `1y`. Without it, one window for the whole time.'}
+        every: {type: string, maxLength: 100, description: 'The window length: `30s`, `5m`, `1h`, `1d`, `1w`, `1mo`, `1y`. Default: one window for the whole range.'}
         aggregates:
           type: array
           description: |
-            What is answered of each field in each window: `avg`, `min`, `max`, `sum`, `count`, `first`, `last`, `stddev`, `rate`, `increase`,
-            `delta`, or a percentile like `p99`. The answer has `usage_avg` of `usage`. Without it, the points as they are.
+            The aggregates per field and window: `avg`, `min`, `max`, `sum`, `count`, `first`, `last`, `stddev`, `rate`,
+            `increase`, `delta`, or a percentile like `p99`. `usage` becomes `usage_avg`. Default: raw points.
           minItems: 1
           maxItems: 20
-          items: {type: string, description: One of them.}
-        fill: {description: 'What windows without points have: `null`, `previous`, `linear` or a number; `previous` and `linear` look beyond `from` and `to`. Without it, they are left out.'}
+          items: {type: string, description: An aggregate.}
+        fill: {description: 'The value of empty windows: `null`, `previous`, `linear` or a number; `previous` and `linear` look beyond `from` and `to`. By default empty windows are omitted.'}
         by:
           type: array
-          description: The tags by which series are taken together; an empty one makes one series of all. Without it, each stays alone.
+          description: 'The tags to group series by; an empty array merges all series. Default: no grouping.'
           maxItems: 64
           items: {type: string, description: The name of a tag.}
-        zone: {type: string, maxLength: 100, description: 'The time zone by whose clock windows begin, such as `Europe/Berlin`. Without it, UTC.'}
-        unit: {description: 'What a number stands for that is a time, here and in the answer. Without it, ms.', $ref: '#/components/schemas/TimeUnit'}
-        namespace: {description: 'Where the collection is. Without it, `default`.', $ref: '#/components/schemas/Name'}
+        zone: {type: string, maxLength: 100, description: 'The time zone that windows align to, such as `Europe/Berlin`. Default: UTC.'}
+        unit: {description: 'The unit of numeric times in request and response. Default: ms.', $ref: '#/components/schemas/TimeUnit'}
+        namespace: {description: "The collection's namespace. Default: `default`.", $ref: '#/components/schemas/Name'}
     PointsDownsampling:
       type: object
-      description: Which points, which windows, and where they go.
+      description: The source, the windows and the target.
       additionalProperties: false
       required: [collection, into, every, aggregates]
       properties:
         collection: {description: A collection of model timeseries., $ref: '#/components/schemas/Name'}
-        into: {description: 'Another one, in the same namespace.', $ref: '#/components/schemas/Name'}
-        every: {type: string, maxLength: 100, description: 'How long windows are: `5m`, `1h`, `1d`.'}
+        into: {description: 'The target collection, a different one in the same namespace.', $ref: '#/components/schemas/Name'}
+        every: {type: string, maxLength: 100, description: 'The window length: `5m`, `1h`, `1d`.'}
         aggregates:
           type: array
           description: |
-            What is kept of each field in each window: `avg`, `min`, `max`, `sum`, `count`, `first`, `last`, `stddev`, or a percentile like
-            `p99`. `usage` becomes `usage_avg`.
+            The aggregates to store per field and window: `avg`, `min`, `max`, `sum`, `count`, `first`, `last`, `stddev`, or
+            a percentile like `p99`. `usage` becomes `usage_avg`.
           minItems: 1
           maxItems: 20
-          items: {type: string, description: One of them.}
-        from: {description: 'A time in the first window: milliseconds, a text as ISO 8601 has it, or one like `-1h`. Without it, from the first point on.'}
-        to: {description: 'A time in the window behind the last, likewise. Without it, up to the last point.'}
+          items: {type: string, description: An aggregate.}
+        from: {description: 'A time in the first window: milliseconds, an ISO 8601 string, or a relative time such as `-1h`. Default: the first point.'}
+        to: {description: 'A time in the window after the last, in the same forms. By default all later points are included.'}
         by:
           type: array
-          description: The tags by which series are taken together. Without it, each stays alone.
+          description: 'The tags to group series by. Default: no grouping.'
           maxItems: 64
           items: {type: string, description: The name of a tag.}
-        zone: {type: string, maxLength: 100, description: 'The time zone by whose clock windows begin. Without it, UTC.'}
-        namespace: {description: 'Where the collections are. Without it, `default`.', $ref: '#/components/schemas/Name'}
+        zone: {type: string, maxLength: 100, description: 'The time zone that windows align to. Default: UTC.'}
+        namespace: {description: 'The namespace of the collections. Default: `default`.', $ref: '#/components/schemas/Name'}
     SeriesFound:
       type: object
       description: Points of one series, in columns.
@@ -5176,27 +5168,27 @@ components:
         tags: {type: object, description: The tags of the series., additionalProperties: {}}
         time:
           type: array
-          description: When each point is, or its window begins; ascending.
+          description: The time of each point, or the start of its window; ascending.
           items: {type: integer, format: int64, minimum: -9007199254740991, maximum: 9007199254740991, description: 'A number of milliseconds since 1970, or of `unit` if that is `s` or `us`.'}
         values:
           type: object
-          description: For each field an array with its value at each of the times, null where there is none.
+          description: For each field, an array with one value per time, and null for none.
           additionalProperties: {}
         time_ns:
           type: array
           description: |
-            With the unit `ns`, the exact times. They are too large for the numbers of many JSON parsers, so they are texts, and `time`
-            has milliseconds. The SDK for Python puts them into `time`, as integers.
+            With the unit `ns`, the exact times as strings, because they overflow many JSON parsers; `time` then has
+            milliseconds. The Python SDK puts them into `time` as integers.
           items: {type: string, description: 'Nanoseconds since 1970, in decimal digits.'}
         infinite_fields:
           type: array
           description: |
-            The numeric fields that have infinite values, which JSON has no numbers for: in `values` they are the texts `Infinity` and
-            `-Infinity`. The SDK for Python turns them into floats.
+            The numeric fields with infinite values, which `values` holds as the strings `Infinity` and `-Infinity`. The
+            Python SDK converts them to floats.
           items: {type: string, description: The name of a field.}
     PointsFound:
       type: object
-      description: What was found.
+      description: The verification result.
       required: [series]
       properties:
         series:
@@ -5205,21 +5197,21 @@ components:
           items: {$ref: '#/components/schemas/SeriesFound'}
     GraphTraversal:
       type: object
-      description: Where to begin, how far to go, and along which edges.
+      description: The start, depth and edges to follow.
       additionalProperties: false
       required: [start]
       properties:
         start: {type: string, minLength: 1, description: 'The entity to begin at: its URN, or its collection and key as in `airports/JFK`.'}
-        max_depth: {type: integer, format: int32, minimum: 1, maximum: 1000000, description: 'How many edges away an entity may be. Without it, 3.'}
-        edge_type: {description: 'The collection of the edges to follow. Without it, all collections of model graph in the namespace.', $ref: '#/components/schemas/Name'}
-        min_depth: {type: integer, format: int32, minimum: 1, maximum: 1000000, description: 'How many edges away it must be. Without it, 1.'}
-        direction: {description: 'How edges are followed. Without it, outbound.', $ref: '#/components/schemas/EdgeDirection'}
-        limit: {type: integer, format: int32, minimum: 1, maximum: 100000, description: 'How many entities are answered at most. Without it, all; more than 100,000 are an error.'}
-        ids: {type: boolean, description: 'Whether entities are answered by collection and key, as in `airports/JFK`, instead of by URN. Without it, false.'}
-        namespace: {description: 'Where collections are looked for, unless `start` is a URN and names another. Without it, `default`.', $ref: '#/components/schemas/Name'}
+        max_depth: {type: integer, format: int32, minimum: 1, maximum: 1000000, description: 'The maximum depth in edges. Default: 3.'}
+        edge_type: {description: 'The collection of the edges to follow. Default: all collections of model graph in the namespace.', $ref: '#/components/schemas/Name'}
+        min_depth: {type: integer, format: int32, minimum: 1, maximum: 1000000, description: 'The minimum depth in edges. Default: 1.'}
+        direction: {description: 'How edges are followed. Default: outbound.', $ref: '#/components/schemas/EdgeDirection'}
+        limit: {type: integer, format: int32, minimum: 1, maximum: 100000, description: 'The maximum number of entities. Default: all; more than 100,000 is an error.'}
+        ids: {type: boolean, description: 'Whether to return ids such as `airports/JFK` instead of URNs. Default: false.'}
+        namespace: {description: 'The namespace of the collections, unless `start` is a URN in another. Default: `default`.', $ref: '#/components/schemas/Name'}
     GraphNodes:
       type: object
-      description: What a traversal has met.
+      description: The result of a traversal.
       required: [nodes]
       properties:
         nodes:
@@ -5228,17 +5220,17 @@ components:
           items: {type: string, description: 'The URN of an entity, or with `ids` its collection and key.'}
     GraphPathSearch:
       type: object
-      description: Two entities, and which paths between them are wanted.
+      description: A path search between two entities.
       additionalProperties: false
       required: [start, target]
       properties:
         start: {type: string, minLength: 1, description: 'Where the paths begin: a URN, or a collection and a key as in `airports/JFK`.'}
         target: {type: string, minLength: 1, description: 'Where they end, likewise.'}
-        k: {type: integer, format: int32, minimum: 1, maximum: 1000, description: 'How many paths are answered at most. Without it, 1.'}
-        weight: {type: string, minLength: 1, description: 'The attribute of edges whose sum is to be least; an edge without it weighs 1. Without it, the fewest edges are best.'}
-        edge_type: {description: 'The collection of the edges to follow. Without it, all collections of model graph in the namespace.', $ref: '#/components/schemas/Name'}
-        direction: {description: 'How edges are followed. Without it, outbound.', $ref: '#/components/schemas/EdgeDirection'}
-        namespace: {description: 'Where collections are looked for, unless `start` is a URN and names another. Without it, `default`.', $ref: '#/components/schemas/Name'}
+        k: {type: integer, format: int32, minimum: 1, maximum: 1000, description: 'The maximum number of paths. Default: 1.'}
+        weight: {type: string, minLength: 1, description: The edge attribute whose sum is minimized; an edge without it weighs 1. By default the number of edges is minimized.}
+        edge_type: {description: 'The collection of the edges to follow. Default: all collections of model graph in the namespace.', $ref: '#/components/schemas/Name'}
+        direction: {description: 'How edges are followed. Default: outbound.', $ref: '#/components/schemas/EdgeDirection'}
+        namespace: {description: 'The namespace of the collections, unless `start` is a URN in another. Default: `default`.', $ref: '#/components/schemas/Name'}
     GraphPath:
       type: object
       description: A path from one entity to another.
@@ -5252,7 +5244,7 @@ components:
           type: array
           description: The URNs of the edges between them.
           items: {$ref: '#/components/schemas/UrnText'}
-        weight: {type: number, description: 'What its edges weigh together; without a `weight`, how many there are.'}
+        weight: {type: number, description: 'The total weight of its edges; without a `weight`, their number.'}
         node_ids:
           type: array
           description: The entities by collection and key, as in `airports/JFK`. Nodes before release 0.4 leave it out.
@@ -5276,49 +5268,49 @@ components:
       additionalProperties: false
       required: [query]
       properties:
-        query: {type: string, minLength: 1, description: The text in AQL.}
+        query: {type: string, minLength: 1, description: The AQL query.}
         params:
           type: object
-          description: The values of its parameters, `@name` under `name`; the name of a collection, `@@name`, under `@name`.
+          description: 'Its bind parameters: the value of `@name` under `name`, and the collection for `@@name` under `@name`.'
           additionalProperties: {}
-        namespace: {description: 'Where collections are looked for. Without it, `default`.', $ref: '#/components/schemas/Name'}
-        batch_size: {type: integer, format: int32, minimum: 1, maximum: 100000, description: 'How many rows an answer has at most. Without it, 1000.'}
-        query_id: {description: 'An id for the query, so that it can be stopped before it answers. Without it, the server makes one.', $ref: '#/components/schemas/QueryIdText'}
-        options: {description: How to carry it out., $ref: '#/components/schemas/QueryOptions'}
+        namespace: {description: 'The namespace of the collections. Default: `default`.', $ref: '#/components/schemas/Name'}
+        batch_size: {type: integer, format: int32, minimum: 1, maximum: 100000, description: 'The maximum number of rows per response. Default: 1000.'}
+        query_id: {description: An id by which the query can be stopped before its first response. By default the server generates one., $ref: '#/components/schemas/QueryIdText'}
+        options: {description: Its execution options., $ref: '#/components/schemas/QueryOptions'}
     QueryOptions:
       type: object
-      description: How to carry out a query; what is not named is as the server is configured.
+      description: Query execution options; omitted ones follow the server's configuration.
       additionalProperties: false
       properties:
-        full_count: {type: boolean, description: Whether to say in `stats.full_count` how many rows there would be without the last LIMIT.}
-        count: {type: boolean, description: 'Whether to say in `count` how many rows there are in all, which computes them all first.'}
+        full_count: {type: boolean, description: Whether to report in `stats.full_count` the number of rows without the last LIMIT.}
+        count: {type: boolean, description: 'Whether to report the total number of rows in `count`, which computes them all first.'}
         profile: {type: boolean, description: Whether to measure each step.}
-        stream: {type: boolean, description: 'Whether rows are computed as they are fetched. Without it, they are.'}
-        max_runtime_ms: {type: integer, format: int64, minimum: 1, maximum: 86400000, description: 'After how many milliseconds of work the query is ended.'}
-        memory_limit: {type: integer, format: int64, minimum: 1048576, maximum: 9007199254740991, description: How many bytes of memory it may take.}
-        fail_on_warning: {type: boolean, description: Whether a warning ends the query as an error.}
-        max_warning_count: {type: integer, format: int32, minimum: 0, maximum: 1000, description: 'How many warnings are answered at most. Without it, 10.'}
-        consistency: {description: 'How fresh what it reads must be, as for entities. Without it, strong.', $ref: '#/components/schemas/ReadLevel'}
-        max_lag_ms: {type: integer, format: int64, minimum: 0, maximum: 3600000, description: 'With bounded consistency, how far behind a replica may be, in milliseconds. Without it, 5000.'}
-        cache: {type: boolean, description: 'Whether what is in memory of earlier questions may be used: whole answers while nothing that they read has changed, and columns. Without it, it may.'}
-        idle_ttl_s: {type: integer, format: int32, minimum: 1, maximum: 3600, description: 'After how many seconds a cursor that nobody asks ends. Without it, 60.'}
-        optimizer: {description: Which rules the optimiser follows., $ref: '#/components/schemas/QueryOptimizer'}
+        stream: {type: boolean, description: 'Whether rows are computed as they are fetched. Default: true.'}
+        max_runtime_ms: {type: integer, format: int64, minimum: 1, maximum: 86400000, description: The limit on execution time in milliseconds.}
+        memory_limit: {type: integer, format: int64, minimum: 1048576, maximum: 9007199254740991, description: The memory limit in bytes.}
+        fail_on_warning: {type: boolean, description: Whether a warning fails the query.}
+        max_warning_count: {type: integer, format: int32, minimum: 0, maximum: 1000, description: 'The maximum number of warnings returned. Default: 10.'}
+        consistency: {description: 'The read consistency level, as for entities. Default: strong.', $ref: '#/components/schemas/ReadLevel'}
+        max_lag_ms: {type: integer, format: int64, minimum: 0, maximum: 3600000, description: 'With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000.'}
+        cache: {type: boolean, description: 'Whether the result cache and the column cache may be used. A cached result is used only while its inputs are unchanged. Default: true.'}
+        idle_ttl_s: {type: integer, format: int32, minimum: 1, maximum: 3600, description: "The cursor's idle timeout in seconds. Default: 60."}
+        optimizer: {description: The optimizer settings., $ref: '#/components/schemas/QueryOptimizer'}
     QueryOptimizer:
       type: object
-      description: Which rules the optimiser follows. No rule ever changes a result.
+      description: The optimizer settings. No rule ever changes a result.
       additionalProperties: false
       properties:
         rules:
           type: array
-          description: '`-name` switches a rule off and `+name` on; `-all` and `+all` all of them. In the order given.'
+          description: '`-name` disables a rule and `+name` enables it; `-all` and `+all` apply to all. They take effect in order.'
           items: {type: string, description: A rule with its sign.}
     QueryNext:
       type: object
-      description: Which rows of a query are wanted next.
+      description: A request for the next rows of a query.
       additionalProperties: false
       properties:
-        after: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: 'How many rows the caller has. The last answer is repeated if that is where it began. Without it, the next rows.'}
-        batch_size: {type: integer, format: int32, minimum: 1, maximum: 100000, description: 'How many rows an answer has at most. Without it, as before.'}
+        after: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: 'How many rows the caller has received. If the last response started there, it is repeated. By default the next rows are returned.'}
+        batch_size: {type: integer, format: int32, minimum: 1, maximum: 100000, description: 'The maximum number of rows per response. Default: unchanged.'}
     QueryResult:
       type: object
       description: Rows of a query.
@@ -5329,49 +5321,49 @@ components:
           type: array
           description: The rows, each any JSON value.
           items: {description: A row.}
-        cursor: {type: string, description: Where the next rows are fetched; missing with the last ones.}
-        count: {description: 'How many rows there are in all, if that was asked.', $ref: '#/components/schemas/Count'}
-        extra: {description: What is to be said beside the rows., $ref: '#/components/schemas/QueryExtra'}
+        cursor: {type: string, description: The cursor for the next rows; missing in the last response.}
+        count: {description: 'The total number of rows, if requested.', $ref: '#/components/schemas/Count'}
+        extra: {description: 'Warnings, statistics and the profile.', $ref: '#/components/schemas/QueryExtra'}
     QueryExtra:
       type: object
-      description: What is said of a query so far.
+      description: A query's warnings, statistics and profile so far.
       required: [warnings, stats]
       properties:
         warnings:
           type: array
-          description: The warnings, in the order in which they came.
+          description: The warnings, in order of occurrence.
           items: {$ref: '#/components/schemas/QueryWarning'}
-        stats: {description: What it took., $ref: '#/components/schemas/QueryStats'}
-        plan: {description: 'The plan, with what each step did, if that was asked.', $ref: '#/components/schemas/QueryPlan'}
+        stats: {description: Its execution statistics., $ref: '#/components/schemas/QueryStats'}
+        plan: {description: 'The plan with per-step measurements, if profiling was requested.', $ref: '#/components/schemas/QueryPlan'}
     QueryWarning:
       type: object
-      description: A value that could not be had; it is null in the rows.
+      description: A warning about a value that could not be computed and is null in the rows.
       required: [code, message]
       properties:
         code: {type: integer, format: int32, description: 'Its number, as in the public table of AQL.', minimum: 1, maximum: 99999}
-        message: {type: string, description: What happened. For people.}
+        message: {type: string, description: A human-readable message.}
     QueryStats:
       type: object
-      description: What a query took.
+      description: A query's execution statistics.
       required: [writes_executed, writes_ignored, documents_scanned, documents_looked_up, execution_time_s, memory_bytes_max]
       properties:
         writes_executed: {description: How many documents it wrote., $ref: '#/components/schemas/Count'}
-        writes_ignored: {description: How many it could not write and was told to ignore., $ref: '#/components/schemas/Count'}
-        documents_scanned: {description: How many documents it read by going through collections., $ref: '#/components/schemas/Count'}
+        writes_ignored: {description: 'How many writes it skipped, as its options allow.', $ref: '#/components/schemas/Count'}
+        documents_scanned: {description: How many documents it read in scans., $ref: '#/components/schemas/Count'}
         documents_looked_up: {description: How many documents it read by their keys., $ref: '#/components/schemas/Count'}
-        full_count: {description: 'How many rows there would be without the last LIMIT, if that was asked and there is one.', $ref: '#/components/schemas/Count'}
-        execution_time_s: {type: number, description: 'How many seconds it has worked.', minimum: 0}
-        memory_bytes_max: {description: How many bytes of memory it has taken at most beyond those of an idle worker., $ref: '#/components/schemas/Count'}
-        from_cache: {type: boolean, description: Whether the rows were in memory.}
+        full_count: {description: 'The number of rows without the last LIMIT, if requested and there is one.', $ref: '#/components/schemas/Count'}
+        execution_time_s: {type: number, description: Its execution time in seconds., minimum: 0}
+        memory_bytes_max: {description: 'Its peak memory in bytes, beyond that of an idle worker.', $ref: '#/components/schemas/Count'}
+        from_cache: {type: boolean, description: Whether the rows came from the result cache.}
     QueryPlan:
       type: object
-      description: How a query is carried out.
+      description: A query's execution plan.
       required: [text, steps, rules, collections, warnings]
       properties:
-        text: {type: string, description: 'The plan for people, a step a line.'}
+        text: {type: string, description: 'The human-readable plan, one step per line.'}
         steps:
           type: array
-          description: The steps in the order in which rows pass them; those of subqueries stand deeper, before the step that uses them.
+          description: The steps in pipeline order; a subquery's steps are nested deeper, before the step that uses them.
           items: {$ref: '#/components/schemas/QueryStep'}
         rules:
           type: array
@@ -5379,11 +5371,11 @@ components:
           items: {type: string, description: The name of a rule.}
         collections:
           type: array
-          description: What is read and written.
+          description: The collections read and written.
           items: {$ref: '#/components/schemas/QueryCollection'}
         warnings:
           type: array
-          description: Warnings that came while it was planned.
+          description: Warnings from planning.
           items: {$ref: '#/components/schemas/QueryWarning'}
     QueryStep:
       type: object
@@ -5392,20 +5384,20 @@ components:
       properties:
         id: {type: integer, format: int32, description: 'Its number, from 1.', minimum: 1, maximum: 100000}
         depth: {type: integer, format: int32, description: How deep it is nested., minimum: 0, maximum: 1000}
-        operation: {type: string, description: 'What it does, in the words of AQL.'}
-        text: {type: string, description: 'What it works with, as AQL.'}
-        note: {type: string, description: How it is done; may be empty.}
-        rows_estimated: {description: 'How many rows it is expected to give, if that can be told.', $ref: '#/components/schemas/Count'}
-        rows: {description: 'How many rows it gave, if it was measured.', $ref: '#/components/schemas/Count'}
-        time_s: {type: number, description: 'How many seconds it took, those of the steps below it included, if it was measured.', minimum: 0}
-        full_scan: {type: boolean, description: 'True where it is planned to read a whole collection, by no key and no index; else absent.'}
+        operation: {type: string, description: Its AQL operation.}
+        text: {type: string, description: 'Its arguments, as AQL.'}
+        note: {type: string, description: Its execution strategy; may be empty.}
+        rows_estimated: {description: 'The estimated number of rows, if known.', $ref: '#/components/schemas/Count'}
+        rows: {description: 'The actual number of rows, if profiled.', $ref: '#/components/schemas/Count'}
+        time_s: {type: number, description: 'Its time in seconds, including the steps below it, if profiled.', minimum: 0}
+        full_scan: {type: boolean, description: 'True if the plan scans a whole collection, using no key or index; otherwise absent.'}
     QueryCollection:
       type: object
       description: A collection that a query uses.
       required: [name, access]
       properties:
         name: {description: Its name., $ref: '#/components/schemas/Name'}
-        access: {type: string, enum: [read, write], description: What it does with it.}
+        access: {type: string, enum: [read, write], description: How the query accesses it.}
     QueryList:
       type: object
       description: Queries of several nodes.
@@ -5417,11 +5409,11 @@ components:
           items: {$ref: '#/components/schemas/QueryInfo'}
         missing:
           type: array
-          description: The nodes that did not answer.
+          description: The nodes that did not respond.
           items: {$ref: '#/components/schemas/NodeId'}
     QueryInfo:
       type: object
-      description: A query that runs, or ran.
+      description: A running or finished query.
       required: [query_id, node_id, namespace, query, started_at, running_s, state, rows]
       properties:
         query_id: {description: Its id., $ref: '#/components/schemas/QueryIdText'}
@@ -5430,18 +5422,18 @@ components:
         query: {type: string, description: 'Its text, cut after 4,096 characters. Values of parameters are never shown.'}
         started_at: {type: string, format: date-time, description: When it began (RFC 3339).}
         running_s: {type: number, description: 'How many seconds ago that was, or how long it took.', minimum: 0}
-        state: {type: string, enum: [waiting, running, idle, ended, failed, stopped], description: 'What it does: an idle one waits for somebody to fetch rows.'}
-        rows: {description: How many rows it has answered., $ref: '#/components/schemas/Count'}
+        state: {type: string, enum: [waiting, running, idle, ended, failed, stopped], description: Its state; an idle query waits for its rows to be fetched.}
+        rows: {description: How many rows it has returned., $ref: '#/components/schemas/Count'}
     QueryStopped:
       type: object
-      description: A query that does not run any more.
+      description: The result of stopping a query.
       required: [query_id, stopped]
       properties:
         query_id: {description: Its id., $ref: '#/components/schemas/QueryIdText'}
-        stopped: {type: boolean, description: Whether it ran until now.}
+        stopped: {type: boolean, description: Whether it was still running.}
     QueryLanguage:
       type: object
-      description: The words of AQL.
+      description: The keywords, operations and functions of AQL.
       required: [keywords, operations, functions]
       properties:
         keywords:
@@ -5450,7 +5442,7 @@ components:
           items: {type: string, description: A word.}
         operations:
           type: array
-          description: The operations, in the order in which one learns them.
+          description: The operations, in tutorial order.
           items: {$ref: '#/components/schemas/QueryOperation'}
         functions:
           type: array
@@ -5461,11 +5453,11 @@ components:
       description: An operation.
       required: [word, syntax, summary, examples]
       properties:
-        word: {type: string, description: What it begins with.}
+        word: {type: string, description: Its leading keyword.}
         syntax:
           type: array
-          description: How it is written; there may be several ways.
-          items: {type: string, description: A way.}
+          description: Its syntax, in one or more forms.
+          items: {type: string, description: A form.}
         summary: {type: string, description: What it does.}
         examples:
           type: array
@@ -5481,7 +5473,7 @@ components:
           type: array
           description: Its other names.
           items: {type: string, description: A name.}
-        family: {type: string, description: What it is listed under.}
+        family: {type: string, description: Its category.}
         parameters:
           type: array
           description: 'Its parameters; `name?` may be left out, `name...` stands for any number.'
@@ -5499,7 +5491,7 @@ components:
         call: {type: string, description: An expression or a query.}
         value: {type: string, description: 'Its value, or an array of its rows.'}
     EntityNameText: {type: string, minLength: 1, maxLength: 254, description: A name of an entity.}
-    ReadLevel: {type: string, enum: [strong, bounded, eventual], description: How fresh a read must be.}
+    ReadLevel: {type: string, enum: [strong, bounded, eventual], description: The read consistency level.}
     QueryIdText: {type: string, description: 'An id of a query: 1 to 128 letters, digits, `.`, `_` and `-`.', minLength: 1, maxLength: 128, pattern: '^[A-Za-z0-9._-]+$'}
 
     Topology:
@@ -5517,11 +5509,11 @@ components:
           description: The shards, in the order of their ids.
           items: {$ref: '#/components/schemas/Shard'}
         cluster_id:
-          description: Which database this is; nodes before 0.2 do not say.
+          description: The cluster's id; missing from nodes before 0.2.
           $ref: '#/components/schemas/ClusterId'
         tokens:
           type: array
-          description: The token table, sorted by token as unsigned numbers (which is the order of the texts). No token occurs twice.
+          description: The token table, sorted by token as unsigned numbers, which is also their string order. Tokens are unique.
           items:
             type: array
             description: A token and the shard that owns the hashes from the token before up to this one.
@@ -5540,9 +5532,9 @@ components:
         endpoint: {type: string, description: 'Where clients reach it: scheme, host and port.'}
         datacenter: {type: string, description: The datacenter it is in.}
         rack: {type: string, description: The rack it is in.}
-        state: {type: string, description: 'What it is doing. leaving: its replicas move to other nodes.', enum: [joining, up, leaving, down]}
+        state: {type: string, description: 'Its lifecycle state. leaving: its replicas are moving to other nodes.', enum: [joining, up, leaving, down]}
         version: {type: string, description: The version of its server.}
-        health: {type: string, description: 'healthy; degraded: it serves, but something is wrong with it; down: nothing has been heard of it for longer than its lease.', enum: [healthy, degraded, down]}
+        health: {type: string, description: 'healthy; degraded: serving, with a problem; down: silent for longer than its lease.', enum: [healthy, degraded, down]}
         kind: {type: string, description: 'data: it holds replicas that vote; read_replica: it holds copies for bounded and eventual reads, and never leads.', enum: [data, read_replica]}
     Shard:
       type: object
@@ -5566,31 +5558,31 @@ components:
 
     VersionInfo:
       type: object
-      description: What the server is and can do.
+      description: The server's version and features.
       required: [server, api, features]
       properties:
         server: {type: string, description: The version of the server.}
         api: {type: string, description: 'The version of this API, major.minor.'}
         features:
           type: array
-          description: The features it has, in no order that matters.
+          description: Its features, in no particular order.
           items: {type: string, description: The name of a feature.}
     ClusterId:
       type: string
       description: |
-        Drawn at random when a database is formed, and never changed. It tells one from another that happens to answer at the
-        same address; it is no secret, and proves nothing.
+        A random id generated when a cluster is formed, and never changed. It distinguishes clusters that appear at the same
+        address; it is not secret and does not authenticate.
       pattern: '^[0-9a-f]{1,64}$'
       examples: [9f3c52ab01d47e60]
 
     Health:
       type: object
-      description: That all is well.
+      description: A successful health check.
       required: [status]
       properties:
         status: {type: string, description: Always ok; anything else is a Problem., const: ok}
         cluster_id:
-          description: Which database the node belongs to, once it knows; nodes before 0.2 do not say.
+          description: The id of the node's cluster, once known; missing from nodes before 0.2.
           $ref: '#/components/schemas/ClusterId'
 
     AdminTopology:
@@ -5625,7 +5617,7 @@ components:
           description: Which hashes it owns, as ranges that do not touch, sorted.
           items: {$ref: '#/components/schemas/TokenRange'}
         key_count: {description: 'How many entities it has; 0 also where that is not known, see key_count_known.', $ref: '#/components/schemas/Count'}
-        key_count_known: {type: boolean, description: Whether key_count was learned; missing means yes.}
+        key_count_known: {type: boolean, description: Whether key_count is known; missing means yes.}
     TokenRange:
       type: object
       description: A range of hashes, both ends included. A range never wraps around.
@@ -5635,44 +5627,44 @@ components:
         end: {description: The last hash., $ref: '#/components/schemas/Token'}
     NodeHistory:
       type: object
-      description: What a node has done.
+      description: A node's metrics history.
       required: [node_id, timestamps, figures]
       properties:
         node_id: {description: The node., $ref: '#/components/schemas/NodeId'}
         timestamps:
           type: array
-          description: When the time of each row ended, in milliseconds since 1970.
-          items: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: A moment.}
+          description: The end of each row's interval, in Unix milliseconds.
+          items: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: A timestamp.}
         figures:
           type: object
           description: |
-            For each figure an array with its value in each row, null where it is not known: `requests_per_s`, `errors_per_s`, `p50_ms`, `p95_ms`,
-            `p99_ms`, `fsync_p99_ms`, `writes_waiting`, `queries`, `connections`, `cpu_cores`, `rss_bytes`, `disk_free_bytes`,
-            `event_loop_lag_p99_ms`, and `lag_entries`: the most entries by which a reachable follower of a shard that the node leads is behind
-            (null if there is no such follower).
+            For each metric, an array with one value per row, and null if unknown: `requests_per_s`, `errors_per_s`,
+            `p50_ms`, `p95_ms`, `p99_ms`, `fsync_p99_ms`, `writes_waiting`, `queries`, `connections`, `cpu_cores`,
+            `rss_bytes`, `disk_free_bytes`, `event_loop_lag_p99_ms`, and `lag_entries`: the largest lag of a reachable
+            follower of a shard that the node leads (null if there is no such follower).
           additionalProperties: {}
     AdminHistory:
       type: object
-      description: What all nodes have done in a span of time.
+      description: The metrics history of all nodes.
       required: [step_ms, nodes, missing]
       properties:
-        step_ms: {type: integer, format: int32, minimum: 1, maximum: 600000, description: 'For how long a row stands, in milliseconds.'}
+        step_ms: {type: integer, format: int32, minimum: 1, maximum: 600000, description: The interval of a row in milliseconds.}
         nodes:
           type: array
-          description: The nodes that answered.
+          description: The nodes that responded.
           items: {$ref: '#/components/schemas/NodeHistory'}
         missing:
           type: array
-          description: Nodes that did not answer.
+          description: Nodes that did not respond.
           items: {$ref: '#/components/schemas/NodeId'}
     AdminMetrics:
       type: object
-      description: Figures for a dashboard.
+      description: Metrics for a dashboard.
       required: [timestamp_ms, interval_ms, query_latency_p95, throughput, operations, storage, raft, process]
       properties:
-        node_id: {type: string, description: The node whose figures they are.}
+        node_id: {type: string, description: The node that they describe.}
         timestamp_ms: {description: 'When they were taken, in milliseconds since 1970.', $ref: '#/components/schemas/Count'}
-        interval_ms: {description: The distance of the points of a series in milliseconds., $ref: '#/components/schemas/Count'}
+        interval_ms: {description: The interval between points in milliseconds., $ref: '#/components/schemas/Count'}
         query_latency_p95:
           type: array
           description: The 95th percentile of request latency in milliseconds, the oldest point first.
@@ -5685,10 +5677,10 @@ components:
           type: array
           description: Totals since the start, by operation, in the order of their names.
           items: {$ref: '#/components/schemas/OperationFigures'}
-        storage: {description: Of the storage engine., $ref: '#/components/schemas/Figures'}
-        raft: {description: Of the Raft groups on this node., $ref: '#/components/schemas/Figures'}
-        process: {description: Of the process., $ref: '#/components/schemas/Figures'}
-        history: {description: What `span` or `nodes` have asked for., $ref: '#/components/schemas/AdminHistory'}
+        storage: {description: Storage engine metrics., $ref: '#/components/schemas/Figures'}
+        raft: {description: Metrics of the Raft groups on this node., $ref: '#/components/schemas/Figures'}
+        process: {description: Process metrics., $ref: '#/components/schemas/Figures'}
+        history: {description: The history requested by `span` or `nodes`., $ref: '#/components/schemas/AdminHistory'}
     Point:
       type: object
       description: A point of a series.
@@ -5698,35 +5690,35 @@ components:
         value: {type: number, format: double, description: The value over the interval that ends there.}
     OperationFigures:
       type: object
-      description: Figures of one operation.
+      description: Metrics of one operation.
       required: [operation, requests, errors, p50_ms, p95_ms, p99_ms]
       properties:
         operation: {type: string, description: The operationId.}
-        requests: {description: Requests answered., $ref: '#/components/schemas/Count'}
-        errors: {description: Answers with a status of 500 or more., $ref: '#/components/schemas/Count'}
+        requests: {description: Requests served., $ref: '#/components/schemas/Count'}
+        errors: {description: Responses with a status of 500 or more., $ref: '#/components/schemas/Count'}
         p50_ms: {type: number, format: double, description: The median latency in milliseconds.}
         p95_ms: {type: number, format: double, description: The 95th percentile in milliseconds.}
         p99_ms: {type: number, format: double, description: The 99th percentile in milliseconds.}
 
     UnreachableNode:
       type: object
-      description: A node that was asked and did not answer.
+      description: A node that did not respond.
       required: [node_id]
       properties:
         node_id: {type: string, description: Its id.}
-        since: {type: string, format: date-time, description: Since when the answering node has not reached it (RFC 3339); missing if that is not known.}
+        since: {type: string, format: date-time, description: Since when it has been unreachable from the responding node (RFC 3339); missing if unknown.}
     HealthCounts:
       type: object
-      description: How many there are, by their health.
+      description: Counts by health.
       required: [total, healthy, degraded, down]
       properties:
         total: {description: All of them., $ref: '#/components/schemas/Count'}
-        healthy: {description: Those with which all is well., $ref: '#/components/schemas/Count'}
-        degraded: {description: Those that serve although something is wrong., $ref: '#/components/schemas/Count'}
+        healthy: {description: The healthy ones., $ref: '#/components/schemas/Count'}
+        degraded: {description: Those that serve despite a problem., $ref: '#/components/schemas/Count'}
         down: {description: Those that do not serve., $ref: '#/components/schemas/Count'}
     MetadataStatus:
       type: object
-      description: Where topology and catalogue are kept, and whether they can be changed.
+      description: Where topology and catalog are stored, and whether they are writable.
       required: [store, available, leader, members]
       properties:
         store: {type: string, description: 'embedded: in a Raft group of the cluster; etcd: in an etcd cluster.', enum: [embedded, etcd]}
@@ -5735,7 +5727,7 @@ components:
         leader: {type: [string, 'null'], description: 'Embedded: the node that leads its group, null while there is none. etcd: null.'}
         members:
           type: array
-          description: The members of its group as the topology wants them; empty with etcd.
+          description: The desired members of its group; empty with etcd.
           items: {$ref: '#/components/schemas/Replica'}
     ClusterStatus:
       type: object
@@ -5743,24 +5735,24 @@ components:
       required: [cluster, node_id, epoch, replicas, coordinator, nodes, shards, metadata, unsettled, findings]
       properties:
         cluster: {type: string, description: Its name.}
-        node_id: {type: string, description: The node that answered.}
+        node_id: {type: string, description: The responding node.}
         epoch: {description: The epoch of the topology., $ref: '#/components/schemas/Epoch'}
-        replicas: {type: integer, format: int32, description: How many voting replicas each shard shall have., minimum: 1, maximum: 9}
+        replicas: {type: integer, format: int32, description: The desired number of voters per shard., minimum: 1, maximum: 9}
         coordinator: {type: [string, 'null'], description: 'The node that places replicas and balances leaders, null while there is none.'}
         nodes: {description: The nodes., $ref: '#/components/schemas/HealthCounts'}
         shards: {description: 'The shards. degraded: a replica is missing or down; down: there is no leader.', $ref: '#/components/schemas/HealthCounts'}
         metadata: {description: The metadata., $ref: '#/components/schemas/MetadataStatus'}
         unsettled:
           type: array
-          description: The shards whose replicas are not yet where the topology wants them, and `metadata` if that is so of its group.
+          description: The shards, including `metadata`, whose replicas do not yet match the desired placement.
           items: {type: string, description: A shard id.}
         findings:
           type: array
-          description: What an operator should look at, the gravest first. For people; do not parse it.
+          description: Human-readable problems, most severe first; do not parse them.
           items: {type: string, description: One sentence.}
         unreachable:
           type: array
-          description: The nodes that the answering node does not reach; missing if it reaches all.
+          description: The nodes that the responding node cannot reach; missing if there are none.
           items: {$ref: '#/components/schemas/UnreachableNode'}
     ReplicaCounts:
       type: object
@@ -5788,15 +5780,15 @@ components:
         datacenter: {type: string, description: The datacenter it is in.}
         rack: {type: string, description: The rack it is in.}
         kind: {type: string, description: What it is for., enum: [data, read_replica]}
-        state: {type: string, description: What it is doing., enum: [joining, up, leaving, down]}
+        state: {type: string, description: Its lifecycle state., enum: [joining, up, leaving, down]}
         health: {type: string, description: 'As the cluster sees it, by its registration.', enum: [healthy, degraded, down]}
         reasons:
           type: array
           description: Why it is not healthy.
           items: {type: string, description: One reason.}
         version: {type: string, description: The version of its server.}
-        reachable: {type: boolean, description: Whether it answered the node that was asked.}
-        unreachable_since: {type: string, format: date-time, description: 'Since when it has not been reached (RFC 3339); missing if it is, or if that is not known.'}
+        reachable: {type: boolean, description: Whether it responded to the node that served this request.}
+        unreachable_since: {type: string, format: date-time, description: Since when it has been unreachable (RFC 3339); missing if it is reachable or the time is unknown.}
         replicas: {description: The replicas that it holds., $ref: '#/components/schemas/ReplicaCounts'}
         disk: {description: Its disk; missing if it has never reported., $ref: '#/components/schemas/DiskStatus'}
     ClusterNodeList:
@@ -5823,7 +5815,7 @@ components:
         log_bytes: {description: The size of its log., $ref: '#/components/schemas/Count'}
     NodeDetails:
       type: object
-      description: What a node says of itself.
+      description: A node's own report.
       required: [uptime_s, groups]
       properties:
         uptime_s: {type: number, format: double, description: How long it has been running.}
@@ -5833,12 +5825,12 @@ components:
           items: {$ref: '#/components/schemas/NodeGroup'}
     ClusterNodeDetail:
       type: object
-      description: A node, and what it says of itself.
+      description: A node with its own report.
       required: [epoch, node]
       properties:
         epoch: {description: The epoch of the topology., $ref: '#/components/schemas/Epoch'}
         node: {description: The node., $ref: '#/components/schemas/ClusterNode'}
-        details: {description: What it says of itself; missing if it did not answer., $ref: '#/components/schemas/NodeDetails'}
+        details: {description: Its own report; missing if it did not respond., $ref: '#/components/schemas/NodeDetails'}
     NodeChanged:
       type: object
       description: A node whose state was changed.
@@ -5846,7 +5838,7 @@ components:
       properties:
         node_id: {type: string, description: Its id.}
         state: {type: string, description: Its state now., enum: [joining, up, leaving, down]}
-        epoch: {description: The epoch of the topology that says so., $ref: '#/components/schemas/Epoch'}
+        epoch: {description: The epoch of the topology that names this owner., $ref: '#/components/schemas/Epoch'}
     NodeRemoved:
       type: object
       description: A node that was removed.
@@ -5861,14 +5853,14 @@ components:
       required: [shard_id, health, leader, replicas]
       properties:
         shard_id: {type: string, description: Its id.}
-        health: {type: string, description: 'healthy: all replicas are there and answer; degraded: some do not; down: there is no leader.', enum: [healthy, degraded, down]}
+        health: {type: string, description: 'healthy: all replicas exist and respond; degraded: some do not; down: there is no leader.', enum: [healthy, degraded, down]}
         leader: {type: [string, 'null'], description: 'The node that leads it, null while there is none.'}
         leader_term: {description: The Raft term in which it leads; missing while there is no leader., $ref: '#/components/schemas/Count'}
-        commit: {description: The index of the last committed entry; missing if the leader did not answer., $ref: '#/components/schemas/Count'}
-        settled: {type: boolean, description: Whether its replicas are where the topology wants them; missing if the leader did not answer.}
+        commit: {description: The index of the last committed entry; missing if the leader did not respond., $ref: '#/components/schemas/Count'}
+        settled: {type: boolean, description: Whether its replicas match the desired placement; missing if the leader did not respond.}
         replicas:
           type: array
-          description: Its replicas, those to come and those to go included, in the order of node ids.
+          description: Its replicas, including those being added or removed, ordered by node id.
           items: {$ref: '#/components/schemas/ReplicaStatus'}
     ReplicaStatus:
       type: object
@@ -5876,12 +5868,12 @@ components:
       required: [node_id, role, wanted, state]
       properties:
         node_id: {type: string, description: The node it is on.}
-        role: {type: string, description: 'What it is now: voter, learner, or none if it is not a member of the Raft group (any more). As the topology has it where the leader did not answer.', enum: [voter, learner, none]}
-        wanted: {type: string, description: 'What the topology wants it to be; none: it is to go.', enum: [voter, learner, none]}
-        state: {type: string, description: 'Its state in Raft; absent: its node answered and has no such replica (yet); unreachable: its node did not answer.', enum: [leader, follower, candidate, learner, absent, unreachable]}
-        match: {description: The index up to which the leader knows its log to be the same., $ref: '#/components/schemas/Count'}
+        role: {type: string, description: 'Its current role: voter, learner, or none if it is not a member of the Raft group. Taken from the topology if the leader did not respond.', enum: [voter, learner, none]}
+        wanted: {type: string, description: 'Its desired role; none: it is being removed.', enum: [voter, learner, none]}
+        state: {type: string, description: 'Its Raft state; absent: its node responded and has no such replica (yet); unreachable: its node did not respond.', enum: [leader, follower, candidate, learner, absent, unreachable]}
+        match: {description: The highest log index known to match the leader's., $ref: '#/components/schemas/Count'}
         lag_entries: {description: How many entries of the leader's log it does not have yet., $ref: '#/components/schemas/Count'}
-        applied: {description: The index of the last entry it has applied; missing if its node did not answer., $ref: '#/components/schemas/Count'}
+        applied: {description: The index of the last entry it has applied; missing if its node did not respond., $ref: '#/components/schemas/Count'}
     ClusterShardList:
       type: object
       description: The shards of the cluster.
@@ -5894,17 +5886,17 @@ components:
           items: {$ref: '#/components/schemas/ClusterShard'}
         unreachable:
           type: array
-          description: The nodes that did not answer; missing if all did.
+          description: The nodes that did not respond; missing if all did.
           items: {$ref: '#/components/schemas/UnreachableNode'}
     LeaderTransfer:
       type: object
-      description: Where a leader is to go.
+      description: The target of a leadership transfer.
       additionalProperties: false
       properties:
-        target: {description: 'The node that is to lead. Without it, the voter that is furthest.', $ref: '#/components/schemas/NodeId'}
+        target: {description: 'The new leader. Default: the most current voter.', $ref: '#/components/schemas/NodeId'}
     LeaderTransferred:
       type: object
-      description: Who leads now.
+      description: The result of a leadership transfer.
       required: [shard_id, leader, leader_term]
       properties:
         shard_id: {type: string, description: The shard.}
@@ -5912,48 +5904,48 @@ components:
         leader_term: {description: The Raft term in which it leads., $ref: '#/components/schemas/Count'}
     ReplicaReplacement:
       type: object
-      description: Which replica is to go where.
+      description: A replica move.
       additionalProperties: false
       required: [source]
       properties:
         source: {description: The node that holds the replica now., $ref: '#/components/schemas/NodeId'}
-        target: {description: The node that is to hold it. Without it the cluster chooses., $ref: '#/components/schemas/NodeId'}
+        target: {description: The target node. By default the cluster chooses., $ref: '#/components/schemas/NodeId'}
         force:
           type: boolean
           description: |
-            Also where the shard has no leader, which could copy what `source` has; false without it. For a node that is
-            destroyed: what only it has is lost when it is removed.
+            Proceed even if the shard has no leader to copy the data; false by default. Only for a destroyed node: data that
+            only it has is lost when it is removed.
     ShardChanged:
       type: object
-      description: A shard whose places were changed.
+      description: A shard whose placement was changed.
       required: [shard_id, epoch, replicas]
       properties:
         shard_id: {type: string, description: The shard.}
-        epoch: {description: The epoch of the topology that says so., $ref: '#/components/schemas/Epoch'}
+        epoch: {description: The epoch of the topology that names this owner., $ref: '#/components/schemas/Epoch'}
         replicas:
           type: array
-          description: The places that the topology wants.
+          description: The desired placement.
           items: {$ref: '#/components/schemas/Replica'}
     ReplicasTarget:
       type: object
-      description: How many replicas are wanted.
+      description: The desired replication factor.
       additionalProperties: false
       required: [replicas]
       properties:
-        replicas: {type: integer, format: int32, description: How many voting replicas each shard shall have., minimum: 1, maximum: 9}
+        replicas: {type: integer, format: int32, description: The desired number of voters per shard., minimum: 1, maximum: 9}
     ReplicasSet:
       type: object
-      description: How many replicas are wanted now.
+      description: The new replication factor.
       required: [replicas, epoch]
       properties:
-        replicas: {type: integer, format: int32, description: How many voting replicas each shard shall have., minimum: 1, maximum: 9}
-        epoch: {description: The epoch of the topology that says so., $ref: '#/components/schemas/Epoch'}
+        replicas: {type: integer, format: int32, description: The desired number of voters per shard., minimum: 1, maximum: 9}
+        epoch: {description: The epoch of the topology that names this owner., $ref: '#/components/schemas/Epoch'}
     JoinTokenCreate:
       type: object
-      description: A join token to make.
+      description: A join token to create.
       additionalProperties: false
       properties:
-        ttl_s: {type: integer, format: int32, description: 'For how many seconds it is good. Without it, a day.', minimum: 60, maximum: 2592000}
+        ttl_s: {type: integer, format: int32, description: 'Its lifetime in seconds. Default: one day.', minimum: 60, maximum: 2592000}
         description: {type: string, maxLength: 200, description: What it is for.}
     JoinToken:
       type: object
@@ -5962,8 +5954,8 @@ components:
       properties:
         token_id: {type: string, description: Its id.}
         description: {type: string, description: What it is for; may be empty.}
-        created_at: {type: string, format: date-time, description: When it was made (RFC 3339).}
-        expires_at: {type: string, format: date-time, description: When it ceases to be good (RFC 3339).}
+        created_at: {type: string, format: date-time, description: When it was created (RFC 3339).}
+        expires_at: {type: string, format: date-time, description: When it expires (RFC 3339).}
     JoinTokenCreated:
       type: object
       description: A new join token, with its secret.
@@ -5972,16 +5964,16 @@ components:
         token_id: {type: string, description: Its id.}
         token: {type: string, x-themis-secret: true, description: The token itself. A secret; it is not shown again.}
         description: {type: string, description: What it is for; may be empty.}
-        created_at: {type: string, format: date-time, description: When it was made (RFC 3339).}
-        expires_at: {type: string, format: date-time, description: When it ceases to be good (RFC 3339).}
+        created_at: {type: string, format: date-time, description: When it was created (RFC 3339).}
+        expires_at: {type: string, format: date-time, description: When it expires (RFC 3339).}
     JoinTokenList:
       type: object
-      description: The join tokens that are good.
+      description: The valid join tokens.
       required: [items]
       properties:
         items:
           type: array
-          description: The tokens, in the order in which they were made.
+          description: The tokens, in creation order.
           items: {$ref: '#/components/schemas/JoinToken'}
     JoinTokenRevoked:
       type: object
@@ -5992,43 +5984,43 @@ components:
 
     Problem:
       type: object
-      description: Why a request failed (RFC 9457). Members beyond `request_id` are there where they apply.
+      description: Why a request failed (RFC 9457). Members after `request_id` are present where they apply.
       required: [type, title, status, detail, instance, code, retryable, request_id]
       properties:
         type: {type: string, format: uri, description: 'https://themisdb.dev/errors/ followed by the code.'}
         title: {type: string, description: The short name of the code.}
         status: {type: integer, format: int32, description: The HTTP status., minimum: 400, maximum: 599}
-        detail: {type: string, description: What happened this time. For people; do not parse it.}
+        detail: {type: string, description: Human-readable details of this occurrence; do not parse them.}
         instance: {type: string, description: The path of the request.}
-        code: {type: string, description: 'The stable code, one of docs/reference/errors.md. New ones may come.', pattern: '^[a-z][a-z0-9_]*$'}
-        retryable: {type: boolean, description: Whether the same request may be sent again as it is.}
+        code: {type: string, description: 'The stable code, listed in docs/reference/errors.md. New codes may be added.', pattern: '^[a-z][a-z0-9_]*$'}
+        retryable: {type: boolean, description: Whether the request may be retried unchanged.}
         request_id: {type: string, description: The id under which the server logged the request.}
         parameter: {type: string, description: The parameter or header that is wrong.}
         pointer: {type: string, description: 'Where in the body, as a JSON pointer (RFC 6901).'}
         position: {type: integer, format: int64, description: 'Where in the URN (characters) or in the body (bytes), from 0.', minimum: 0, maximum: 9007199254740991}
-        limit: {type: integer, format: int64, description: 'The limit that was passed; `detail` says of what.', minimum: 0, maximum: 9007199254740991}
+        limit: {type: integer, format: int64, description: The limit that was exceeded; `detail` names it., minimum: 0, maximum: 9007199254740991}
         version:
           type: [integer, 'null']
           format: int64
           description: With precondition_failed, the current version; null if there is no entity.
           minimum: 1
           maximum: 9007199254740991
-        owner: {type: [string, 'null'], description: 'With wrong_shard, the endpoint to ask; null while it is not known.'}
-        epoch: {description: 'With wrong_shard and stale_epoch, the epoch of the topology that says so.', $ref: '#/components/schemas/Epoch'}
-        retry_after_s: {type: integer, format: int32, description: 'After how many seconds to try again, as in Retry-After.', minimum: 0, maximum: 86400}
+        owner: {type: [string, 'null'], description: 'With wrong_shard, the endpoint to use; null if unknown.'}
+        epoch: {description: 'With wrong_shard and stale_epoch, the epoch of the newer topology.', $ref: '#/components/schemas/Epoch'}
+        retry_after_s: {type: integer, format: int32, description: 'The number of seconds to wait before retrying, as in Retry-After.', minimum: 0, maximum: 86400}
         allowed:
           type: array
           description: What would have been accepted instead.
           items: {type: string, description: 'A method, a media type or a value.'}
         expected: {type: string, description: What was expected there.}
-        lag_ms: {type: integer, format: int64, description: 'With lag_exceeded, the least lag that a replica could prove, in milliseconds; missing if none could.', minimum: 0, maximum: 9007199254740991}
-        revision: {type: integer, format: int64, description: 'With schema_changed, which revision of the catalogue has the schema in force.', minimum: 0, maximum: 9007199254740991}
+        lag_ms: {type: integer, format: int64, description: 'With lag_exceeded, the lowest lag that a replica could confirm, in milliseconds; missing if none could.', minimum: 0, maximum: 9007199254740991}
+        revision: {type: integer, format: int64, description: 'With schema_changed, the catalog revision of the active schema.', minimum: 0, maximum: 9007199254740991}
         violations:
           type: array
-          description: With schema_violation, everything that is wrong with the document.
+          description: With schema_violation, all violations of the document.
           items: {$ref: '#/components/schemas/Violation'}
-        key: {type: string, description: 'With schema_violation, if nothing is wrong but the key: the one that the document has by its primary key.'}
-        error_num: {type: integer, format: int32, description: 'Of a query, the number of the error in the public table of AQL.', minimum: 1, maximum: 99999}
-        line: {type: integer, format: int32, description: 'Where in the text of a query, from 1.', minimum: 1, maximum: 2147483647}
-        column: {type: integer, format: int32, description: 'Where in that line, in characters, from 1.', minimum: 1, maximum: 2147483647}
-        writes_executed: {description: 'How many documents a query had written before it broke off.', $ref: '#/components/schemas/Count'}
+        key: {type: string, description: "With schema_violation, if only the key is wrong: the key that the document's primary key gives."}
+        error_num: {type: integer, format: int32, description: 'For a query, the AQL error number.', minimum: 1, maximum: 99999}
+        line: {type: integer, format: int32, description: 'The line in the query, from 1.', minimum: 1, maximum: 2147483647}
+        column: {type: integer, format: int32, description: 'The column in that line, in characters, from 1.', minimum: 1, maximum: 2147483647}
+        writes_executed: {description: How many documents a query had written before it failed., $ref: '#/components/schemas/Count'}

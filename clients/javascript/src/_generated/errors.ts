@@ -3,23 +3,23 @@
 /** The stable error codes, which programs may switch on. */
 export const ErrorCode = {
   /**
-   * 400: The bytes received are not an HTTP request this server can interpret.
+   * 400: The request is not valid HTTP.
    *
-   * What to do: Correct the client or the proxy in between; the connection is
-   * closed after this answer.
+   * What to do: Fix the client or proxy. The server closes the connection after
+   * this response.
    */
   BAD_REQUEST: "bad_request",
   /**
-   * 400: The text given is not a ThemisDB URN. `position` is the offset of the
-   * first character that breaks the grammar.
+   * 400: The string is not a ThemisDB URN. `position` is the offset of the
+   * first invalid character.
    *
    * What to do: Build URNs with the SDK's Urn type; the form is
    * urn:themis:\{model\}:\{namespace\}:\{collection\}:\{uuid\}.
    */
   INVALID_URN: "invalid_urn",
   /**
-   * 400: The text given cannot be the name of an entity, or is not the one
-   * whose uuid the URN ends with.
+   * 400: The string is not a valid entity name, or does not map to the uuid in
+   * the URN.
    *
    * What to do: Correct the name. The SDKs check names before they send them.
    */
@@ -28,13 +28,13 @@ export const ErrorCode = {
    * 400: The body is not JSON (RFC 8259) in UTF-8. `position` is the byte
    * offset where parsing stopped.
    *
-   * What to do: Send what a JSON library produced, with allow_nan or its like
-   * switched off.
+   * What to do: Serialize with a JSON library, with allow_nan or its equivalent
+   * disabled.
    */
   INVALID_JSON: "invalid_json",
   /**
-   * 400: The body is JSON, but not of the shape this operation takes. `pointer`
-   * names the place (RFC 6901).
+   * 400: The body is JSON, but does not match the operation's schema. `pointer`
+   * locates the problem (RFC 6901).
    *
    * What to do: Compare the body with the operation's request schema.
    */
@@ -48,8 +48,7 @@ export const ErrorCode = {
    */
   INVALID_PARAMETER: "invalid_parameter",
   /**
-   * 400: A request header that the operation interprets has a value it cannot
-   * read. `parameter` names the header.
+   * 400: A request header has an invalid value. `parameter` names the header.
    *
    * What to do: Send the ETag exactly as it was received, quotes included.
    */
@@ -58,8 +57,8 @@ export const ErrorCode = {
    * 400: The cursor was not issued by this cluster for this listing, or was
    * altered.
    *
-   * What to do: Start the listing again without a cursor. A cursor never
-   * expires by time.
+   * What to do: Restart the listing without a cursor. Listing cursors never
+   * expire.
    */
   INVALID_CURSOR: "invalid_cursor",
   /**
@@ -69,8 +68,8 @@ export const ErrorCode = {
    */
   DOCUMENT_NOT_OBJECT: "document_not_object",
   /**
-   * 400: The top-level names `_key`, `_id` and `_rev` belong to ThemisDB and
-   * cannot be stored. `pointer` names the one found.
+   * 400: The top-level names `_key`, `_id` and `_rev` are reserved and cannot
+   * be stored. `pointer` names the one found.
    *
    * What to do: Drop these members before writing; the key is in the URN and
    * the revision in the ETag.
@@ -98,46 +97,47 @@ export const ErrorCode = {
    */
   DUPLICATE_KEY: "duplicate_key",
   /**
-   * 400: Points that were sent cannot be read or stored. The others in the
-   * request are written; `detail` says which are not, and why.
+   * 400: Some points could not be parsed or stored; `detail` says which and
+   * why. The rest of the request was written.
    *
-   * What to do: Correct what is sent; sending the same again does not help.
+   * What to do: Correct the points; retrying them unchanged fails again.
    */
   UNREADABLE_POINTS: "unreadable_points",
   /**
-   * 400: The text of the query cannot be read. `line` and `column` say where,
-   * `error_num` is the number that drivers of AQL know.
+   * 400: The query cannot be parsed. `line` and `column` locate the error, and
+   * `error_num` is the AQL error number.
    *
-   * What to do: Correct the text at that place.
+   * What to do: Correct the query at that position.
    */
   QUERY_SYNTAX: "query_syntax",
   /**
-   * 400: The query can be read, but not carried out. `line` and `column` say
-   * which part of it, `error_num` is the number that drivers of AQL know.
+   * 400: The query parses but is semantically invalid. `line` and `column`
+   * locate the error, and `error_num` is the AQL error number.
    *
    * What to do: Correct the query or its parameters.
    */
   QUERY_INVALID: "query_invalid",
   /**
-   * 400: The query asks for something of AQL that this server cannot do. The
-   * detail says what is missing.
+   * 400: The query uses an AQL feature that this server does not support.
+   * `detail` names it.
    *
-   * What to do: Ask in another way; the manual says what is there.
+   * What to do: Rewrite the query; the AQL reference lists the supported
+   * features.
    */
   QUERY_UNSUPPORTED: "query_unsupported",
   /**
-   * 400: The query broke off while it was carried out. `writes_executed` says
-   * how many documents it had written, if any.
+   * 400: The query failed during execution. `writes_executed` counts the
+   * documents already written, if any.
    *
    * What to do: Correct the query, or guard it against such data.
    */
   QUERY_FAILED: "query_failed",
   /**
-   * 400: The query took more time or memory, or is longer, than it may be. The
-   * detail says which limit it was, and `limit` its value.
+   * 400: The query exceeded a time, memory or length limit. `detail` names the
+   * limit and `limit` is its value.
    *
-   * What to do: Ask for less at once, or give it more by
-   * `options.max_runtime_ms` or `options.memory_limit`.
+   * What to do: Process less data per query, or raise `options.max_runtime_ms`
+   * or `options.memory_limit`.
    */
   QUERY_LIMIT: "query_limit",
   /**
@@ -147,10 +147,9 @@ export const ErrorCode = {
    */
   ROUTE_NOT_FOUND: "route_not_found",
   /**
-   * 404: There is no entity with this URN now.
+   * 404: No entity has this URN.
    *
-   * What to do: Nothing, if absence is an expected answer; the SDKs return
-   * none.
+   * What to do: None, if absence is expected; the SDKs return an empty value.
    */
   ENTITY_NOT_FOUND: "entity_not_found",
   /**
@@ -162,20 +161,21 @@ export const ErrorCode = {
   /**
    * 404: There is no collection of this name in the namespace.
    *
-   * What to do: Create it with createCollection, or switch
-   * auto_create_collections on.
+   * What to do: Create it with createCollection, or enable
+   * auto_create_collections.
    */
   COLLECTION_NOT_FOUND: "collection_not_found",
   /**
    * 404: The collection has no index of this name.
    *
-   * What to do: listIndexes tells which there are.
+   * What to do: Check the name with listIndexes.
    */
   INDEX_NOT_FOUND: "index_not_found",
   /**
    * 404: The collection has no schema.
    *
-   * What to do: Nothing, if documents may be as they like; else setSchema.
+   * What to do: None, if the collection should be schemaless; otherwise call
+   * setSchema.
    */
   SCHEMA_NOT_FOUND: "schema_not_found",
   /**
@@ -191,60 +191,59 @@ export const ErrorCode = {
    */
   SHARD_NOT_FOUND: "shard_not_found",
   /**
-   * 404: There is no join token of this id, or none any more.
+   * 404: No join token has this id.
    *
-   * What to do: Nothing, if it was to be revoked; adminJoinTokens lists those
-   * there are.
+   * What to do: None, if it was to be revoked; adminJoinTokens lists the valid
+   * tokens.
    */
   JOIN_TOKEN_NOT_FOUND: "join_token_not_found",
   /**
    * 404: There is no graph of this name in the namespace.
    *
-   * What to do: Create it, or see with listGraphs which ones there are.
+   * What to do: Create it, or check the name with listGraphs.
    */
   GRAPH_NOT_FOUND: "graph_not_found",
   /**
    * 404: There is no saved query of this name in the namespace.
    *
-   * What to do: Save it, or see with listSavedQueries which ones there are.
+   * What to do: Save it, or check the name with listSavedQueries.
    */
   SAVED_QUERY_NOT_FOUND: "saved_query_not_found",
   /**
-   * 409: The namespace has as many saved queries as it may have.
+   * 409: The namespace has reached its limit of saved queries.
    *
    * What to do: Drop some with dropSavedQuery.
    */
   SAVED_QUERY_LIMIT: "saved_query_limit",
   /**
-   * 404: The cursor leads nowhere (any more).
+   * 404: The cursor does not exist or has expired.
    *
-   * What to do: Ask the query again.
+   * What to do: Run the query again.
    */
   CURSOR_NOT_FOUND: "cursor_not_found",
   /**
-   * 404: There is nothing to download at this address (any more).
+   * 404: The export URL does not exist or has expired.
    *
-   * What to do: Get a new address with createExport, and fetch its `url`.
+   * What to do: Create a new export with createExport and fetch its `url`.
    */
   EXPORT_NOT_FOUND: "export_not_found",
   /**
-   * 404: There is no import of this id (any more).
+   * 404: The import does not exist or has expired.
    *
-   * What to do: Import the file again; rows that are stored already are not
-   * stored twice.
+   * What to do: Import the file again; rows already stored are not duplicated.
    */
   IMPORT_NOT_FOUND: "import_not_found",
   /**
-   * 405: The path exists, but not with this method. `allowed` and the Allow
-   * header list those it has.
+   * 405: The path does not support this method. `allowed` and the Allow header
+   * list the supported ones.
    *
    * What to do: Use one of the allowed methods.
    */
   METHOD_NOT_ALLOWED: "method_not_allowed",
   /**
-   * 408: The request did not arrive completely in time; it was not carried out.
+   * 408: The request was not received completely in time and was not executed.
    *
-   * What to do: Send it again on a new connection; the server closes this one.
+   * What to do: Retry on a new connection; the server closes this one.
    */
   REQUEST_TIMEOUT: "request_timeout",
   /**
@@ -261,18 +260,16 @@ export const ErrorCode = {
    */
   COLLECTION_EXISTS: "collection_exists",
   /**
-   * 409: The collection has an index of this name, and it is another one than
-   * the request describes.
+   * 409: The collection has an index with this name and a different definition.
    *
-   * What to do: Give the new one another name, or drop the old one first.
+   * What to do: Choose another name, or drop the existing index first.
    */
   INDEX_EXISTS: "index_exists",
   /**
-   * 409: The collection has as many indexes as a collection may have; `limit`
-   * is that number.
+   * 409: The collection has reached its limit of `limit` indexes.
    *
-   * What to do: Drop an index that no query uses. One over several fields also
-   * serves for the first of them.
+   * What to do: Drop an unused index. A compound index also serves queries on
+   * its first field.
    */
   INDEX_LIMIT: "index_limit",
   /**
@@ -282,37 +279,34 @@ export const ErrorCode = {
    */
   GRAPH_EXISTS: "graph_exists",
   /**
-   * 409: The collection exists with another model than the one in the URN or
-   * the request; `expected` is the model it has.
+   * 409: The collection's model differs from the one in the URN or request;
+   * `expected` is its actual model.
    *
    * What to do: Use the model that `expected` names, or another collection.
    */
   COLLECTION_MODEL_MISMATCH: "collection_model_mismatch",
   /**
-   * 409: The namespace still has collections, and the request did not say
-   * force=true.
+   * 409: The namespace still has collections, and force=true was not given.
    *
    * What to do: Drop its collections first, or repeat the request with
    * force=true.
    */
   NAMESPACE_NOT_EMPTY: "namespace_not_empty",
   /**
-   * 409: The catalogue changed between reading and writing it, more often than
-   * the server was willing to repeat.
+   * 409: Concurrent catalog changes exhausted the server's retries.
    *
-   * What to do: Send the request again.
+   * What to do: Retry the request.
    */
   METADATA_CONFLICT: "metadata_conflict",
   /**
-   * 409: The topology changed between reading and writing it, more often than
-   * the server was willing to repeat. Nothing was changed.
+   * 409: Concurrent topology changes exhausted the server's retries. Nothing
+   * was changed.
    *
-   * What to do: Look at the topology, and send the request again if it is still
-   * wanted.
+   * What to do: Check the topology, and retry if the change is still needed.
    */
   TOPOLOGY_CONFLICT: "topology_conflict",
   /**
-   * 409: A replica cannot be placed as the request wants; `detail` says why.
+   * 409: The requested replica placement is not possible; `detail` says why.
    * Nothing was changed.
    *
    * What to do: Choose another node, or add one first; adminShard shows where
@@ -320,56 +314,56 @@ export const ErrorCode = {
    */
   PLACEMENT_REFUSED: "placement_refused",
   /**
-   * 409: The node cannot be drained or removed, for it holds what no other node
-   * would have; `detail` says what. Nothing was changed.
+   * 409: The node cannot be drained or removed because it holds data that no
+   * other node would have; `detail` says which. Nothing was changed.
    *
-   * What to do: Add a node, drain this one, and remove it when it holds no
-   * replica; force=true only for a node that will never come back.
+   * What to do: Add a node, drain this one, and remove it when it has no
+   * replicas. Use force=true only for a permanently lost node.
    */
   NODE_IN_USE: "node_in_use",
   /**
-   * 409: The leader cannot be moved to this node, or did not move in time;
-   * `detail` says why. It is where it was, or where the shard has since put it.
+   * 409: Leadership cannot be transferred to this node, or the transfer timed
+   * out; `detail` says why. The leader is unchanged unless the shard has since
+   * elected another.
    *
-   * What to do: Choose another voter, which adminShard lists; or wait until the
-   * change is over.
+   * What to do: Choose another voter from adminShard, or wait for the change to
+   * finish.
    */
   TRANSFER_REFUSED: "transfer_refused",
   /**
-   * 409: The import is not in a state in which this can be done.
+   * 409: The import's state does not allow this operation.
    *
-   * What to do: Send the missing parts, wait for its end or cancel it; for
-   * another file create another import.
+   * What to do: Upload the missing parts, or wait for or cancel the import.
+   * Create a new import for another file.
    */
   IMPORT_CONFLICT: "import_conflict",
   /**
-   * 409: The node does not take this file.
+   * 409: The node cannot accept this file.
    *
-   * What to do: Pack the file, delete other imports, or use `themis import`,
-   * which has no such limits.
+   * What to do: Compress the file, delete other imports, or use
+   * `themis import`, which has no such limits.
    */
   IMPORT_LIMIT: "import_limit",
   /**
-   * 409: A document that the query was to write is there already, or was
-   * changed meanwhile and the query could not be evaluated again.
+   * 409: A document that the query writes already exists, or was changed
+   * concurrently and the query could not be re-evaluated.
    *
-   * What to do: Use UPSERT or `overwriteMode`. Ask again if `writes_executed`
-   * is absent; otherwise those writes stay.
+   * What to do: Use UPSERT or `overwriteMode`. Retry if `writes_executed` is
+   * absent; otherwise those writes remain.
    */
   QUERY_CONFLICT: "query_conflict",
   /**
-   * 410: Somebody has stopped the query.
+   * 410: The query was cancelled.
    *
-   * What to do: Ask again if the rows are still wanted.
+   * What to do: Run it again if needed.
    */
   QUERY_STOPPED: "query_stopped",
   /**
-   * 412: If-Match or If-None-Match did not hold when the write was applied, or
-   * If-Match for what was read. `version` is the current version, null if there
-   * is no entity.
+   * 412: If-Match or If-None-Match failed when the write was applied, or
+   * If-Match failed on a read. `version` is the current version, or null if
+   * there is no entity.
    *
-   * What to do: Read the entity again, decide again, and write with the new
-   * version.
+   * What to do: Reread the entity and write with the new version.
    */
   PRECONDITION_FAILED: "precondition_failed",
   /**
@@ -381,10 +375,10 @@ export const ErrorCode = {
    */
   BODY_TOO_LARGE: "body_too_large",
   /**
-   * 413: The batch has more than `limit` items (10,000 by default). Nothing of
-   * it was carried out.
+   * 413: The batch has more than `limit` items (10,000 by default). None was
+   * executed.
    *
-   * What to do: Split it; the SDKs do it by themselves.
+   * What to do: Split it; the SDKs do so automatically.
    */
   TOO_MANY_ITEMS: "too_many_items",
   /**
@@ -395,11 +389,10 @@ export const ErrorCode = {
    */
   DOCUMENT_TOO_LARGE: "document_too_large",
   /**
-   * 413: The answer reached its size limit (32 MiB by default) before this
-   * item; the item was not read.
+   * 413: The response reached its size limit (32 MiB by default) before this
+   * item, which was not read.
    *
-   * What to do: Ask for the items that have this error again, in a batch of
-   * their own.
+   * What to do: Request the affected items in another batch.
    */
   BATCH_RESPONSE_LIMIT: "batch_response_limit",
   /**
@@ -409,8 +402,8 @@ export const ErrorCode = {
    */
   URI_TOO_LONG: "uri_too_long",
   /**
-   * 415: The operation does not take a body of this Content-Type; `allowed`
-   * lists those it takes.
+   * 415: The operation does not accept this Content-Type; `allowed` lists the
+   * accepted ones.
    *
    * What to do: Send Content-Type: application/json.
    */
@@ -418,35 +411,34 @@ export const ErrorCode = {
   /**
    * 415: Request bodies must not be compressed.
    *
-   * What to do: Send the body as it is, without Content-Encoding.
+   * What to do: Send the body uncompressed, without Content-Encoding.
    */
   CONTENT_ENCODING_UNSUPPORTED: "content_encoding_unsupported",
   /**
-   * 421: The node does not own the key any more and may not forward again;
-   * `owner` is the endpoint to ask and `epoch` the topology that says so.
+   * 421: The node does not own the key and may not forward the request again.
+   * `owner` is the endpoint to use, according to topology `epoch`.
    *
-   * What to do: Send the request to `owner` at once, then refresh the topology.
-   * The SDKs do.
+   * What to do: Resend the request to `owner` at once, then refresh the
+   * topology, as the SDKs do.
    */
   WRONG_SHARD: "wrong_shard",
   /**
-   * 422: The Idempotency-Key was used before with another request, so neither
-   * repeating nor replaying is right.
+   * 422: The Idempotency-Key was already used for a different request.
    *
-   * What to do: Use a new random key for each logical write, the same only when
-   * repeating it unchanged.
+   * What to do: Use a new random key for each logical write, and reuse it only
+   * for identical retries.
    */
   IDEMPOTENCY_KEY_REUSED: "idempotency_key_reused",
   /**
-   * 422: The document is not what the schema of its collection asks for;
-   * `violations` has everything that is wrong with it. Nothing was written.
+   * 422: The document violates its collection's schema; `violations` lists
+   * every problem. Nothing was written.
    *
-   * What to do: Correct the document. getSchema tells what is asked for.
+   * What to do: Correct the document; getSchema returns the schema.
    */
   SCHEMA_VIOLATION: "schema_violation",
   /**
-   * 429: The shard's queue of proposals is full; the request was not carried
-   * out. `retry_after_s` says when to try again.
+   * 429: The shard's proposal queue is full and the request was not executed.
+   * `retry_after_s` says when to retry.
    *
    * What to do: Wait and retry with backoff; write in batches.
    */
@@ -460,109 +452,104 @@ export const ErrorCode = {
    */
   TOO_MANY_CONNECTIONS: "too_many_connections",
   /**
-   * 431: The request has more header fields, or a longer one, than the server
-   * takes; `limit` is the limit that was passed.
+   * 431: The request has too many header fields, or one that is too long;
+   * `limit` is the exceeded limit.
    *
    * What to do: Send fewer and shorter headers.
    */
   HEADERS_TOO_LARGE: "headers_too_large",
   /**
-   * 500: The server met a condition it has no answer for. It is a defect of
-   * ThemisDB.
+   * 500: The server hit an unexpected condition. This is a bug in ThemisDB.
    *
-   * What to do: Report it with the request_id. Whether a write was carried out
-   * is not known.
+   * What to do: Report it with the request_id. A write may or may not have been
+   * applied.
    */
   INTERNAL: "internal",
   /**
    * 503: The node is up, but cannot serve yet.
    *
-   * What to do: Wait for /health/ready, or ask another node; finish the upgrade
-   * of the cluster.
+   * What to do: Wait for /health/ready, use another node, or finish the cluster
+   * upgrade.
    */
   NOT_READY: "not_ready",
   /**
-   * 503: The node finishes what it accepted and takes nothing new.
+   * 503: The node is finishing accepted requests and rejects new ones.
    *
-   * What to do: Ask another node; on a cluster of one, wait for it to come
-   * back.
+   * What to do: Use another node, or wait for a single node to restart.
    */
   SHUTTING_DOWN: "shutting_down",
   /**
-   * 503: The shard has no leader at the moment; the request was not carried
-   * out.
+   * 503: The shard currently has no leader. The request was not executed.
    *
    * What to do: Retry with backoff; an election takes about a second.
    */
   NO_LEADER: "no_leader",
   /**
-   * 503: A node that is needed for the request could not be reached; the
-   * request was not carried out.
+   * 503: A node needed for the request is unreachable. The request was not
+   * executed.
    *
-   * What to do: Retry with backoff, or ask another node; adminNodes says since
-   * when it has been away.
+   * What to do: Retry with backoff, or use another node; adminNodes shows how
+   * long it has been unreachable.
    */
   NODE_UNREACHABLE: "node_unreachable",
   /**
-   * 503: No replica that can be reached could prove that it is at most `limit`
-   * milliseconds behind the leader; `lag_ms` is the least that one could prove.
+   * 503: No reachable replica could confirm a lag of at most `limit`
+   * milliseconds; `lag_ms` is the lowest confirmed lag.
    *
-   * What to do: Retry with backoff, allow a greater max_lag_ms, or read with
-   * consistency=eventual if any state will do.
+   * What to do: Retry with backoff, raise max_lag_ms, or read with
+   * consistency=eventual.
    */
   LAG_EXCEEDED: "lag_exceeded",
   /**
-   * 503: No replica that can be reached has the state that Themis-Session
-   * speaks of, in the time that a read waits for it.
+   * 503: No reachable replica caught up with Themis-Session in time.
    *
-   * What to do: Retry with backoff; if it lasts, the token is not of this
-   * cluster's history. Begin a new session without it.
+   * What to do: Retry with backoff. If it persists, the token is not from this
+   * cluster's history; start a new session.
    */
   SESSION_NOT_REACHED: "session_not_reached",
   /**
-   * 503: The node acted on a topology older than the one it met, and was
-   * refused; the request was not carried out. `epoch` is the newer one.
+   * 503: The node acted on an outdated topology and the request was not
+   * executed. `epoch` is the newer epoch.
    *
    * What to do: Retry; the node refreshes its topology at once.
    */
   STALE_EPOCH: "stale_epoch",
   /**
-   * 503: The document was checked by a schema that is not in force any more, or
-   * a patch with a version that is not there any more; nothing was written. The
-   * node has tried again by itself, and met another change each time.
+   * 503: The document was validated against a replaced schema, or a patch
+   * against a replaced version, on every internal retry. Nothing was written.
    *
    * What to do: Retry.
    */
   SCHEMA_CHANGED: "schema_changed",
   /**
-   * 503: The metadata store shows an older epoch of the topology than this node
-   * has seen, or another topology of the same epoch. Changes of the topology
-   * are refused; data is served on by the topology that was seen.
+   * 503: The metadata store has an older topology epoch than this node has
+   * seen, or a different topology with the same epoch. Topology changes are
+   * rejected; data is still served.
    *
-   * What to do: Restore the store to what it was; docs/operate says how to go
-   * on if that is lost.
+   * What to do: Restore the current store, or write the metadata back as
+   * docs/operate/etcd.md describes.
    */
   METADATA_OUTDATED: "metadata_outdated",
   /**
-   * 503: The metadata store does not answer, or has no majority. Nothing was
-   * changed. Reads, and writes into existing collections, go on.
+   * 503: The metadata store is unreachable or has no quorum. Nothing was
+   * changed. Reads, and writes to existing collections, continue.
    *
-   * What to do: Bring the store back; then send the request again.
+   * What to do: Restore the store, then retry.
    */
   METADATA_UNAVAILABLE: "metadata_unavailable",
   /**
-   * 504: The write was accepted, but not confirmed in time. It may have been
-   * carried out, may still be, or never.
+   * 504: The write was accepted but not confirmed in time. It may have been
+   * applied, may be applied later, or never.
    *
-   * What to do: Repeat it with the same Idempotency-Key; without a key, read
-   * the entity and decide.
+   * What to do: Retry with the same Idempotency-Key; without a key, read the
+   * entity to find out.
    */
   OUTCOME_UNKNOWN: "outcome_unknown",
   /**
-   * 507: The node has no room to write; reads go on. The request was not
-   * carried out.
+   * 507: The node has no disk space for writes; reads continue. The request was
+   * not executed.
    *
-   * What to do: Free or add space; the node takes writes again by itself.
+   * What to do: Free or add space; writes resume automatically.
    */
   DISK_FULL: "disk_full",
 } as const;
@@ -694,7 +681,7 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
   query_syntax: {
     code: "query_syntax",
     status: 400,
-    title: "Not AQL",
+    title: "Query syntax error",
     retryable: "no",
     itemOnly: false,
   },
@@ -722,7 +709,7 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
   query_limit: {
     code: "query_limit",
     status: 400,
-    title: "Query limit passed",
+    title: "Query limit exceeded",
     retryable: "no",
     itemOnly: false,
   },
@@ -939,7 +926,7 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
   import_limit: {
     code: "import_limit",
     status: 409,
-    title: "No room for the import",
+    title: "Import limit exceeded",
     retryable: "no",
     itemOnly: false,
   },
@@ -988,7 +975,7 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
   batch_response_limit: {
     code: "batch_response_limit",
     status: 413,
-    title: "Batch answer is full",
+    title: "Batch response too large",
     retryable: "yes",
     itemOnly: true,
   },
@@ -1086,7 +1073,7 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
   node_unreachable: {
     code: "node_unreachable",
     status: 503,
-    title: "Node does not answer",
+    title: "Node unreachable",
     retryable: "yes",
     itemOnly: false,
   },
@@ -1107,7 +1094,7 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
   stale_epoch: {
     code: "stale_epoch",
     status: 503,
-    title: "Topology of the node is old",
+    title: "Stale topology epoch",
     retryable: "yes",
     itemOnly: false,
   },
@@ -1128,7 +1115,7 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
   metadata_unavailable: {
     code: "metadata_unavailable",
     status: 503,
-    title: "Metadata cannot be changed now",
+    title: "Metadata unavailable",
     retryable: "yes",
     itemOnly: false,
   },

@@ -187,8 +187,8 @@ export type {
 /** Options of `createNamespace`. */
 export interface CreateNamespaceOptions extends WriteOptions {
   /**
-   * Whether the first write into an unknown collection creates it. At first as
-   * the server is configured.
+   * Whether the first write into an unknown collection creates it. Initially
+   * the server's setting.
    */
   readonly autoCreateCollections?: boolean;
 }
@@ -196,8 +196,8 @@ export interface CreateNamespaceOptions extends WriteOptions {
 /** Options of `alterNamespace`. */
 export interface AlterNamespaceOptions extends WriteOptions {
   /**
-   * Whether the first write into an unknown collection creates it. At first as
-   * the server is configured.
+   * Whether the first write into an unknown collection creates it. Initially
+   * the server's setting.
    */
   readonly autoCreateCollections?: boolean;
 }
@@ -212,20 +212,18 @@ export interface DropNamespaceOptions extends WriteOptions {
 
 /** Options of `createCollection`. */
 export interface CreateCollectionOptions extends WriteOptions, NamespaceOption {
-  /** What it is for. At first empty. */
+  /** What it is for. Initially empty. */
   readonly description?: string;
 
-  /**
-   * How many seconds a client may keep a document without asking. At first 0.
-   */
+  /** How many seconds a client may cache a document. Initially 0. */
   readonly cacheMaxAgeS?: number;
 
-  /** Whether changes are recorded for the change feed. At first true. */
+  /** Whether changes are recorded for the change feed. Initially true. */
   readonly changeFeed?: boolean;
 
   /**
-   * After how many days the points of its time series go, in UTC; 0 keeps them.
-   * At first 0.
+   * The retention of time-series points in UTC days; 0 keeps them forever.
+   * Initially 0.
    */
   readonly pointsRetentionDays?: number;
 
@@ -238,55 +236,50 @@ export interface CreateCollectionOptions extends WriteOptions, NamespaceOption {
 
 /** Options of `alterCollection`. */
 export interface AlterCollectionOptions extends WriteOptions, NamespaceOption {
-  /** What it is for. At first empty. */
+  /** What it is for. Initially empty. */
   readonly description?: string;
 
-  /**
-   * How many seconds a client may keep a document without asking. At first 0.
-   */
+  /** How many seconds a client may cache a document. Initially 0. */
   readonly cacheMaxAgeS?: number;
 
-  /** Whether changes are recorded for the change feed. At first true. */
+  /** Whether changes are recorded for the change feed. Initially true. */
   readonly changeFeed?: boolean;
 
   /**
-   * After how many days the points of its time series go, in UTC; 0 keeps them.
-   * At first 0.
+   * The retention of time-series points in UTC days; 0 keeps them forever.
+   * Initially 0.
    */
   readonly pointsRetentionDays?: number;
 }
 
 /** Options of `createIndex`. */
 export interface CreateIndexOptions extends WriteOptions, NamespaceOption {
-  /** Its name. By default it is made of the fields. */
+  /** Its name. By default it is derived from the fields. */
   readonly name?: string;
 
   /** Its type. By default persistent. */
   readonly type?: IndexType;
 
-  /**
-   * Whether documents are left out in which a field is null or missing. By
-   * default they are not.
-   */
+  /** Whether to omit documents with a null or missing field. Default: false. */
   readonly sparse?: boolean;
 
   /**
-   * Whether no two documents may have the same values. Only false is accepted
-   * by now: such an index would need writes that are atomic over shards. Keys
-   * are unique; a value that must be, can be part of the key.
+   * Whether values must be unique. Only false is accepted, because a unique
+   * index needs multi-shard transactions. Keys are unique, so make such a value
+   * part of the key.
    */
   readonly unique?: boolean;
 
   /**
-   * For type `ttl`: how many seconds after the moment in its one field a
-   * document is deleted. The moment is a number of seconds since 1970, or a
-   * date as text (ISO 8601). By default 0.
+   * For type `ttl`: how many seconds after the timestamp in its single field a
+   * document is deleted. The timestamp is Unix seconds or an ISO 8601 string.
+   * Default: 0.
    */
   readonly expireAfterS?: number;
 
   /**
-   * Further attributes that the entries carry, so that a query which needs no
-   * others reads no documents.
+   * Additional attributes stored in the entries, so that queries which the
+   * index covers read no documents.
    */
   readonly stored?: readonly string[];
 
@@ -299,27 +292,27 @@ export interface CreateIndexOptions extends WriteOptions, NamespaceOption {
 
 /** Options of `sampleFields`. */
 export interface SampleFieldsOptions extends CallOptions, NamespaceOption {
-  /** How many documents to look into, at most. */
+  /** The maximum number of documents to sample. */
   readonly sample?: number;
 }
 
 /** Options of `setSchema`. */
 export interface SetSchemaOptions extends WriteOptions, NamespaceOption {
   /**
-   * The attributes that the key of a document is made of, so that none is there
-   * twice.
+   * The attributes that form a document's key, and are therefore unique
+   * together.
    */
   readonly primaryKey?: readonly string[];
 
   /**
-   * Conditions in AQL by their names, in which NEW is the document:
+   * Named AQL check constraints, in which NEW is the document:
    * `{"positive": "NEW.price > 0"}`.
    */
   readonly checks?: Record<string, unknown>;
 
   /**
-   * What is made for attributes that are missing: `now`, the moment as text, or
-   * `uuid`, a new uuid.
+   * Generators for missing attributes: `now` for a timestamp string, or `uuid`
+   * for a new uuid.
    */
   readonly generated?: Record<string, unknown>;
 }
@@ -335,235 +328,230 @@ export interface SaveQueryOptions extends WriteOptions, NamespaceOption {
   /** Its text. */
   readonly query: string;
 
-  /** What people call it. Without it, its name. */
+  /** Its display title. Default: its name. */
   readonly title?: string;
 
-  /** The values that its parameters begin with. */
+  /** The initial values of its bind parameters. */
   readonly params?: Record<string, unknown>;
 
-  /** How its rows are shown. Without it, as a table. */
+  /** Its preferred view. Default: a table. */
   readonly view?: QueryView;
 }
 
 /** Options of `graphTraverse`. */
 export interface GraphTraverseOptions extends CallOptions, NamespaceOption {
-  /** How many edges away it must be. Without it, 1. */
+  /** The minimum depth in edges. Default: 1. */
   readonly minDepth?: number;
 
-  /** How edges are followed. Without it, outbound. */
+  /** How edges are followed. Default: outbound. */
   readonly direction?: EdgeDirection;
 
   /**
-   * How many entities are answered at most. Without it, all; more than 100,000
-   * are an error.
+   * The maximum number of entities. Default: all; more than 100,000 is an
+   * error.
    */
   readonly limit?: number;
 
   /**
-   * Whether entities are answered by collection and key, as in `airports/JFK`,
-   * instead of by URN. Without it, false.
+   * Whether to return ids such as `airports/JFK` instead of URNs. Default:
+   * false.
    */
   readonly ids?: boolean;
 }
 
 /** Options of `graphPaths`. */
 export interface GraphPathsOptions extends CallOptions, NamespaceOption {
-  /** How many paths are answered at most. Without it, 1. */
+  /** The maximum number of paths. Default: 1. */
   readonly k?: number;
 
   /**
-   * The attribute of edges whose sum is to be least; an edge without it weighs
-   * 1. Without it, the fewest edges are best.
+   * The edge attribute whose sum is minimized; an edge without it weighs 1. By
+   * default the number of edges is minimized.
    */
   readonly weight?: string;
 
   /**
-   * The collection of the edges to follow. Without it, all collections of model
+   * The collection of the edges to follow. Default: all collections of model
    * graph in the namespace.
    */
   readonly edgeType?: string;
 
-  /** How edges are followed. Without it, outbound. */
+  /** How edges are followed. Default: outbound. */
   readonly direction?: EdgeDirection;
 }
 
 /** Options of `vectorSearch`. */
 export interface VectorSearchOptions extends CallOptions, NamespaceOption {
-  /** How many are answered at most. Without it, 10. */
+  /** The maximum number of results. Default: 10. */
   readonly k?: number;
 
   /**
-   * What the documents must have: values by names or paths (`address.city`), or
-   * objects of comparisons: `{"year": {"$gte": 2020}}` with `$eq`, `$ne`,
-   * `$gt`, `$gte`, `$lt`, `$lte`, `$in` and `$nin`. Ranges match only values of
-   * the bound's type. `$and` and `$or` join arrays of filters, `$not` negates a
-   * filter or comparisons. At most 256 comparisons, nested 16 deep.
+   * A metadata filter: values by name or path (`address.city`), or comparisons
+   * such as `{"year": {"$gte": 2020}}` with `$eq`, `$ne`, `$gt`, `$gte`, `$lt`,
+   * `$lte`, `$in` and `$nin`. Ranges match only values of the bound's type.
+   * `$and` and `$or` combine arrays of filters; `$not` negates a filter or
+   * comparisons. At most 256 comparisons, nested 16 deep.
    */
   readonly filter?: Record<string, unknown>;
 
-  /** Where to look. Without it, in all collections of model vector. */
+  /** The collection to search. Default: all collections of model vector. */
   readonly collection?: string;
 
-  /** The attribute that has the vectors. Without it, `embedding`. */
+  /** The attribute that has the vectors. Default: `embedding`. */
   readonly attribute?: string;
 
-  /** How two vectors are compared. Without it, cosine. */
+  /** The similarity metric. Default: cosine. */
   readonly metric?: VectorMetric;
 
   /**
-   * Which part of the nearest has to be found on average: with 1 all of them.
-   * Without it, 0.95. Up to some ten thousand vectors all are found in any
-   * case.
+   * The target mean recall; 1 is exact. Default: 0.95. Up to some tens of
+   * thousands of vectors, the search is always exact.
    */
   readonly recall?: number;
 
   /**
-   * Words to look for as well. The nearest and the best by BM25 are then merged
-   * by their ranks: the score is the sum of 1 / (60 + rank) over both lists.
+   * A full-text query for hybrid search. Vector and BM25 results are merged by
+   * reciprocal rank fusion: the score is the sum of 1 / (60 + rank) over both
+   * lists.
    */
   readonly text?: string;
 
-  /** The attribute that has the texts. Without it, `text`. */
+  /** The attribute for the full-text search. Default: `text`. */
   readonly textAttribute?: string;
 
-  /** What makes words of texts, such as `text_de`. Without it, `text_en`. */
+  /** The full-text analyzer, such as `text_de`. Default: `text_en`. */
   readonly analyzer?: string;
 }
 
 /** Options of `downsamplePoints`. */
 export interface DownsamplePointsOptions extends CallOptions, NamespaceOption {
-  /** How long windows are: `5m`, `1h`, `1d`. */
+  /** The window length: `5m`, `1h`, `1d`. */
   readonly every: string;
 
   /**
-   * What is kept of each field in each window: `avg`, `min`, `max`, `sum`,
+   * The aggregates to store per field and window: `avg`, `min`, `max`, `sum`,
    * `count`, `first`, `last`, `stddev`, or a percentile like `p99`. `usage`
    * becomes `usage_avg`.
    */
   readonly aggregates: readonly string[];
 
   /**
-   * A time in the first window: milliseconds, a text as ISO 8601 has it, or one
-   * like `-1h`. Without it, from the first point on.
+   * A time in the first window: milliseconds, an ISO 8601 string, or a relative
+   * time such as `-1h`. Default: the first point.
    */
   readonly from?: unknown;
 
   /**
-   * A time in the window behind the last, likewise. Without it, up to the last
-   * point.
+   * A time in the window after the last, in the same forms. By default all
+   * later points are included.
    */
   readonly to?: unknown;
 
-  /**
-   * The tags by which series are taken together. Without it, each stays alone.
-   */
+  /** The tags to group series by. Default: no grouping. */
   readonly by?: readonly string[];
 
-  /** The time zone by whose clock windows begin. Without it, UTC. */
+  /** The time zone that windows align to. Default: UTC. */
   readonly zone?: string;
 }
 
 /** Options of `queryPoints`. */
 export interface QueryPointsOptions extends CallOptions, NamespaceOption {
   /**
-   * What the series must have: by the name of each tag a text, or an array of
-   * texts of which it is one. Without it, all.
+   * The tags that series must have, each with a string or an array of allowed
+   * strings. Default: all series.
    */
   readonly tags?: Record<string, unknown>;
 
   /**
-   * The first time: a number, a text as ISO 8601 has it, or one like `-1h`, for
-   * an hour ago. Without it, from the first point on.
+   * The inclusive start: a number, an ISO 8601 string, or a relative time such
+   * as `-1h`. Default: the first point.
    */
   readonly from?: unknown;
 
-  /** The time behind the last, likewise. Without it, up to the last point. */
+  /**
+   * The exclusive end, in the same forms. By default all later points are
+   * included.
+   */
   readonly to?: unknown;
 
-  /** The fields that are wanted. Without it, all. */
+  /** The fields to return. Default: all. */
   readonly fields?: readonly string[];
 
   /**
-   * How long windows are: `30s`, `5m`, `1h`, `1d`, `1w`, `1mo`, `1y`. Without
-   * it, one window for the whole time.
+   * The window length: `30s`, `5m`, `1h`, `1d`, `1w`, `1mo`, `1y`. Default: one
+   * window for the whole range.
    */
   readonly every?: string;
 
   /**
-   * What is answered of each field in each window: `avg`, `min`, `max`, `sum`,
-   * `count`, `first`, `last`, `stddev`, `rate`, `increase`, `delta`, or a
-   * percentile like `p99`. The answer has `usage_avg` of `usage`. Without it,
-   * the points as they are.
+   * The aggregates per field and window: `avg`, `min`, `max`, `sum`, `count`,
+   * `first`, `last`, `stddev`, `rate`, `increase`, `delta`, or a percentile
+   * like `p99`. `usage` becomes `usage_avg`. Default: raw points.
    */
   readonly aggregates?: readonly string[];
 
   /**
-   * What windows without points have: `null`, `previous`, `linear` or a number;
-   * `previous` and `linear` look beyond `from` and `to`. Without it, they are
-   * left out.
+   * The value of empty windows: `null`, `previous`, `linear` or a number;
+   * `previous` and `linear` look beyond `from` and `to`. By default empty
+   * windows are omitted.
    */
   readonly fill?: unknown;
 
   /**
-   * The tags by which series are taken together; an empty one makes one series
-   * of all. Without it, each stays alone.
+   * The tags to group series by; an empty array merges all series. Default: no
+   * grouping.
    */
   readonly by?: readonly string[];
 
   /**
-   * The time zone by whose clock windows begin, such as `Europe/Berlin`.
-   * Without it, UTC.
+   * The time zone that windows align to, such as `Europe/Berlin`. Default: UTC.
    */
   readonly zone?: string;
 
-  /**
-   * What a number stands for that is a time, here and in the answer. Without
-   * it, ms.
-   */
+  /** The unit of numeric times in request and response. Default: ms. */
   readonly unit?: TimeUnit;
 }
 
 /** Options of `createExport`. */
 export interface CreateExportOptions extends CallOptions, NamespaceOption {
-  /** The text in AQL. */
+  /** The AQL query. */
   readonly query: string;
 
   /** The values of its parameters. */
   readonly params?: Record<string, unknown>;
 
-  /** The format of the file. Without it, ndjson. */
+  /** The format of the file. Default: ndjson. */
   readonly format?: ExportFormat;
 
-  /** What a browser calls the file. Without it, `export` and the format. */
+  /**
+   * The download's file name. Default: `export`, with the format as extension.
+   */
   readonly fileName?: string;
 
-  /**
-   * What stands between the cells of CSV: a comma, a semicolon, a bar or a tab.
-   * Without it, a comma.
-   */
+  /** The CSV separator: a comma, semicolon, bar or tab. Default: a comma. */
   readonly separator?: string;
 
-  /** The decimal mark in CSV. Without it, a point. */
+  /** The decimal mark in CSV. Default: a point. */
   readonly decimal?: string;
 
-  /** How many bytes of memory the query may take. */
+  /** The query's memory limit in bytes. */
   readonly memoryLimit?: number;
 }
 
 /** Options of `createImport`. */
 export interface CreateImportOptions extends CallOptions {
-  /** What the file is called. */
+  /** The file's name. */
   readonly fileName: string;
 
-  /** How many bytes it has. An empty file is refused. */
+  /** Its size in bytes. An empty file is rejected. */
   readonly size: number;
 }
 
 /** Options of `getImport`. */
 export interface GetImportOptions extends CallOptions {
   /**
-   * While it is `reading` or `loading`, how many milliseconds to wait for the
-   * end of that before answering.
+   * How many milliseconds to wait for a `reading` or `loading` import to
+   * finish.
    */
   readonly maxWaitMs?: number;
 }
@@ -574,7 +562,8 @@ export interface SendImportPartOptions extends CallOptions {
   readonly part: number;
 
   /**
-   * Its bytes in base64: as many as the import says, in the last part the rest.
+   * Its bytes in base64: the import's part size, or the remainder for the last
+   * part.
    */
   readonly data: string;
 }
@@ -582,69 +571,63 @@ export interface SendImportPartOptions extends CallOptions {
 /** Options of `previewImport`. */
 export interface PreviewImportOptions extends CallOptions {
   /**
-   * The columns that name each document. Without them its `_key` or `_id` does,
-   * else a uuid made from the row.
+   * The columns that form each document's key. Default: its `_key` or `_id`, or
+   * else a uuid derived from the row.
    */
   readonly key?: readonly string[];
 
   /**
-   * To make edges, the column with their beginnings; `airports/origin` says
-   * that it has keys of airports.
+   * To create edges, the source column; `airports/origin` means that it holds
+   * keys of airports.
    */
   readonly edgeFrom?: string;
 
-  /** The column with the ends of edges, likewise. The two go together. */
+  /** The target column of edges, in the same form. Both must be given. */
   readonly edgeTo?: string;
 
-  /**
-   * What happens if another document has the key. Without it, the row is
-   * rejected.
-   */
+  /** How to handle an existing key. By default the row is rejected. */
   readonly onDuplicate?: ImportDuplicates;
 
-  /**
-   * Whether a new collection takes only rows with these columns, and of their
-   * types.
-   */
+  /** Whether a new collection gets a schema with these columns and types. */
   readonly table?: boolean;
 
   /**
-   * The model of a new collection. Without it, graph for edges, timeseries for
+   * The model of a new collection. Default: graph for edges, timeseries for
    * points, relational for a table, else document.
    */
   readonly model?: Model;
 
-  /** Whether rows that do not fit the table are rejected without a question. */
+  /** Whether to reject malformed rows without asking. */
   readonly rejectFaulty?: boolean;
 
-  /** What the file is, if neither name nor content tell. */
+  /** The file format, if name and content are ambiguous. */
   readonly format?: ImportFormat;
 
-  /** How its text is written, such as cp1250 or shift_jis. */
+  /** The text encoding, such as cp1250 or shift_jis. */
   readonly encoding?: string;
 
-  /** What stands between cells; the word tab for a tab. */
+  /** The cell separator; the word tab for a tab. */
   readonly separator?: string;
 
-  /** The row with the names of the columns, from 1; 0 if there is none. */
+  /** The header row, from 1; 0 if there is none. */
   readonly header?: number;
 
-  /** The row below which all is left out. */
+  /** The last row to import. */
   readonly lastRow?: number;
 
   /** The decimal mark, a point or a comma. */
   readonly decimal?: string;
 
-  /** How 1/2/2024 is meant: `day-first`, `month-first` or `year-first`. */
+  /**
+   * The order in dates such as 1/2/2024: `day-first`, `month-first` or
+   * `year-first`.
+   */
   readonly dates?: string;
 
-  /**
-   * What columns are, by their names: text, number, fraction, boolean, date or
-   * json.
-   */
+  /** Column types by name: text, number, fraction, boolean, date or json. */
   readonly types?: Record<string, unknown>;
 
-  /** What stands for no value, beside empty cells. */
+  /** Null markers, besides empty cells. */
   readonly nulls?: readonly string[];
 
   /** The sheet of a workbook. */
@@ -656,73 +639,67 @@ export interface PreviewImportOptions extends CallOptions {
 
 /** Options of `startImport`. */
 export interface StartImportOptions extends CallOptions, NamespaceOption {
-  /** Where to; it is made if there is none. */
+  /** The target collection; it is created if missing. */
   readonly collection: string;
 
   /**
-   * The columns that name each document. Without them its `_key` or `_id` does,
-   * else a uuid made from the row.
+   * The columns that form each document's key. Default: its `_key` or `_id`, or
+   * else a uuid derived from the row.
    */
   readonly key?: readonly string[];
 
   /**
-   * To make edges, the column with their beginnings; `airports/origin` says
-   * that it has keys of airports.
+   * To create edges, the source column; `airports/origin` means that it holds
+   * keys of airports.
    */
   readonly edgeFrom?: string;
 
-  /** The column with the ends of edges, likewise. The two go together. */
+  /** The target column of edges, in the same form. Both must be given. */
   readonly edgeTo?: string;
 
-  /**
-   * What happens if another document has the key. Without it, the row is
-   * rejected.
-   */
+  /** How to handle an existing key. By default the row is rejected. */
   readonly onDuplicate?: ImportDuplicates;
 
-  /**
-   * Whether a new collection takes only rows with these columns, and of their
-   * types.
-   */
+  /** Whether a new collection gets a schema with these columns and types. */
   readonly table?: boolean;
 
   /**
-   * The model of a new collection. Without it, graph for edges, timeseries for
+   * The model of a new collection. Default: graph for edges, timeseries for
    * points, relational for a table, else document.
    */
   readonly model?: Model;
 
-  /** Whether rows that do not fit the table are rejected without a question. */
+  /** Whether to reject malformed rows without asking. */
   readonly rejectFaulty?: boolean;
 
-  /** What the file is, if neither name nor content tell. */
+  /** The file format, if name and content are ambiguous. */
   readonly format?: ImportFormat;
 
-  /** How its text is written, such as cp1250 or shift_jis. */
+  /** The text encoding, such as cp1250 or shift_jis. */
   readonly encoding?: string;
 
-  /** What stands between cells; the word tab for a tab. */
+  /** The cell separator; the word tab for a tab. */
   readonly separator?: string;
 
-  /** The row with the names of the columns, from 1; 0 if there is none. */
+  /** The header row, from 1; 0 if there is none. */
   readonly header?: number;
 
-  /** The row below which all is left out. */
+  /** The last row to import. */
   readonly lastRow?: number;
 
   /** The decimal mark, a point or a comma. */
   readonly decimal?: string;
 
-  /** How 1/2/2024 is meant: `day-first`, `month-first` or `year-first`. */
+  /**
+   * The order in dates such as 1/2/2024: `day-first`, `month-first` or
+   * `year-first`.
+   */
   readonly dates?: string;
 
-  /**
-   * What columns are, by their names: text, number, fraction, boolean, date or
-   * json.
-   */
+  /** Column types by name: text, number, fraction, boolean, date or json. */
   readonly types?: Record<string, unknown>;
 
-  /** What stands for no value, beside empty cells. */
+  /** Null markers, besides empty cells. */
   readonly nulls?: readonly string[];
 
   /** The sheet of a workbook. */
@@ -734,25 +711,24 @@ export interface StartImportOptions extends CallOptions, NamespaceOption {
 
 /** Options of `adminMetrics`. */
 export interface AdminMetricsOptions extends CallOptions {
-  /** The node whose figures are wanted. Without it, the one that answers. */
+  /** The node to report on. Default: the responding node. */
   readonly nodeId?: string;
 
   /**
-   * Adds `history`, of so many minutes, hours or days (`15m`, `6h`, `7d`). No
-   * more than seven days are kept.
+   * Adds `history` for this many minutes, hours or days (`15m`, `6h`, `7d`). At
+   * most seven days are retained.
    */
   readonly span?: string;
 
-  /**
-   * With `all`, `history` is that of all nodes; of 15 minutes, unless `span`
-   * says otherwise.
-   */
+  /** With `all`, `history` covers all nodes, for `span` or else 15 minutes. */
   readonly nodes?: string;
 }
 
 /** Options of `adminHistory`. */
 export interface AdminHistoryOptions extends CallOptions {
-  /** How far to look back. The rows are the finest that reach so far. */
+  /**
+   * How far to look back. The finest resolution that covers the span is used.
+   */
   readonly minutes?: number;
 }
 
@@ -764,26 +740,26 @@ export interface AdminRemoveNodeOptions extends CallOptions {
 
 /** Options of `adminTransferLeader`. */
 export interface AdminTransferLeaderOptions extends CallOptions {
-  /** The node that is to lead. Without it, the voter that is furthest. */
+  /** The new leader. Default: the most current voter. */
   readonly target?: string;
 }
 
 /** Options of `adminReplaceReplica`. */
 export interface AdminReplaceReplicaOptions extends CallOptions {
-  /** The node that is to hold it. Without it the cluster chooses. */
+  /** The target node. By default the cluster chooses. */
   readonly target?: string;
 
   /**
-   * Also where the shard has no leader, which could copy what `source` has;
-   * false without it. For a node that is destroyed: what only it has is lost
-   * when it is removed.
+   * Proceed even if the shard has no leader to copy the data; false by default.
+   * Only for a destroyed node: data that only it has is lost when it is
+   * removed.
    */
   readonly force?: boolean;
 }
 
 /** Options of `adminCreateJoinToken`. */
 export interface AdminCreateJoinTokenOptions extends CallOptions {
-  /** For how many seconds it is good. Without it, a day. */
+  /** Its lifetime in seconds. Default: one day. */
   readonly ttlS?: number;
 
   /** What it is for. */
@@ -792,55 +768,55 @@ export interface AdminCreateJoinTokenOptions extends CallOptions {
 
 /** Options of `query`. */
 export interface QueryOptions extends WriteOptions {
-  /** How many rows an answer has at most. Without it, 1000. */
+  /** The maximum number of rows per response. Default: 1000. */
   readonly batchSize?: number;
 
   /**
-   * An id for the query, so that it can be stopped before it answers. Without
-   * it, the server makes one.
+   * An id by which the query can be stopped before its first response. By
+   * default the server generates one.
    */
   readonly queryId?: string;
 
   /**
-   * Whether to say in `stats.full_count` how many rows there would be without
-   * the last LIMIT.
+   * Whether to report in `stats.full_count` the number of rows without the last
+   * LIMIT.
    */
   readonly fullCount?: boolean;
 
   /**
-   * Whether to say in `count` how many rows there are in all, which computes
-   * them all first.
+   * Whether to report the total number of rows in `count`, which computes them
+   * all first.
    */
   readonly count?: boolean;
 
   /** Whether to measure each step. */
   readonly profile?: boolean;
 
-  /** Whether rows are computed as they are fetched. Without it, they are. */
+  /** Whether rows are computed as they are fetched. Default: true. */
   readonly stream?: boolean;
 
-  /** After how many milliseconds of work the query is ended. */
+  /** The limit on execution time in milliseconds. */
   readonly maxRuntimeMs?: number;
 
-  /** How many bytes of memory it may take. */
+  /** The memory limit in bytes. */
   readonly memoryLimit?: number;
 
-  /** Whether a warning ends the query as an error. */
+  /** Whether a warning fails the query. */
   readonly failOnWarning?: boolean;
 
-  /** How many warnings are answered at most. Without it, 10. */
+  /** The maximum number of warnings returned. Default: 10. */
   readonly maxWarningCount?: number;
 
   /**
-   * Whether what is in memory of earlier questions may be used: whole answers
-   * while nothing that they read has changed, and columns. Without it, it may.
+   * Whether the result cache and the column cache may be used. A cached result
+   * is used only while its inputs are unchanged. Default: true.
    */
   readonly cache?: boolean;
 
-  /** After how many seconds a cursor that nobody asks ends. Without it, 60. */
+  /** The cursor's idle timeout in seconds. Default: 60. */
   readonly idleTtlS?: number;
 
-  /** Which rules the optimiser follows. */
+  /** The optimizer settings. */
   readonly optimizer?: QueryOptimizer;
 }
 
@@ -881,7 +857,7 @@ export abstract class OperationMethods {
   /**
    * List the namespaces.
    *
-   * In the order of their names, page by page.
+   * Paginated, ordered by name.
    */
   async listNamespaces(options: CallOptions = {}): Promise<Namespace[]> {
     return askAll(this.#core, "listNamespaces", isNamespaceList, options);
@@ -904,7 +880,7 @@ export abstract class OperationMethods {
   /**
    * Describe a namespace.
    *
-   * Answers its options and when it was created.
+   * Returns its options and creation time.
    *
    * @param namespace The name of the namespace.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
@@ -918,7 +894,7 @@ export abstract class OperationMethods {
   /**
    * Change the options of a namespace.
    *
-   * Options that the body does not name stay as they are.
+   * Options omitted from the body are unchanged.
    *
    * @param namespace The name of the namespace.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
@@ -934,12 +910,12 @@ export abstract class OperationMethods {
    * Drop a namespace.
    *
    * Without `force=true` only an empty namespace is dropped; with it, all its
-   * collections and their data go too.
+   * collections and their data are dropped too.
    *
    * @param namespace The name of the namespace.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws NamespaceNotEmptyError: The namespace still has collections, and
-   * the request did not say force=true.
+   * force=true was not given.
    */
   async dropNamespace(namespace: string, options: DropNamespaceOptions = {}): Promise<string> {
     const answer = await ask(this.#core, "dropNamespace", isDropped, options, {
@@ -952,7 +928,7 @@ export abstract class OperationMethods {
   /**
    * List the collections of a namespace.
    *
-   * In the order of their names, page by page.
+   * Paginated, ordered by name.
    *
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    */
@@ -963,17 +939,17 @@ export abstract class OperationMethods {
   /**
    * Create a collection.
    *
-   * The model is fixed for the life of the collection, and its name is unique
-   * in the namespace across models: a taken name is 409 collection_exists, or
-   * collection_model_mismatch if the one there has another model.
+   * The model is fixed for the life of the collection. Its name is unique in
+   * the namespace across models: an existing name is 409 collection_exists, or
+   * collection_model_mismatch if that collection has another model.
    *
    * @param name Its name.
    * @param model Its model.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws AlreadyExistsError: A collection of this name and this model exists
    * already in the namespace.
-   * @throws ModelMismatchError: The collection exists with another model than
-   * the one in the URN or the request; `expected` is the model it has.
+   * @throws ModelMismatchError: The collection's model differs from the one in
+   * the URN or request; `expected` is its actual model.
    */
   async createCollection(name: string, model: Model, options: CreateCollectionOptions = {}): Promise<Collection> {
     return orExisting(this.#core, name, options, () => ask(this.#core, "createCollection", isCollection, options, {
@@ -993,7 +969,7 @@ export abstract class OperationMethods {
   /**
    * Describe a collection.
    *
-   * Answers its model, its options and when it was created.
+   * Returns its model, options and creation time.
    *
    * @param collection The name of the collection.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
@@ -1009,8 +985,7 @@ export abstract class OperationMethods {
   /**
    * Change the options of a collection.
    *
-   * Options that the body does not name stay as they are. The model cannot be
-   * changed.
+   * Options omitted from the body are unchanged. The model cannot be changed.
    *
    * @param collection The name of the collection.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
@@ -1034,8 +1009,8 @@ export abstract class OperationMethods {
   /**
    * Drop a collection with its data.
    *
-   * When it is answered, no read finds an entity of the collection any more;
-   * the space is given back in the background.
+   * After the response no read finds the collection's entities; disk space is
+   * reclaimed in the background.
    *
    * @param collection The name of the collection.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
@@ -1052,7 +1027,7 @@ export abstract class OperationMethods {
   /**
    * List the indexes of a collection.
    *
-   * In the order in which they were made, each with how far it is built.
+   * In creation order, with their build progress.
    *
    * @param collection The name of the collection.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
@@ -1067,27 +1042,24 @@ export abstract class OperationMethods {
   }
 
   /**
-   * Create an index, by which queries find documents without reading all of
-   * them.
+   * Create a secondary index.
    *
-   * It is built in the background while reads and writes go on, and queries use
-   * it as soon as it is complete. If the same index is there already, that one
-   * is answered.
+   * The index is built online, and queries use it once it is complete. If an
+   * identical index exists, it is returned.
    *
-   * The fields are names of attributes. A dot leads into an object, and `[*]`
-   * to each member of an array: by an index over `tags[*]` documents are found
-   * with `FILTER "new" IN doc.tags`. Of several fields the first have to be
-   * asked for values, and the one behind them may be asked for a range.
+   * The fields are attribute paths. A dot descends into an object and `[*]`
+   * expands an array: an index on `tags[*]` serves `FILTER "new" IN doc.tags`.
+   * A compound index serves equality predicates on its leading fields, and a
+   * range on the next.
    *
    * @param collection The name of the collection.
-   * @param fields The attributes by which documents are to be found, the first
-   * one first.
+   * @param fields The indexed attributes, in order.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
-   * @throws ConflictError: The collection has an index of this name, and it is
-   * another one than the request describes. The collection has as many indexes
-   * as a collection may have; `limit` is that number.
+   * @throws ConflictError: The collection has an index with this name and a
+   * different definition. The collection has reached its limit of `limit`
+   * indexes.
    */
   async createIndex(collection: string, fields: readonly string[], options: CreateIndexOptions = {}): Promise<Index> {
     return untilReady(this.#core, collection, options, () => ask(this.#core, "createIndex", isIndex, options, {
@@ -1107,7 +1079,7 @@ export abstract class OperationMethods {
   /**
    * Describe an index.
    *
-   * Answers its fields, and how far it is built.
+   * Returns its fields and build progress.
    *
    * @param collection The name of the collection.
    * @param index The name of the index.
@@ -1125,7 +1097,7 @@ export abstract class OperationMethods {
   /**
    * Drop an index.
    *
-   * Queries go on without it. Its space is given back in the background.
+   * Queries continue without it. Its disk space is reclaimed in the background.
    *
    * @param collection The name of the collection.
    * @param index The name of the index.
@@ -1142,12 +1114,12 @@ export abstract class OperationMethods {
   }
 
   /**
-   * Compare an index with the documents.
+   * Verify an index against the documents.
    *
-   * Every node reads the collection and the index from its own disks, and says
-   * what the index lacks or has too much. Reads and writes go on. It takes some
-   * seconds for a million documents: give the call enough time. An index that
-   * is not sound is dropped and made anew.
+   * Every node compares its local collection and index, and reports missing and
+   * surplus entries. Reads and writes continue. It takes some seconds per
+   * million documents, so allow enough time. Drop and recreate an index that is
+   * not sound.
    *
    * @param collection The name of the collection.
    * @param index The name of the index.
@@ -1167,12 +1139,11 @@ export abstract class OperationMethods {
   }
 
   /**
-   * Look into some documents for the fields that they have.
+   * Sample documents to discover their fields.
    *
-   * Documents of a collection need not be alike. This takes some from all over
-   * the collection, and answers which fields they have and of which types, the
-   * most frequent first. Members of objects have paths (`address.city`), and
-   * those of arrays a star (`tags[*]`).
+   * Samples documents from across the collection and returns their fields and
+   * types, most frequent first. Object members have paths (`address.city`), and
+   * array elements a star (`tags[*]`).
    *
    * @param collection The name of the collection.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
@@ -1189,8 +1160,7 @@ export abstract class OperationMethods {
   /**
    * Describe the schema of a collection.
    *
-   * Answers what documents have to be like, and whether those that were there
-   * before are so.
+   * Returns the schema, and whether existing documents conform to it.
    *
    * @param collection The name of the collection.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
@@ -1205,22 +1175,21 @@ export abstract class OperationMethods {
   }
 
   /**
-   * Say what the documents of a collection have to be like.
+   * Set the schema of a collection.
    *
-   * When this is answered, every write is checked, whichever node takes it and
-   * whichever way it comes. What was there before stays, and is looked at in
-   * the background. A schema replaces the one before.
+   * After the response, every write is validated, on every node and route.
+   * Existing documents are kept and validated in the background. The schema
+   * replaces any previous one.
    *
    * @param collection The name of the collection.
-   * @param schema A JSON Schema (2020-12). It refers only to its own parts, by
-   * pointer, `$id` or `$anchor`. A `default` of an attribute is written where
-   * that is missing, at any depth. Patterns are those of ECMA-262; `format`
-   * asserts nothing by default.
+   * @param schema A JSON Schema (2020-12). References resolve only within it,
+   * by pointer, `$id` or `$anchor`. A `default` fills a missing attribute at
+   * any depth. Patterns are ECMA-262; `format` is not enforced by default.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
-   * @throws ModelMismatchError: The collection exists with another model than
-   * the one in the URN or the request; `expected` is the model it has.
+   * @throws ModelMismatchError: The collection's model differs from the one in
+   * the URN or request; `expected` is its actual model.
    */
   async setSchema(
     collection: string,
@@ -1234,7 +1203,7 @@ export abstract class OperationMethods {
   }
 
   /**
-   * Let the documents of a collection be as they like.
+   * Drop the schema of a collection.
    *
    * Documents stay as they are.
    *
@@ -1254,8 +1223,8 @@ export abstract class OperationMethods {
   /**
    * Count the entities of a collection.
    *
-   * Answers the sum and the count of each shard. The shards are asked at
-   * slightly different moments.
+   * Returns the total and the count per shard. Shards are read at slightly
+   * different moments.
    *
    * @param collection The name of the collection.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
@@ -1271,7 +1240,7 @@ export abstract class OperationMethods {
   /**
    * List the graphs of a namespace.
    *
-   * In the order of their names, page by page.
+   * Paginated, ordered by name.
    *
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    */
@@ -1282,17 +1251,17 @@ export abstract class OperationMethods {
   /**
    * Create a graph.
    *
-   * Says which collections belong together, so that a query can name them as
-   * one: `GRAPH "network"`. Those that are missing are created, of edges with
-   * model graph, others with model document.
+   * Groups collections under one name for queries: `GRAPH "network"`. Missing
+   * edge collections are created with model graph, and others with model
+   * document.
    *
    * @param name Its name.
    * @param edgeDefinitions Its collections of edges.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws AlreadyExistsError: A graph of this name exists already in the
    * namespace.
-   * @throws ModelMismatchError: The collection exists with another model than
-   * the one in the URN or the request; `expected` is the model it has.
+   * @throws ModelMismatchError: The collection's model differs from the one in
+   * the URN or request; `expected` is its actual model.
    */
   async createGraph(
     name: string,
@@ -1320,15 +1289,15 @@ export abstract class OperationMethods {
   }
 
   /**
-   * Save a query for later, or change one.
+   * Create or replace a saved query.
    *
-   * It is there for everybody who may read the namespace. Nothing checks or
-   * runs the text.
+   * It is visible to all readers of the namespace. The query is neither
+   * validated nor run.
    *
    * @param name The name of the saved query.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws ConflictError: The namespace has as many saved queries as it may
-   * have.
+   * @throws ConflictError: The namespace has reached its limit of saved
+   * queries.
    */
   async saveQuery(name: string, options: SaveQueryOptions): Promise<SavedQuery> {
     return ask(this.#core, "saveQuery", isSavedQuery, options, {
@@ -1362,7 +1331,7 @@ export abstract class OperationMethods {
   /**
    * Describe a graph.
    *
-   * Answers which collections it consists of.
+   * Returns its collections.
    *
    * @param graph The name of the graph.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
@@ -1375,7 +1344,7 @@ export abstract class OperationMethods {
   /**
    * Drop a graph.
    *
-   * Its collections stay, with all that is in them.
+   * Its collections and their data are kept.
    *
    * @param graph The name of the graph.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
@@ -1389,21 +1358,21 @@ export abstract class OperationMethods {
   }
 
   /**
-   * Find what can be reached from an entity.
+   * Find the entities reachable from an entity.
    *
-   * Follows edges from `start` and answers the entities that it meets, the
-   * nearest first, each once and without the start. Edges may lead to entities
-   * that do not exist; those are left out, and what lies behind them is found.
+   * Follows edges from `start` and returns each entity reached once, nearest
+   * first, excluding the start. Missing entities are omitted, but the traversal
+   * continues through them.
    *
    * @param start The entity to begin at: its URN, or its collection and key as
    * in `airports/JFK`.
-   * @param maxDepth How many edges away an entity may be. Without it, 3.
-   * @param edgeType The collection of the edges to follow. Without it, all
+   * @param maxDepth The maximum depth in edges. Default: 3.
+   * @param edgeType The collection of the edges to follow. Default: all
    * collections of model graph in the namespace.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
-   * @throws QueryError: Somebody has stopped the query.
+   * @throws QueryError: The query was cancelled.
    */
   async graphTraverse(
     start: string,
@@ -1429,10 +1398,10 @@ export abstract class OperationMethods {
   /**
    * Find paths between two entities.
    *
-   * Answers the shortest path from `start` to `target`, or the `k` shortest,
-   * the best first; no path meets an entity twice. With `weight` the best is
-   * the one whose edges have the least sum of that attribute. Paths through
-   * entities that do not exist are left out.
+   * Returns the shortest path from `start` to `target`, or the `k` shortest,
+   * best first; no path visits an entity twice. With `weight`, paths are ranked
+   * by the sum of that edge attribute. Paths through missing entities are
+   * omitted.
    *
    * @param start Where the paths begin: a URN, or a collection and a key as in
    * `airports/JFK`.
@@ -1440,7 +1409,7 @@ export abstract class OperationMethods {
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
-   * @throws QueryError: Somebody has stopped the query.
+   * @throws QueryError: The query was cancelled.
    */
   async graphPaths(start: string, target: string, options: GraphPathsOptions = {}): Promise<GraphPath[]> {
     const answer = await ask(this.#core, "graphPaths", isGraphPathList, options, {
@@ -1458,20 +1427,19 @@ export abstract class OperationMethods {
   }
 
   /**
-   * Find the entities whose vectors are nearest to one.
+   * Find the nearest neighbors of a vector.
    *
-   * Compares the vector in an attribute of each document with `embedding`, and
-   * answers the nearest that meet `filter`, as many as there are up to `k`.
-   * What was written before is found; entities without a vector of this length
-   * are not. Among very many vectors a few of the nearest may be missed: see
-   * `recall`. If there are documents, but none has a vector of this length in
-   * `attribute`, the answer is `invalid_body`.
+   * Returns up to `k` documents that match `filter` and whose vectors are
+   * nearest to `embedding`. The search sees every earlier write, and skips
+   * entities without a vector of this dimension. In large collections it is
+   * approximate: see `recall`. If documents exist but none has a vector of this
+   * dimension in `attribute`, it fails with `invalid_body`.
    *
    * @param embedding The vector.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
-   * @throws QueryError: Somebody has stopped the query.
+   * @throws QueryError: The query was cancelled.
    */
   async vectorSearch(embedding: ArrayLike<number>, options: VectorSearchOptions = {}): Promise<VectorMatch[]> {
     const answer = await ask(this.#core, "vectorSearch", isVectorMatches, options, {
@@ -1493,21 +1461,21 @@ export abstract class OperationMethods {
   }
 
   /**
-   * Keep what points come to by windows of time, in another collection.
+   * Downsample points into another collection.
    *
-   * Appends one point for each series and window to `into`, which is made where
-   * it may be. Only whole windows are taken, so repeating it changes nothing
-   * but the windows that have got more points since. If it fails, some of the
-   * points may be written. A window that begins before the retention of
-   * `collection` does not replace what `into` has of it.
+   * Appends one point per series and window to `into`, which is created if
+   * automatic creation is enabled. Only whole windows are computed, so
+   * repeating the request changes only windows that have gained points. After a
+   * failure, some points may have been written. A window that starts before the
+   * retention of `collection` does not overwrite a value in `into`.
    *
    * @param collection A collection of model timeseries.
-   * @param into Another one, in the same namespace.
+   * @param into The target collection, a different one in the same namespace.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
-   * @throws ModelMismatchError: The collection exists with another model than
-   * the one in the URN or the request; `expected` is the model it has.
+   * @throws ModelMismatchError: The collection's model differs from the one in
+   * the URN or request; `expected` is its actual model.
    */
   async downsamplePoints(collection: string, into: string, options: DownsamplePointsOptions): Promise<number> {
     const answer = await ask(this.#core, "downsamplePoints", isPointsAppended, options, {
@@ -1527,18 +1495,17 @@ export abstract class OperationMethods {
   }
 
   /**
-   * Read points of time series, or what they come to by windows of time.
+   * Read raw or aggregated time-series points.
    *
-   * Answers the points of all series that have `tags`, as they are, or with
-   * `aggregates` one point for each window of `every`. What was written before
-   * is found.
+   * Returns the points of all series that match `tags`, raw or with
+   * `aggregates` per window of `every`. The query sees every earlier write.
    *
    * @param collection A collection of model timeseries.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
-   * @throws ModelMismatchError: The collection exists with another model than
-   * the one in the URN or the request; `expected` is the model it has.
+   * @throws ModelMismatchError: The collection's model differs from the one in
+   * the URN or request; `expected` is its actual model.
    */
   async queryPoints(collection: string, options: QueryPointsOptions = {}): Promise<SeriesFound[]> {
     const answer = await ask(this.#core, "queryPoints", isPointsFound, options, {
@@ -1561,9 +1528,9 @@ export abstract class OperationMethods {
   }
 
   /**
-   * List the queries that run now.
+   * List the running queries.
    *
-   * Those of all nodes that answer; `missing` names the others.
+   * Covers all responding nodes; `missing` lists the others.
    */
   async runningQueries(options: CallOptions = {}): Promise<QueryList> {
     return ask(this.#core, "queryRunning", isQueryList, options);
@@ -1572,9 +1539,9 @@ export abstract class OperationMethods {
   /**
    * Stop a query.
    *
-   * Whoever waits for it is answered query_stopped. `stopped` is false if there
-   * was no such query any more. A caller that gave its query an id of its own
-   * can stop it before it has answered.
+   * The query's caller gets query_stopped. `stopped` is false if the query was
+   * not running. A caller that supplied its own query id can stop the query
+   * before its first response.
    *
    * @param queryId The id of the query.
    */
@@ -1585,37 +1552,37 @@ export abstract class OperationMethods {
   }
 
   /**
-   * List the slowest queries of late.
+   * List recent slow queries.
    *
-   * Of each node that answers those that took longer than `query.slow_s`, the
-   * latest first; `missing` names the nodes that did not answer. Each is in the
-   * log of its node, too.
+   * Queries that took longer than `query.slow_s`, latest first, from all
+   * responding nodes; `missing` lists the others. Each is also in its node's
+   * log.
    */
   async slowQueries(options: CallOptions = {}): Promise<QueryList> {
     return ask(this.#core, "querySlow", isQueryList, options);
   }
 
   /**
-   * Ask for the words of the language.
+   * Describe the query language.
    *
-   * What an editor needs to highlight, complete and explain, as this server
-   * understands it.
+   * The data that an editor needs for highlighting, completion and help, for
+   * this server's version of AQL.
    */
   async queryLanguage(options: CallOptions = {}): Promise<QueryLanguage> {
     return ask(this.#core, "queryLanguage", isQueryLanguage, options);
   }
 
   /**
-   * Get an address at which the rows of a query are a file.
+   * Create a download URL for a query's rows.
    *
-   * The query begins at once, and what is wrong with it up to its first rows is
-   * answered here. One that writes is refused. The address is good for one
-   * download from the node that answered, which has to begin within a minute.
+   * The query starts at once, and errors before its first rows are returned
+   * here. Queries that write are rejected. The URL is valid for one download
+   * from the responding node, which must start within a minute.
    *
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
-   * @throws QueryError: Somebody has stopped the query.
+   * @throws QueryError: The query was cancelled.
    */
   async createExport(options: CreateExportOptions): Promise<FileExport> {
     const answer = await ask(this.#core, "createExport", isFileExport, options, {
@@ -1634,11 +1601,11 @@ export abstract class OperationMethods {
   }
 
   /**
-   * Announce a file that is to be imported.
+   * Create a file import.
    *
-   * The answer says in which parts to send it.
+   * The response gives the size and number of the parts to upload.
    *
-   * @throws ConflictError: The node does not take this file.
+   * @throws ConflictError: The node cannot accept this file.
    */
   async createImport(options: CreateImportOptions): Promise<FileImport> {
     return ask(this.#core, "createImport", isFileImport, options, {
@@ -1647,13 +1614,12 @@ export abstract class OperationMethods {
   }
 
   /**
-   * Tell how far an import is.
+   * Get the status of an import.
    *
-   * With its preview, its questions or what became of its rows, as its state
-   * has them.
+   * Includes its preview, questions or progress, depending on its state.
    *
    * @param importId The id of the import, as received.
-   * @throws NotFoundError: There is no import of this id (any more).
+   * @throws NotFoundError: The import does not exist or has expired.
    */
   async getImport(importId: string, options: GetImportOptions = {}): Promise<FileImport> {
     return ask(this.#core, "getImport", isFileImport, options, {
@@ -1667,10 +1633,10 @@ export abstract class OperationMethods {
   /**
    * Delete an import and its file.
    *
-   * What it does is cancelled. Rows that are stored stay.
+   * Cancels any work in progress. Stored rows are kept.
    *
    * @param importId The id of the import, as received.
-   * @throws NotFoundError: There is no import of this id (any more).
+   * @throws NotFoundError: The import does not exist or has expired.
    */
   async deleteImport(importId: string, options: CallOptions = {}): Promise<FileImport> {
     return ask(this.#core, "deleteImport", isFileImport, options, {
@@ -1681,15 +1647,15 @@ export abstract class OperationMethods {
   }
 
   /**
-   * Send a part of the file of an import.
+   * Upload a part of an import's file.
    *
-   * Parts may be sent in any order, at the same time, and again. Once all are
-   * there, the file does not change any more.
+   * Parts may be sent in any order, concurrently and repeatedly. Once complete,
+   * the file is immutable.
    *
    * @param importId The id of the import, as received.
-   * @throws NotFoundError: There is no import of this id (any more).
-   * @throws ConflictError: The import is not in a state in which this can be
-   * done. The node does not take this file.
+   * @throws NotFoundError: The import does not exist or has expired.
+   * @throws ConflictError: The import's state does not allow this operation.
+   * The node cannot accept this file.
    */
   async sendImportPart(importId: string, options: SendImportPartOptions): Promise<FileImport> {
     return ask(this.#core, "sendImportPart", isFileImport, options, {
@@ -1701,16 +1667,15 @@ export abstract class OperationMethods {
   }
 
   /**
-   * Begin to find out what the file of an import becomes.
+   * Start previewing an import.
    *
-   * All of the file is read, and nothing is written. The import is `reading`,
-   * and then `previewed`, `unclear` or `failed`. A preview with other options
-   * takes the place of one that is under way.
+   * Reads the whole file and writes nothing. The import is `reading`, then
+   * `previewed`, `unclear` or `failed`. A preview with different options
+   * replaces one in progress.
    *
    * @param importId The id of the import, as received.
-   * @throws NotFoundError: There is no import of this id (any more).
-   * @throws ConflictError: The import is not in a state in which this can be
-   * done.
+   * @throws NotFoundError: The import does not exist or has expired.
+   * @throws ConflictError: The import's state does not allow this operation.
    */
   async previewImport(importId: string, options: PreviewImportOptions = {}): Promise<FileImport> {
     return ask(this.#core, "previewImport", isFileImport, options, {
@@ -1743,16 +1708,16 @@ export abstract class OperationMethods {
   }
 
   /**
-   * Begin to store the rows of the file of an import.
+   * Start loading the rows of an import.
    *
-   * The import is `loading`, and then `done`, `unclear` (nothing was written)
-   * or `failed`. It is no transaction. The same request again changes nothing
-   * while it is `loading` or `done`; after a failure it stores what is missing.
+   * The import is `loading`, then `done`, `unclear` (nothing was written) or
+   * `failed`. It is not a transaction. Repeating the request has no effect
+   * while it is `loading` or `done`; after a failure it stores the missing
+   * rows.
    *
    * @param importId The id of the import, as received.
-   * @throws NotFoundError: There is no import of this id (any more).
-   * @throws ConflictError: The import is not in a state in which this can be
-   * done.
+   * @throws NotFoundError: The import does not exist or has expired.
+   * @throws ConflictError: The import's state does not allow this operation.
    */
   async startImport(importId: string, options: StartImportOptions): Promise<FileImport> {
     return ask(this.#core, "startImport", isFileImport, options, {
@@ -1787,13 +1752,13 @@ export abstract class OperationMethods {
   }
 
   /**
-   * Stop what an import does.
+   * Cancel an import's work in progress.
    *
-   * Rows that are stored stay, which may be a few thousand more than are
-   * counted. The file stays, too.
+   * The file and the stored rows are kept; there may be a few thousand more
+   * rows than were counted.
    *
    * @param importId The id of the import, as received.
-   * @throws NotFoundError: There is no import of this id (any more).
+   * @throws NotFoundError: The import does not exist or has expired.
    */
   async cancelImport(importId: string, options: CallOptions = {}): Promise<FileImport> {
     return ask(this.#core, "cancelImport", isFileImport, options, {
@@ -1804,13 +1769,13 @@ export abstract class OperationMethods {
   }
 
   /**
-   * List the rows that an import has not stored.
+   * List the rejected rows of an import.
    *
-   * Those of its latest start or, after a preview, the faulty ones; the first
-   * 100,000, or 32 MiB of them.
+   * The rows rejected by the latest load, or found invalid by a preview; at
+   * most 100,000 rows or 32 MiB.
    *
    * @param importId The id of the import, as received.
-   * @throws NotFoundError: There is no import of this id (any more).
+   * @throws NotFoundError: The import does not exist or has expired.
    */
   async listImportRejects(importId: string, options: CallOptions = {}): Promise<RejectedRow[]> {
     return askAll(this.#core, "listImportRejects", isRejectList, options, {
@@ -1821,37 +1786,35 @@ export abstract class OperationMethods {
   }
 
   /**
-   * Ask what the server is and can do.
+   * Get the server's version and features.
    *
-   * The version of the server, of this API, and the features it has. An SDK
-   * asks for a feature, never for a version. `consistency`: reads other than
-   * strong ones are answered by followers too; `sessions`: Themis-Session is
-   * answered and kept; `cluster`: the operations on nodes, shards and join
-   * tokens are there; `query`: so is AQL; `names`: entities may be called by
-   * names, which waits until all nodes of a cluster have been upgraded.
+   * Returns the server version, API version and features. SDKs should test for
+   * features, never for versions. `consistency`: followers serve bounded and
+   * eventual reads; `sessions`: Themis-Session is supported; `cluster`: node,
+   * shard and join token operations; `query`: AQL; `names`: named keys, enabled
+   * once all nodes of a cluster are upgraded.
    */
   async version(options: CallOptions = {}): Promise<VersionInfo> {
     return ask(this.#core, "getVersion", isVersionInfo, options);
   }
 
   /**
-   * Read the shards as an operator sees them.
+   * List the shards for administration.
    *
-   * For each shard its primary, its replicas, its health, its share of the ring
-   * and how many keys it has. The answer is an object with the list in it, so
-   * that members can be added. Nodes that are down are named in `unreachable`;
-   * where nobody could count the keys of a shard, `key_count_known` is false.
+   * Returns each shard's primary, replicas, health, token ranges and key count.
+   * The list is wrapped in an object so that members can be added.
+   * `unreachable` lists the nodes that are down; `key_count_known` is false if
+   * a shard's keys could not be counted.
    */
   async adminTopology(options: CallOptions = {}): Promise<AdminTopology> {
     return ask(this.#core, "adminTopology", isAdminTopology, options);
   }
 
   /**
-   * Read the figures of this node for a dashboard.
+   * Get a node's metrics for a dashboard.
    *
-   * The last minutes as short series, and totals since the start, of one node:
-   * the one that answers, or the one that `nodeId` names, which is then asked.
-   * For monitoring use /metrics.
+   * Returns short series for the last minutes and totals since startup, for the
+   * responding node or the one in `nodeId`. For monitoring use /metrics.
    *
    * @throws NotFoundError: The cluster has no node of this id.
    */
@@ -1866,12 +1829,12 @@ export abstract class OperationMethods {
   }
 
   /**
-   * Read what all nodes have done in the last minutes, hours or days.
+   * Get the metrics history of all nodes.
    *
-   * For charts without Prometheus. Each node keeps its own figures, every 5
-   * seconds for 15 minutes, every minute for 6 hours and every 10 minutes for 7
-   * days, also over a restart. The node that answers collects those of the
-   * others; who does not answer soon is in `missing`.
+   * For charts without Prometheus. Each node retains its own metrics across
+   * restarts: every 5 seconds for 15 minutes, every minute for 6 hours and
+   * every 10 minutes for 7 days. The responding node collects the others';
+   * `missing` lists those that do not respond in time.
    */
   async adminHistory(options: AdminHistoryOptions = {}): Promise<AdminHistory> {
     return ask(this.#core, "adminHistory", isAdminHistory, options, {
@@ -1880,11 +1843,10 @@ export abstract class OperationMethods {
   }
 
   /**
-   * Read how the cluster is.
+   * Get the cluster status.
    *
-   * One look at everything: how many nodes and shards there are and are well,
-   * whether the metadata can be changed, and in `findings` what an operator
-   * should look at, the gravest first. An empty list means that all is well.
+   * A summary of node and shard health and metadata availability. `findings`
+   * lists problems, most severe first, and is empty if there are none.
    */
   async adminStatus(options: CallOptions = {}): Promise<ClusterStatus> {
     return ask(this.#core, "adminStatus", isClusterStatus, options);
@@ -1893,10 +1855,9 @@ export abstract class OperationMethods {
   /**
    * List the nodes.
    *
-   * Each node with its place, its health as the cluster sees it, how many
-   * replicas it holds and leads, and its disk. All nodes are asked at once; one
-   * that does not answer has `reachable: false` and keeps what it last
-   * reported.
+   * Returns each node's location, health, replica and leader counts, and disk.
+   * All nodes are queried concurrently; one that does not respond has
+   * `reachable: false` and its last reported values.
    */
   async adminNodes(options: CallOptions = {}): Promise<ClusterNodeList> {
     return ask(this.#core, "adminNodes", isClusterNodeList, options);
@@ -1905,9 +1866,8 @@ export abstract class OperationMethods {
   /**
    * Describe a node.
    *
-   * What `adminNodes` says of the node, and what the node says of itself: its
-   * uptime, its connections to the others and each of its replicas. Of a node
-   * that does not answer, only the former.
+   * Returns the node's `adminNodes` entry and, if it responds, its own report:
+   * uptime, peer connections and replicas.
    *
    * @param nodeId The id of the node.
    * @throws NotFoundError: The cluster has no node of this id.
@@ -1921,17 +1881,17 @@ export abstract class OperationMethods {
   /**
    * Remove a node from the cluster.
    *
-   * The node is taken out of the topology and refused by all others from then
-   * on, for good: to come back, it must join anew with an empty data directory.
-   * Without `force=true` only a drained node is removed. With it, its replicas
-   * are given up and made anew elsewhere. Use it for a node that will never
-   * come back. A node that has the only voter of a shard is not removed even
-   * so. Repeating it answers node_not_found.
+   * Removes the node from the topology permanently: the others reject it, and
+   * it can rejoin only with an empty data directory. Without `force=true` the
+   * node must be drained. With it, its replicas are abandoned and rebuilt
+   * elsewhere; use that for a permanently lost node. A node with a shard's only
+   * voter is never removed. Repeating the request returns node_not_found.
    *
    * @param nodeId The id of the node.
    * @throws NotFoundError: The cluster has no node of this id.
-   * @throws ConflictError: The node cannot be drained or removed, for it holds
-   * what no other node would have; `detail` says what. Nothing was changed.
+   * @throws ConflictError: The node cannot be drained or removed because it
+   * holds data that no other node would have; `detail` says which. Nothing was
+   * changed.
    */
   async adminRemoveNode(nodeId: string, options: AdminRemoveNodeOptions = {}): Promise<NodeRemoved> {
     return ask(this.#core, "adminRemoveNode", isNodeRemoved, options, {
@@ -1941,17 +1901,18 @@ export abstract class OperationMethods {
   }
 
   /**
-   * Move everything off a node.
+   * Drain a node.
    *
-   * The node becomes `leaving`: it gives up its leaders, its replicas are made
-   * anew on other nodes, one at a time for each shard, and then taken from it.
-   * It serves meanwhile. The answer comes at once; the node is drained when
-   * `replicas` of `adminNode` are all 0. Repeating it does nothing more.
+   * The node becomes `leaving`: it transfers its leaderships, and its replicas
+   * are rebuilt on other nodes, one at a time per shard, and then removed. It
+   * keeps serving meanwhile. The request is idempotent and returns at once; the
+   * node is drained when all `replicas` counts of `adminNode` are 0.
    *
    * @param nodeId The id of the node.
    * @throws NotFoundError: The cluster has no node of this id.
-   * @throws ConflictError: The node cannot be drained or removed, for it holds
-   * what no other node would have; `detail` says what. Nothing was changed.
+   * @throws ConflictError: The node cannot be drained or removed because it
+   * holds data that no other node would have; `detail` says which. Nothing was
+   * changed.
    */
   async adminDrainNode(nodeId: string, options: CallOptions = {}): Promise<NodeChanged> {
     return ask(this.#core, "adminDrainNode", isNodeChanged, options, {
@@ -1960,10 +1921,10 @@ export abstract class OperationMethods {
   }
 
   /**
-   * Let a node that is leaving stay.
+   * Cancel the draining of a node.
    *
-   * The node is `up` again and keeps what it still has; what has moved away
-   * comes back as balance asks for it. Repeating it does nothing more.
+   * The node is `up` again and keeps its remaining replicas; rebalancing may
+   * move others back. The request is idempotent.
    *
    * @param nodeId The id of the node.
    * @throws NotFoundError: The cluster has no node of this id.
@@ -1977,9 +1938,9 @@ export abstract class OperationMethods {
   /**
    * List the shards with their replicas.
    *
-   * Each shard with its leader, and each of its replicas with how far it is.
-   * Only a leader knows how far the others are: where none answered, `match`
-   * and `lag_entries` are missing, and the nodes that did not answer are named.
+   * Returns each shard's leader and the progress of its replicas. Only the
+   * leader knows that progress: if it does not respond, `match` and
+   * `lag_entries` are missing. Unresponsive nodes are listed.
    */
   async adminShards(options: CallOptions = {}): Promise<ClusterShardList> {
     return ask(this.#core, "adminShards", isClusterShardList, options);
@@ -1988,11 +1949,11 @@ export abstract class OperationMethods {
   /**
    * Describe a shard.
    *
-   * What `adminShards` says of it; only the nodes that hold a replica are
-   * asked. After a change of replicas it is complete when `settled` is true.
+   * Returns the shard's `adminShards` entry, querying only the nodes with a
+   * replica. A replica change is complete when `settled` is true.
    *
-   * @param shardId The id of the shard. `metadata` stands for the Raft group
-   * that keeps the metadata, where it is embedded.
+   * @param shardId The id of the shard. `metadata` is the Raft group of
+   * embedded metadata.
    * @throws NotFoundError: The topology has no shard of this id.
    */
   async adminShard(shardId: string, options: CallOptions = {}): Promise<ClusterShard> {
@@ -2002,21 +1963,20 @@ export abstract class OperationMethods {
   }
 
   /**
-   * Move the leader of a shard.
+   * Transfer the leadership of a shard.
    *
-   * To the node that `target` names, or to the voter that is furthest if it is
-   * left out. The leader brings it up to date, then lets it be elected; writes
-   * wait for a moment, none fails. Answered when the new leader leads. If it
-   * leads already, nothing is done. The cluster balances leaders by itself and
-   * may move this one again.
+   * Transfers it to `target`, or by default to the most current voter. The
+   * leader brings that node up to date and triggers its election; writes pause
+   * briefly and none fails. Returns once the target leads, at once if it
+   * already does. Automatic balancing may move the leader again.
    *
-   * @param shardId The id of the shard. `metadata` stands for the Raft group
-   * that keeps the metadata, where it is embedded.
+   * @param shardId The id of the shard. `metadata` is the Raft group of
+   * embedded metadata.
    * @throws NotFoundError: The cluster has no node of this id. The topology has
    * no shard of this id.
-   * @throws ConflictError: The leader cannot be moved to this node, or did not
-   * move in time; `detail` says why. It is where it was, or where the shard has
-   * since put it.
+   * @throws ConflictError: Leadership cannot be transferred to this node, or
+   * the transfer timed out; `detail` says why. The leader is unchanged unless
+   * the shard has since elected another.
    */
   async adminTransferLeader(shardId: string, options: AdminTransferLeaderOptions = {}): Promise<LeaderTransferred> {
     return ask(this.#core, "adminTransferLeader", isLeaderTransferred, options, {
@@ -2028,19 +1988,19 @@ export abstract class OperationMethods {
   /**
    * Move a replica of a shard to another node.
    *
-   * The topology names the new place at once; then the shard makes it real: a
-   * learner catches up on `target`, both change places in one step (joint
+   * The topology records the new placement at once, and the shard then applies
+   * it: a learner catches up on `target`, the two swap roles in one step (joint
    * consensus), and the replica on `source` is removed. Without `target` the
-   * cluster chooses the place. Complete when `settled` of `adminShard` is true.
-   * Where `target` has the replica already in place of `source`, nothing is
-   * done. Refused while the shard has no leader, unless `force` is true.
+   * cluster chooses a node. The move is complete when `settled` of `adminShard`
+   * is true. It has no effect if `target` has already replaced `source`, and is
+   * rejected for a leaderless shard unless `force` is true.
    *
-   * @param shardId The id of the shard. `metadata` stands for the Raft group
-   * that keeps the metadata, where it is embedded.
+   * @param shardId The id of the shard. `metadata` is the Raft group of
+   * embedded metadata.
    * @param source The node that holds the replica now.
    * @throws NotFoundError: The cluster has no node of this id. The topology has
    * no shard of this id.
-   * @throws ConflictError: A replica cannot be placed as the request wants;
+   * @throws ConflictError: The requested replica placement is not possible;
    * `detail` says why. Nothing was changed.
    */
   async adminReplaceReplica(
@@ -2059,14 +2019,14 @@ export abstract class OperationMethods {
   }
 
   /**
-   * Set how many replicas each shard shall have.
+   * Set the replication factor.
    *
-   * The cluster adds or removes replicas until each shard has so many that
-   * vote, as far as there are nodes. An odd number is best: four replicas
-   * survive no more losses than three. Answered at once; `unsettled` of
-   * `adminStatus` names the shards still on their way.
+   * The cluster adds or removes replicas until each shard has this many voters,
+   * limited by the number of nodes. Prefer odd numbers: four replicas tolerate
+   * no more failures than three. Returns at once; `unsettled` of `adminStatus`
+   * lists the shards still changing.
    *
-   * @param replicas How many voting replicas each shard shall have.
+   * @param replicas The desired number of voters per shard.
    */
   async adminSetReplicas(replicas: number, options: CallOptions = {}): Promise<ReplicasSet> {
     return ask(this.#core, "adminSetReplicas", isReplicasSet, options, { body: { replicas } });
@@ -2075,8 +2035,7 @@ export abstract class OperationMethods {
   /**
    * List the join tokens.
    *
-   * Those that have neither expired nor been revoked, by the time they were
-   * made. The tokens themselves are not kept.
+   * Lists the valid tokens by creation time. Their secrets are not stored.
    */
   async adminJoinTokens(options: CallOptions = {}): Promise<JoinToken[]> {
     const answer = await ask(this.#core, "adminJoinTokens", isJoinTokenList, options);
@@ -2084,12 +2043,12 @@ export abstract class OperationMethods {
   }
 
   /**
-   * Make a join token.
+   * Create a join token.
    *
-   * A node that shows it may join the cluster, until it expires or is revoked.
-   * The answer is the only time that the token is seen: the cluster keeps a
-   * hash of it. Hand it to `themis-server start --join`, by a file. Repeating
-   * it makes another one.
+   * Nodes can join with the token until it expires or is revoked. It is
+   * returned only once: the cluster stores its hash. Pass it to
+   * `themis-server start --join` in a file. Repeating the request creates
+   * another token.
    */
   async adminCreateJoinToken(options: AdminCreateJoinTokenOptions = {}): Promise<JoinTokenCreated> {
     const answer = await ask(this.#core, "adminCreateJoinToken", isJoinTokenCreated, options, {
@@ -2101,12 +2060,12 @@ export abstract class OperationMethods {
   /**
    * Revoke a join token.
    *
-   * No node joins with it any more. Nodes that joined with it stay. Repeating
-   * it answers join_token_not_found.
+   * No further node can join with it; existing members are unaffected.
+   * Repeating the request returns join_token_not_found.
    *
    * @param tokenId The id of the join token, as listed; not the token itself,
    * which is a secret.
-   * @throws NotFoundError: There is no join token of this id, or none any more.
+   * @throws NotFoundError: No join token has this id.
    */
   async adminRevokeJoinToken(tokenId: string, options: CallOptions = {}): Promise<string> {
     const answer = await ask(this.#core, "adminRevokeJoinToken", isJoinTokenRevoked, options, {
@@ -2128,16 +2087,16 @@ export abstract class HandleOperations {
   /**
    * Create a collection.
    *
-   * The model is fixed for the life of the collection, and its name is unique
-   * in the namespace across models: a taken name is 409 collection_exists, or
-   * collection_model_mismatch if the one there has another model.
+   * The model is fixed for the life of the collection. Its name is unique in
+   * the namespace across models: an existing name is 409 collection_exists, or
+   * collection_model_mismatch if that collection has another model.
    *
    * @param model Its model.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws AlreadyExistsError: A collection of this name and this model exists
    * already in the namespace.
-   * @throws ModelMismatchError: The collection exists with another model than
-   * the one in the URN or the request; `expected` is the model it has.
+   * @throws ModelMismatchError: The collection's model differs from the one in
+   * the URN or request; `expected` is its actual model.
    */
   async create(model: Model, options: Omit<CreateCollectionOptions, "namespace"> = {}): Promise<Collection> {
     return this.client.createCollection(this.name, model, { ...options, namespace: this.namespace });
@@ -2146,7 +2105,7 @@ export abstract class HandleOperations {
   /**
    * Describe a collection.
    *
-   * Answers its model, its options and when it was created.
+   * Returns its model, options and creation time.
    *
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
@@ -2159,8 +2118,7 @@ export abstract class HandleOperations {
   /**
    * Change the options of a collection.
    *
-   * Options that the body does not name stay as they are. The model cannot be
-   * changed.
+   * Options omitted from the body are unchanged. The model cannot be changed.
    *
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
@@ -2173,8 +2131,8 @@ export abstract class HandleOperations {
   /**
    * Drop a collection with its data.
    *
-   * When it is answered, no read finds an entity of the collection any more;
-   * the space is given back in the background.
+   * After the response no read finds the collection's entities; disk space is
+   * reclaimed in the background.
    *
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
@@ -2187,7 +2145,7 @@ export abstract class HandleOperations {
   /**
    * List the indexes of a collection.
    *
-   * In the order in which they were made, each with how far it is built.
+   * In creation order, with their build progress.
    *
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
@@ -2198,26 +2156,23 @@ export abstract class HandleOperations {
   }
 
   /**
-   * Create an index, by which queries find documents without reading all of
-   * them.
+   * Create a secondary index.
    *
-   * It is built in the background while reads and writes go on, and queries use
-   * it as soon as it is complete. If the same index is there already, that one
-   * is answered.
+   * The index is built online, and queries use it once it is complete. If an
+   * identical index exists, it is returned.
    *
-   * The fields are names of attributes. A dot leads into an object, and `[*]`
-   * to each member of an array: by an index over `tags[*]` documents are found
-   * with `FILTER "new" IN doc.tags`. Of several fields the first have to be
-   * asked for values, and the one behind them may be asked for a range.
+   * The fields are attribute paths. A dot descends into an object and `[*]`
+   * expands an array: an index on `tags[*]` serves `FILTER "new" IN doc.tags`.
+   * A compound index serves equality predicates on its leading fields, and a
+   * range on the next.
    *
-   * @param fields The attributes by which documents are to be found, the first
-   * one first.
+   * @param fields The indexed attributes, in order.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
-   * @throws ConflictError: The collection has an index of this name, and it is
-   * another one than the request describes. The collection has as many indexes
-   * as a collection may have; `limit` is that number.
+   * @throws ConflictError: The collection has an index with this name and a
+   * different definition. The collection has reached its limit of `limit`
+   * indexes.
    */
   async createIndex(fields: readonly string[], options: Omit<CreateIndexOptions, "namespace"> = {}): Promise<Index> {
     return this.client.createIndex(this.name, fields, { ...options, namespace: this.namespace });
@@ -2226,7 +2181,7 @@ export abstract class HandleOperations {
   /**
    * Describe an index.
    *
-   * Answers its fields, and how far it is built.
+   * Returns its fields and build progress.
    *
    * @param index The name of the index.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
@@ -2241,7 +2196,7 @@ export abstract class HandleOperations {
   /**
    * Drop an index.
    *
-   * Queries go on without it. Its space is given back in the background.
+   * Queries continue without it. Its disk space is reclaimed in the background.
    *
    * @param index The name of the index.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
@@ -2254,12 +2209,12 @@ export abstract class HandleOperations {
   }
 
   /**
-   * Compare an index with the documents.
+   * Verify an index against the documents.
    *
-   * Every node reads the collection and the index from its own disks, and says
-   * what the index lacks or has too much. Reads and writes go on. It takes some
-   * seconds for a million documents: give the call enough time. An index that
-   * is not sound is dropped and made anew.
+   * Every node compares its local collection and index, and reports missing and
+   * surplus entries. Reads and writes continue. It takes some seconds per
+   * million documents, so allow enough time. Drop and recreate an index that is
+   * not sound.
    *
    * @param index The name of the index.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
@@ -2272,12 +2227,11 @@ export abstract class HandleOperations {
   }
 
   /**
-   * Look into some documents for the fields that they have.
+   * Sample documents to discover their fields.
    *
-   * Documents of a collection need not be alike. This takes some from all over
-   * the collection, and answers which fields they have and of which types, the
-   * most frequent first. Members of objects have paths (`address.city`), and
-   * those of arrays a star (`tags[*]`).
+   * Samples documents from across the collection and returns their fields and
+   * types, most frequent first. Object members have paths (`address.city`), and
+   * array elements a star (`tags[*]`).
    *
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
@@ -2290,8 +2244,7 @@ export abstract class HandleOperations {
   /**
    * Describe the schema of a collection.
    *
-   * Answers what documents have to be like, and whether those that were there
-   * before are so.
+   * Returns the schema, and whether existing documents conform to it.
    *
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
@@ -2303,21 +2256,20 @@ export abstract class HandleOperations {
   }
 
   /**
-   * Say what the documents of a collection have to be like.
+   * Set the schema of a collection.
    *
-   * When this is answered, every write is checked, whichever node takes it and
-   * whichever way it comes. What was there before stays, and is looked at in
-   * the background. A schema replaces the one before.
+   * After the response, every write is validated, on every node and route.
+   * Existing documents are kept and validated in the background. The schema
+   * replaces any previous one.
    *
-   * @param schema A JSON Schema (2020-12). It refers only to its own parts, by
-   * pointer, `$id` or `$anchor`. A `default` of an attribute is written where
-   * that is missing, at any depth. Patterns are those of ECMA-262; `format`
-   * asserts nothing by default.
+   * @param schema A JSON Schema (2020-12). References resolve only within it,
+   * by pointer, `$id` or `$anchor`. A `default` fills a missing attribute at
+   * any depth. Patterns are ECMA-262; `format` is not enforced by default.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
-   * @throws ModelMismatchError: The collection exists with another model than
-   * the one in the URN or the request; `expected` is the model it has.
+   * @throws ModelMismatchError: The collection's model differs from the one in
+   * the URN or request; `expected` is its actual model.
    */
   async setSchema(
     schema: Record<string, unknown>,
@@ -2327,7 +2279,7 @@ export abstract class HandleOperations {
   }
 
   /**
-   * Let the documents of a collection be as they like.
+   * Drop the schema of a collection.
    *
    * Documents stay as they are.
    *
@@ -2341,19 +2293,19 @@ export abstract class HandleOperations {
   }
 
   /**
-   * Find what can be reached from an entity.
+   * Find the entities reachable from an entity.
    *
-   * Follows edges from `start` and answers the entities that it meets, the
-   * nearest first, each once and without the start. Edges may lead to entities
-   * that do not exist; those are left out, and what lies behind them is found.
+   * Follows edges from `start` and returns each entity reached once, nearest
+   * first, excluding the start. Missing entities are omitted, but the traversal
+   * continues through them.
    *
    * @param start The entity to begin at: its URN, or its collection and key as
    * in `airports/JFK`.
-   * @param maxDepth How many edges away an entity may be. Without it, 3.
+   * @param maxDepth The maximum depth in edges. Default: 3.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
-   * @throws QueryError: Somebody has stopped the query.
+   * @throws QueryError: The query was cancelled.
    */
   async graphTraverse(
     start: string,
@@ -2366,10 +2318,10 @@ export abstract class HandleOperations {
   /**
    * Find paths between two entities.
    *
-   * Answers the shortest path from `start` to `target`, or the `k` shortest,
-   * the best first; no path meets an entity twice. With `weight` the best is
-   * the one whose edges have the least sum of that attribute. Paths through
-   * entities that do not exist are left out.
+   * Returns the shortest path from `start` to `target`, or the `k` shortest,
+   * best first; no path visits an entity twice. With `weight`, paths are ranked
+   * by the sum of that edge attribute. Paths through missing entities are
+   * omitted.
    *
    * @param start Where the paths begin: a URN, or a collection and a key as in
    * `airports/JFK`.
@@ -2377,7 +2329,7 @@ export abstract class HandleOperations {
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
-   * @throws QueryError: Somebody has stopped the query.
+   * @throws QueryError: The query was cancelled.
    */
   async graphPaths(
     start: string,
@@ -2388,20 +2340,19 @@ export abstract class HandleOperations {
   }
 
   /**
-   * Find the entities whose vectors are nearest to one.
+   * Find the nearest neighbors of a vector.
    *
-   * Compares the vector in an attribute of each document with `embedding`, and
-   * answers the nearest that meet `filter`, as many as there are up to `k`.
-   * What was written before is found; entities without a vector of this length
-   * are not. Among very many vectors a few of the nearest may be missed: see
-   * `recall`. If there are documents, but none has a vector of this length in
-   * `attribute`, the answer is `invalid_body`.
+   * Returns up to `k` documents that match `filter` and whose vectors are
+   * nearest to `embedding`. The search sees every earlier write, and skips
+   * entities without a vector of this dimension. In large collections it is
+   * approximate: see `recall`. If documents exist but none has a vector of this
+   * dimension in `attribute`, it fails with `invalid_body`.
    *
    * @param embedding The vector.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
-   * @throws QueryError: Somebody has stopped the query.
+   * @throws QueryError: The query was cancelled.
    */
   async vectorSearch(
     embedding: ArrayLike<number>,
@@ -2411,53 +2362,52 @@ export abstract class HandleOperations {
   }
 
   /**
-   * Keep what points come to by windows of time, in another collection.
+   * Downsample points into another collection.
    *
-   * Appends one point for each series and window to `into`, which is made where
-   * it may be. Only whole windows are taken, so repeating it changes nothing
-   * but the windows that have got more points since. If it fails, some of the
-   * points may be written. A window that begins before the retention of
-   * `collection` does not replace what `into` has of it.
+   * Appends one point per series and window to `into`, which is created if
+   * automatic creation is enabled. Only whole windows are computed, so
+   * repeating the request changes only windows that have gained points. After a
+   * failure, some points may have been written. A window that starts before the
+   * retention of `collection` does not overwrite a value in `into`.
    *
-   * @param into Another one, in the same namespace.
+   * @param into The target collection, a different one in the same namespace.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
-   * @throws ModelMismatchError: The collection exists with another model than
-   * the one in the URN or the request; `expected` is the model it has.
+   * @throws ModelMismatchError: The collection's model differs from the one in
+   * the URN or request; `expected` is its actual model.
    */
   async downsamplePoints(into: string, options: Omit<DownsamplePointsOptions, "namespace">): Promise<number> {
     return this.client.downsamplePoints(this.name, into, { ...options, namespace: this.namespace });
   }
 
   /**
-   * Read points of time series, or what they come to by windows of time.
+   * Read raw or aggregated time-series points.
    *
-   * Answers the points of all series that have `tags`, as they are, or with
-   * `aggregates` one point for each window of `every`. What was written before
-   * is found.
+   * Returns the points of all series that match `tags`, raw or with
+   * `aggregates` per window of `every`. The query sees every earlier write.
    *
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
-   * @throws ModelMismatchError: The collection exists with another model than
-   * the one in the URN or the request; `expected` is the model it has.
+   * @throws ModelMismatchError: The collection's model differs from the one in
+   * the URN or request; `expected` is its actual model.
    */
   async queryPoints(options: Omit<QueryPointsOptions, "namespace"> = {}): Promise<SeriesFound[]> {
     return this.client.queryPoints(this.name, { ...options, namespace: this.namespace });
   }
 
   /**
-   * Begin to store the rows of the file of an import.
+   * Start loading the rows of an import.
    *
-   * The import is `loading`, and then `done`, `unclear` (nothing was written)
-   * or `failed`. It is no transaction. The same request again changes nothing
-   * while it is `loading` or `done`; after a failure it stores what is missing.
+   * The import is `loading`, then `done`, `unclear` (nothing was written) or
+   * `failed`. It is not a transaction. Repeating the request has no effect
+   * while it is `loading` or `done`; after a failure it stores the missing
+   * rows.
    *
    * @param importId The id of the import, as received.
-   * @throws NotFoundError: There is no import of this id (any more).
-   * @throws ConflictError: The import is not in a state in which this can be
-   * done.
+   * @throws NotFoundError: The import does not exist or has expired.
+   * @throws ConflictError: The import's state does not allow this operation.
    */
   async startImport(
     importId: string,

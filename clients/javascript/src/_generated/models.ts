@@ -31,15 +31,15 @@ export type MergePatch = Record<string, unknown>;
 export type OpenapiDocument = Record<string, unknown>;
 
 /**
- * Figures by name, the unit last in the name. Names may be added at any time.
+ * Metrics by name, with the unit as the name's suffix. Names may be added at
+ * any time.
  */
 export type Figures = Record<string, unknown>;
 
 /**
- * What an index is for. A `persistent` one finds values and ranges. By one of
- * type `ttl` documents are deleted when their time has come; it finds values
- * and ranges, too. One of type `geo` finds places: its field has GeoJSON or an
- * array [longitude, latitude], or it has two fields, a latitude and a
+ * The index type. `persistent` serves equality and range lookups. `ttl` does
+ * too, and deletes expired documents. `geo` is a geospatial index on one field
+ * with GeoJSON or [longitude, latitude], or on two fields, latitude and
  * longitude.
  */
 export const IndexType = {
@@ -52,15 +52,14 @@ export const IndexType = {
 } as const;
 
 /**
- * What an index is for. A `persistent` one finds values and ranges. By one of
- * type `ttl` documents are deleted when their time has come; it finds values
- * and ranges, too. One of type `geo` finds places: its field has GeoJSON or an
- * array [longitude, latitude], or it has two fields, a latitude and a
+ * The index type. `persistent` serves equality and range lookups. `ttl` does
+ * too, and deletes expired documents. `geo` is a geospatial index on one field
+ * with GeoJSON or [longitude, latitude], or on two fields, latitude and
  * longitude.
  */
 export type IndexType = (typeof IndexType)[keyof typeof IndexType];
 
-/** How the rows of a query are best shown. */
+/** The preferred view of a query's rows. */
 export const QueryView = {
   /** `table`. */
   TABLE: "table",
@@ -74,12 +73,10 @@ export const QueryView = {
   MAP: "map",
 } as const;
 
-/** How the rows of a query are best shown. */
+/** The preferred view of a query's rows. */
 export type QueryView = (typeof QueryView)[keyof typeof QueryView];
 
-/**
- * One JSON array, a JSON value a line, or a table as `themis export` writes it.
- */
+/** A JSON array, JSON Lines, or a table as `themis export` writes it. */
 export const ExportFormat = {
   /** `json`. */
   JSON: "json",
@@ -89,12 +86,10 @@ export const ExportFormat = {
   CSV: "csv",
 } as const;
 
-/**
- * One JSON array, a JSON value a line, or a table as `themis export` writes it.
- */
+/** A JSON array, JSON Lines, or a table as `themis export` writes it. */
 export type ExportFormat = (typeof ExportFormat)[keyof typeof ExportFormat];
 
-/** Whether a text is a table with separators, or JSON. */
+/** Whether a text file is delimited or JSON. */
 export const ImportFormat = {
   /** `csv`. */
   CSV: "csv",
@@ -102,12 +97,12 @@ export const ImportFormat = {
   JSON: "json",
 } as const;
 
-/** Whether a text is a table with separators, or JSON. */
+/** Whether a text file is delimited or JSON. */
 export type ImportFormat = (typeof ImportFormat)[keyof typeof ImportFormat];
 
 /**
- * What becomes of a row whose key another document has. It is rejected, left
- * out, takes its place, or is added to it.
+ * How to handle a row whose key exists: reject it, skip it, replace the
+ * document, or merge into it.
  */
 export const ImportDuplicates = {
   /** `fail`. */
@@ -122,15 +117,15 @@ export const ImportDuplicates = {
 
 // prettier-ignore
 /**
- * What becomes of a row whose key another document has. It is rejected, left
- * out, takes its place, or is added to it.
+ * How to handle a row whose key exists: reject it, skip it, replace the
+ * document, or merge into it.
  */
 export type ImportDuplicates = (typeof ImportDuplicates)[keyof typeof ImportDuplicates];
 
 /**
- * Parts are missing (`receiving`), or all are there (`received`). The node
- * works on a preview (`reading`) or stores rows (`loading`). The others say how
- * that has ended.
+ * The file is incomplete (`receiving`) or complete (`received`), or the node is
+ * previewing (`reading`) or storing rows (`loading`). The other states are
+ * outcomes.
  */
 export const ImportState = {
   /** `receiving`. */
@@ -154,9 +149,9 @@ export const ImportState = {
 } as const;
 
 /**
- * Parts are missing (`receiving`), or all are there (`received`). The node
- * works on a preview (`reading`) or stores rows (`loading`). The others say how
- * that has ended.
+ * The file is incomplete (`receiving`) or complete (`received`), or the node is
+ * previewing (`reading`) or storing rows (`loading`). The other states are
+ * outcomes.
  */
 export type ImportState = (typeof ImportState)[keyof typeof ImportState];
 
@@ -174,9 +169,8 @@ export const EdgeDirection = {
 export type EdgeDirection = (typeof EdgeDirection)[keyof typeof EdgeDirection];
 
 /**
- * How two vectors are compared, and the score: `cosine` is their cosine, `dot`
- * the sum of their products, `l2` 1 / (1 + distance). A greater score is nearer
- * in each.
+ * The similarity metric and its score: the `cosine`, the `dot` product, or for
+ * `l2` 1 / (1 + distance). A greater score is always nearer.
  */
 export const VectorMetric = {
   /** `cosine`. */
@@ -188,13 +182,12 @@ export const VectorMetric = {
 } as const;
 
 /**
- * How two vectors are compared, and the score: `cosine` is their cosine, `dot`
- * the sum of their products, `l2` 1 / (1 + distance). A greater score is nearer
- * in each.
+ * The similarity metric and its score: the `cosine`, the `dot` product, or for
+ * `l2` 1 / (1 + distance). A greater score is always nearer.
  */
 export type VectorMetric = (typeof VectorMetric)[keyof typeof VectorMetric];
 
-/** What a time that is a number counts, since 1970. */
+/** The unit of a numeric Unix time. */
 export const TimeUnit = {
   /** `s`. */
   S: "s",
@@ -206,10 +199,10 @@ export const TimeUnit = {
   NS: "ns",
 } as const;
 
-/** What a time that is a number counts, since 1970. */
+/** The unit of a numeric Unix time. */
 export type TimeUnit = (typeof TimeUnit)[keyof typeof TimeUnit];
 
-/** How fresh a read must be. */
+/** The read consistency level. */
 export const ReadLevel = {
   /** `strong`. */
   STRONG: "strong",
@@ -219,12 +212,12 @@ export const ReadLevel = {
   EVENTUAL: "eventual",
 } as const;
 
-/** How fresh a read must be. */
+/** The read consistency level. */
 export type ReadLevel = (typeof ReadLevel)[keyof typeof ReadLevel];
 
 /** The outcome of a write. */
 export interface WriteResult {
-  /** The URN, normalised. */
+  /** The URN, normalized. */
   readonly urn: string;
 
   /** The version that this write gave to the entity. */
@@ -233,7 +226,7 @@ export interface WriteResult {
 
 /** What to read. */
 export interface BatchGetRequest {
-  /** The entities to read. A URN may occur twice; it is then answered twice. */
+  /** The entities to read. A repeated URN is returned repeatedly. */
   readonly urns: readonly string[];
 }
 
@@ -245,7 +238,7 @@ export interface PutItem {
   /** Its document. */
   readonly doc: Document;
 
-  /** The name whose uuid the URN ends with; it stays with the entity. */
+  /** The name that maps to the URN's uuid; it is stored with the entity. */
   readonly name?: string;
 
   /** The version that the entity must have; 0 if it must not exist. */
@@ -279,23 +272,21 @@ export interface BatchDeleteRequest {
   readonly items?: readonly DeleteItem[];
 }
 
-/** One thing in a document that the schema of its collection does not allow. */
+/** One schema violation in a document. */
 export interface Violation {
-  /**
-   * The attribute that is concerned; empty if it is the document as a whole.
-   */
+  /** The affected attribute; empty for the document as a whole. */
   readonly column: string;
 
   /** Where in the document, as a JSON pointer (RFC 6901). */
   readonly pointer: string;
 
   /**
-   * What is broken: a keyword of JSON Schema, the name of a check, or
+   * The violated rule: a JSON Schema keyword, the name of a check, or
    * `primary_key`.
    */
   readonly rule: string;
 
-  /** What is wrong. For people; do not parse it. */
+  /** A human-readable message; do not parse it. */
   readonly message: string;
 }
 
@@ -313,10 +304,10 @@ export interface ItemError {
   /** The short name of the code. */
   readonly title: string;
 
-  /** What happened this time. */
+  /** The details of this occurrence. */
   readonly detail: string;
 
-  /** Whether the item may be sent again as it is. */
+  /** Whether the item may be retried unchanged. */
   readonly retryable: boolean;
 
   /**
@@ -330,7 +321,7 @@ export interface ItemError {
   /** Where in the URN or in the JSON text. */
   readonly position?: number;
 
-  /** The limit that was passed. */
+  /** The limit that was exceeded. */
   readonly limit?: number;
 
   /** What was expected. */
@@ -339,19 +330,19 @@ export interface ItemError {
   /** The endpoint of the owner of the key. */
   readonly owner?: string;
 
-  /** The epoch of the topology that says so. */
+  /** The epoch of the topology that names this owner. */
   readonly epoch?: number;
 
-  /** After how many seconds to try again. */
+  /** The number of seconds to wait before retrying. */
   readonly retry_after_s?: number;
 
-  /** The least lag that a replica could prove in milliseconds. */
+  /** The lowest lag that a replica could confirm, in milliseconds. */
   readonly lag_ms?: number;
 
-  /** Which revision of the catalogue has the schema in force. */
+  /** The catalog revision of the active schema. */
   readonly revision?: number;
 
-  /** Everything that is wrong with the document. */
+  /** All schema violations of the document. */
   readonly violations?: readonly Violation[];
 }
 
@@ -360,7 +351,7 @@ export interface ItemError {
  * or `error`.
  */
 export interface BatchItem {
-  /** The URN, normalised; as it was sent if it is not a URN. */
+  /** The URN, normalized; as it was sent if it is not a URN. */
   readonly urn: string;
 
   /** The version that was read or written. */
@@ -376,9 +367,9 @@ export interface BatchItem {
   readonly error?: ItemError;
 }
 
-/** The answer to a batch, one item for each of the request. */
+/** The response to a batch, with one item per request item. */
 export interface BatchResponse {
-  /** The outcomes, in the order asked. */
+  /** The outcomes, in request order. */
   readonly items: readonly BatchItem[];
 }
 
@@ -401,13 +392,13 @@ export interface Namespace {
 }
 
 /**
- * The options to set; those not named stay as they are, or as by default in a
+ * The options to set; omitted ones are unchanged, or have their defaults in a
  * new namespace.
  */
 export interface NamespaceOptionsChange {
   /**
-   * Whether the first write into an unknown collection creates it. At first as
-   * the server is configured.
+   * Whether the first write into an unknown collection creates it. Initially
+   * the server's setting.
    */
   readonly auto_create_collections?: boolean;
 }
@@ -421,7 +412,7 @@ export interface NamespaceCreate {
   readonly options?: NamespaceOptionsChange;
 }
 
-/** What to change of a namespace. */
+/** Changes to a namespace. */
 export interface NamespaceAlter {
   /** The options to change. */
   readonly options: NamespaceOptionsChange;
@@ -442,8 +433,7 @@ export interface CollectionOptions {
   readonly description: string;
 
   /**
-   * How many seconds a client may keep a document without asking; 0 means that
-   * it asks each time.
+   * How many seconds a client may cache a document; 0 means always revalidate.
    */
   readonly cache_max_age_s: number;
 
@@ -451,8 +441,7 @@ export interface CollectionOptions {
   readonly change_feed: boolean;
 
   /**
-   * After how many days the points of its time series go. Without it, they
-   * stay.
+   * The retention of time-series points in days. If missing, they never expire.
    */
   readonly points_retention_days?: number;
 }
@@ -468,10 +457,7 @@ export interface Collection {
   /** Its model, fixed when it was created. */
   readonly model: string;
 
-  /**
-   * A number that no other collection of the cluster ever has, a dropped one
-   * included.
-   */
+  /** A number that is unique in the cluster and never reused. */
   readonly id: number;
 
   /** Its options. */
@@ -482,24 +468,22 @@ export interface Collection {
 }
 
 /**
- * The options to set; those not named stay as they are, or as by default in a
+ * The options to set; omitted ones are unchanged, or have their defaults in a
  * new collection.
  */
 export interface CollectionOptionsChange {
-  /** What it is for. At first empty. */
+  /** What it is for. Initially empty. */
   readonly description?: string;
 
-  /**
-   * How many seconds a client may keep a document without asking. At first 0.
-   */
+  /** How many seconds a client may cache a document. Initially 0. */
   readonly cache_max_age_s?: number;
 
-  /** Whether changes are recorded for the change feed. At first true. */
+  /** Whether changes are recorded for the change feed. Initially true. */
   readonly change_feed?: boolean;
 
   /**
-   * After how many days the points of its time series go, in UTC; 0 keeps them.
-   * At first 0.
+   * The retention of time-series points in UTC days; 0 keeps them forever.
+   * Initially 0.
    */
   readonly points_retention_days?: number;
 }
@@ -516,7 +500,7 @@ export interface CollectionCreate {
   readonly options?: CollectionOptionsChange;
 }
 
-/** What to change of a collection. */
+/** Changes to a collection. */
 export interface CollectionAlter {
   /** The options to change. */
   readonly options: CollectionOptionsChange;
@@ -524,38 +508,35 @@ export interface CollectionAlter {
 
 /** An index to create. */
 export interface IndexCreate {
-  /** The attributes by which documents are to be found, the first one first. */
+  /** The indexed attributes, in order. */
   readonly fields: readonly string[];
 
-  /** Its name. By default it is made of the fields. */
+  /** Its name. By default it is derived from the fields. */
   readonly name?: string;
 
   /** Its type. By default persistent. */
   readonly type?: IndexType;
 
-  /**
-   * Whether documents are left out in which a field is null or missing. By
-   * default they are not.
-   */
+  /** Whether to omit documents with a null or missing field. Default: false. */
   readonly sparse?: boolean;
 
   /**
-   * Whether no two documents may have the same values. Only false is accepted
-   * by now: such an index would need writes that are atomic over shards. Keys
-   * are unique; a value that must be, can be part of the key.
+   * Whether values must be unique. Only false is accepted, because a unique
+   * index needs multi-shard transactions. Keys are unique, so make such a value
+   * part of the key.
    */
   readonly unique?: boolean;
 
   /**
-   * For type `ttl`: how many seconds after the moment in its one field a
-   * document is deleted. The moment is a number of seconds since 1970, or a
-   * date as text (ISO 8601). By default 0.
+   * For type `ttl`: how many seconds after the timestamp in its single field a
+   * document is deleted. The timestamp is Unix seconds or an ISO 8601 string.
+   * Default: 0.
    */
   readonly expire_after_s?: number;
 
   /**
-   * Further attributes that the entries carry, so that a query which needs no
-   * others reads no documents.
+   * Additional attributes stored in the entries, so that queries which the
+   * index covers read no documents.
    */
   readonly stored?: readonly string[];
 }
@@ -568,25 +549,24 @@ export interface Index {
   /** Its type. */
   readonly type: string;
 
-  /** The attributes by which it finds documents. */
+  /** The indexed attributes. */
   readonly fields: readonly string[];
 
-  /** Whether documents are left out in which a field is null or missing. */
+  /** Whether documents with a null or missing field are omitted. */
   readonly sparse: boolean;
 
   /**
-   * How many seconds after the moment in its field a document is deleted, for
-   * type ttl.
+   * For type ttl, how many seconds after its timestamp a document is deleted.
    */
   readonly expire_after_s?: number;
 
-  /** Further attributes that its entries carry; missing if there are none. */
+  /** Additional attributes stored in the entries; missing if there are none. */
   readonly stored?: readonly string[];
 
   /** ready: queries use it. */
   readonly state: string;
 
-  /** Which part of the collection is in it. */
+  /** The fraction of the collection that is indexed. */
   readonly progress: number;
 
   /** When it was created (RFC 3339). */
@@ -595,16 +575,16 @@ export interface Index {
 
 /** The indexes of a collection. */
 export interface IndexList {
-  /** The indexes, in the order of their making. */
+  /** The indexes, in creation order. */
   readonly items: readonly Index[];
 }
 
 /** A field that some documents have. */
 export interface SampledField {
-  /** Where it is in them. */
+  /** Its path. */
   readonly path: string;
 
-  /** How many of those looked into have it. */
+  /** How many sampled documents have it. */
   readonly documents: number;
 
   /**
@@ -614,16 +594,15 @@ export interface SampledField {
   readonly types: Record<string, unknown>;
 
   /**
-   * The names of the members that lead to it, from the top; absent where its
-   * path goes into an array. A name may have a dot in it, so two fields may
-   * have the same path.
+   * The member names along its path; absent if the path enters an array. Names
+   * may contain dots, so two fields may have the same path.
    */
   readonly names?: readonly string[];
 }
 
 /** Which fields documents have. */
 export interface FieldSample {
-  /** How many documents were looked into. */
+  /** How many documents were sampled. */
   readonly sampled: number;
 
   /** The fields, the most frequent first; 500 at most. */
@@ -635,7 +614,7 @@ export interface IndexOnNode {
   /** The node. */
   readonly node_id: string;
 
-  /** Of how many shards it has replicas. */
+  /** How many shard replicas it has. */
   readonly replicas: number;
 
   /** How many documents it has read. */
@@ -644,75 +623,74 @@ export interface IndexOnNode {
   /** How many entries the index has. */
   readonly entries: number;
 
-  /** How many entries should be there and are not. */
+  /** How many entries are missing. */
   readonly lacking: number;
 
-  /** How many entries are there and should not be. */
+  /** How many entries are surplus. */
   readonly surplus: number;
 
   /** Some documents whose entries are wrong. */
   readonly urns: readonly string[];
 }
 
-/** Whether an index has what the documents say. */
+/** The result of verifying an index against the documents. */
 export interface IndexVerified {
-  /** Whether the index is right on all nodes that answered. */
+  /** Whether the index is correct on all responding nodes. */
   readonly sound: boolean;
 
-  /** What each of them has found. */
+  /** The result on each node. */
   readonly nodes: readonly IndexOnNode[];
 
-  /** Nodes that did not answer. */
+  /** Nodes that did not respond. */
   readonly missing: readonly string[];
 }
 
-/** What the documents of a collection have to be like. */
+/** A collection's schema and constraints. */
 export interface CollectionSchemaChange {
   /**
-   * A JSON Schema (2020-12). It refers only to its own parts, by pointer, `$id`
-   * or `$anchor`. A `default` of an attribute is written where that is missing,
-   * at any depth. Patterns are those of ECMA-262; `format` asserts nothing by
-   * default.
+   * A JSON Schema (2020-12). References resolve only within it, by pointer,
+   * `$id` or `$anchor`. A `default` fills a missing attribute at any depth.
+   * Patterns are ECMA-262; `format` is not enforced by default.
    */
   readonly schema: Record<string, unknown>;
 
   /**
-   * The attributes that the key of a document is made of, so that none is there
-   * twice.
+   * The attributes that form a document's key, and are therefore unique
+   * together.
    */
   readonly primary_key?: readonly string[];
 
   /**
-   * Conditions in AQL by their names, in which NEW is the document:
+   * Named AQL check constraints, in which NEW is the document:
    * `{"positive": "NEW.price > 0"}`.
    */
   readonly checks?: Record<string, unknown>;
 
   /**
-   * What is made for attributes that are missing: `now`, the moment as text, or
-   * `uuid`, a new uuid.
+   * Generators for missing attributes: `now` for a timestamp string, or `uuid`
+   * for a new uuid.
    */
   readonly generated?: Record<string, unknown>;
 }
 
-/** What the documents of a collection have to be like, and whether they are. */
+/** A collection's schema and constraints, and their validation state. */
 export interface CollectionSchema {
   /** The JSON Schema. */
   readonly schema: Record<string, unknown>;
 
-  /** The attributes that keys are made of. */
+  /** The attributes that form the key. */
   readonly primary_key: readonly string[];
 
-  /** Conditions in AQL by their names. */
+  /** Named AQL check constraints. */
   readonly checks: Record<string, unknown>;
 
-  /** What is made for attributes that are missing. */
+  /** Generators for missing attributes. */
   readonly generated: Record<string, unknown>;
 
   /**
-   * `beginning`: some shards do not go by it yet. `checking`: new documents
-   * conform, and old ones are being looked at. `valid`: all documents conform.
-   * `violated`: some old ones do not.
+   * `beginning`: some shards do not enforce it yet. `checking`: new writes
+   * conform, and existing documents are being validated. `valid`: all documents
+   * conform. `violated`: some existing ones do not.
    */
   readonly state: string;
 
@@ -740,7 +718,7 @@ export interface ShardCount {
   /** The shard. */
   readonly shard_id: string;
 
-  /** How many. */
+  /** The replication factor. */
   readonly count: number;
 }
 
@@ -770,12 +748,12 @@ export interface ListedEntity {
   /** Its name, if it has one. */
   readonly name?: string;
 
-  /** Its document, unless the listing was asked for versions only. */
+  /** Its document, unless only versions were requested. */
   readonly doc?: Document;
 
   /**
-   * In a preview: the names of members that are not whole, with their sizes in
-   * bytes. Only texts are shortened, others are missing.
+   * In a preview: the names of incomplete members, with their sizes in bytes.
+   * Strings are truncated, and other values omitted.
    */
   readonly cut?: Record<string, unknown>;
 }
@@ -794,13 +772,13 @@ export interface QueryToSave {
   /** Its text. */
   readonly query: string;
 
-  /** What people call it. Without it, its name. */
+  /** Its display title. Default: its name. */
   readonly title?: string;
 
-  /** The values that its parameters begin with. */
+  /** The initial values of its bind parameters. */
   readonly params?: Record<string, unknown>;
 
-  /** How its rows are shown. Without it, as a table. */
+  /** Its preferred view. Default: a table. */
   readonly view?: QueryView;
 }
 
@@ -809,16 +787,16 @@ export interface SavedQuery {
   /** Its name. */
   readonly name: string;
 
-  /** What people call it. */
+  /** Its display title. */
   readonly title: string;
 
   /** Its text. */
   readonly query: string;
 
-  /** The values that its parameters begin with. */
+  /** The initial values of its bind parameters. */
   readonly params: Record<string, unknown>;
 
-  /** How its rows are shown. */
+  /** Its preferred view. */
   readonly view: string;
 
   /** When it was saved last. */
@@ -834,98 +812,95 @@ export interface SavedQueryList {
   readonly cursor?: string;
 }
 
-/** A query whose rows are wanted as a file. */
+/** A query to export. */
 export interface ExportRequest {
-  /** The text in AQL. */
+  /** The AQL query. */
   readonly query: string;
 
   /** The values of its parameters. */
   readonly params?: Record<string, unknown>;
 
-  /** Where collections are looked for. Without it, `default`. */
+  /** The namespace of the collections. Default: `default`. */
   readonly namespace?: string;
 
-  /** The format of the file. Without it, ndjson. */
+  /** The format of the file. Default: ndjson. */
   readonly format?: ExportFormat;
 
-  /** What a browser calls the file. Without it, `export` and the format. */
+  /**
+   * The download's file name. Default: `export`, with the format as extension.
+   */
   readonly file_name?: string;
 
-  /**
-   * What stands between the cells of CSV: a comma, a semicolon, a bar or a tab.
-   * Without it, a comma.
-   */
+  /** The CSV separator: a comma, semicolon, bar or tab. Default: a comma. */
   readonly separator?: string;
 
-  /** The decimal mark in CSV. Without it, a point. */
+  /** The decimal mark in CSV. Default: a point. */
   readonly decimal?: string;
 
-  /** How many bytes of memory the query may take. */
+  /** The query's memory limit in bytes. */
   readonly memory_limit?: number;
 }
 
-/** Where the rows of a query can be downloaded, once. */
+/** A single-use download of a query's rows. */
 export interface FileExport {
-  /** The address on the node that answered. */
+  /** The URL path on the responding node. */
   readonly path: string;
 
-  /** The same with the endpoint of that node before it. */
+  /** The full URL, with that node's endpoint. */
   readonly url: string;
 
-  /** What a browser calls the file. */
+  /** The download's file name. */
   readonly file_name: string;
 
   /** The id of the query, by which it is listed and stopped. */
   readonly query_id: string;
 
-  /** Until when the download has to begin. */
+  /** The deadline for starting the download. */
   readonly expires_at: string;
 }
 
-/** How a collection is wanted as a file. */
+/** The options of a collection export. */
 export interface CollectionExportRequest {
-  /** The format of the file. Without it, ndjson. */
+  /** The format of the file. Default: ndjson. */
   readonly format?: ExportFormat;
 
   /**
-   * What a browser calls the file. Without it, the collection and the format.
+   * The download's file name. Default: the collection's name, with the format
+   * as extension.
    */
   readonly file_name?: string;
 
-  /**
-   * What stands between the cells of CSV: a comma, a semicolon, a bar or a tab.
-   * Without it, a comma.
-   */
+  /** The CSV separator: a comma, semicolon, bar or tab. Default: a comma. */
   readonly separator?: string;
 
-  /** The decimal mark in CSV. Without it, a point. */
+  /** The decimal mark in CSV. Default: a point. */
   readonly decimal?: string;
 }
 
-/** Where a collection can be downloaded, once. */
+/** A single-use download of a collection. */
 export interface CollectionExport {
-  /** The address on the node that answered. */
+  /** The URL path on the responding node. */
   readonly path: string;
 
-  /** The same with the endpoint of that node before it. */
+  /** The full URL, with that node's endpoint. */
   readonly url: string;
 
-  /** What a browser calls the file. */
+  /** The download's file name. */
   readonly file_name: string;
 
-  /** Until when the download has to begin. */
+  /** The deadline for starting the download. */
   readonly expires_at: string;
 
-  /** What an import of the file does not bring back. */
+  /** What an import of the file would not restore. */
   readonly notes: readonly string[];
 }
 
-/** A file that is to be imported. */
+/** A file to import. */
 export interface ImportToCreate {
-  /** What the file is called. */
+  /** The file's name. */
   readonly file_name: string;
 
-  /** How many bytes it has. An empty file is refused. */
+  /** Its size in bytes. An empty file is rejected. */
   readonly size: number;
 }
 
@@ -935,80 +910,72 @@ export interface ImportPart {
   readonly part: number;
 
   /**
-   * Its bytes in base64: as many as the import says, in the last part the rest.
+   * Its bytes in base64: the import's part size, or the remainder for the last
+   * part.
    */
   readonly data: string;
 }
 
-/**
- * The options of `themis import`. How a file is written is found out where they
- * do not say it.
- */
+/** The options of `themis import`. Omitted ones are detected from the file. */
 export interface ImportSettings {
   /**
-   * The columns that name each document. Without them its `_key` or `_id` does,
-   * else a uuid made from the row.
+   * The columns that form each document's key. Default: its `_key` or `_id`, or
+   * else a uuid derived from the row.
    */
   readonly key?: readonly string[];
 
   /**
-   * To make edges, the column with their beginnings; `airports/origin` says
-   * that it has keys of airports.
+   * To create edges, the source column; `airports/origin` means that it holds
+   * keys of airports.
    */
   readonly edge_from?: string;
 
-  /** The column with the ends of edges, likewise. The two go together. */
+  /** The target column of edges, in the same form. Both must be given. */
   readonly edge_to?: string;
 
-  /**
-   * What happens if another document has the key. Without it, the row is
-   * rejected.
-   */
+  /** How to handle an existing key. By default the row is rejected. */
   readonly on_duplicate?: ImportDuplicates;
 
-  /**
-   * Whether a new collection takes only rows with these columns, and of their
-   * types.
-   */
+  /** Whether a new collection gets a schema with these columns and types. */
   readonly table?: boolean;
 
   /**
-   * The model of a new collection. Without it, graph for edges, timeseries for
+   * The model of a new collection. Default: graph for edges, timeseries for
    * points, relational for a table, else document.
    */
   readonly model?: Model;
 
-  /** Whether rows that do not fit the table are rejected without a question. */
+  /** Whether to reject malformed rows without asking. */
   readonly reject_faulty?: boolean;
 
-  /** What the file is, if neither name nor content tell. */
+  /** The file format, if name and content are ambiguous. */
   readonly format?: ImportFormat;
 
-  /** How its text is written, such as cp1250 or shift_jis. */
+  /** The text encoding, such as cp1250 or shift_jis. */
   readonly encoding?: string;
 
-  /** What stands between cells; the word tab for a tab. */
+  /** The cell separator; the word tab for a tab. */
   readonly separator?: string;
 
-  /** The row with the names of the columns, from 1; 0 if there is none. */
+  /** The header row, from 1; 0 if there is none. */
   readonly header?: number;
 
-  /** The row below which all is left out. */
+  /** The last row to import. */
   readonly last_row?: number;
 
   /** The decimal mark, a point or a comma. */
   readonly decimal?: string;
 
-  /** How 1/2/2024 is meant: `day-first`, `month-first` or `year-first`. */
+  /**
+   * The order in dates such as 1/2/2024: `day-first`, `month-first` or
+   * `year-first`.
+   */
   readonly dates?: string;
 
-  /**
-   * What columns are, by their names: text, number, fraction, boolean, date or
-   * json.
-   */
+  /** Column types by name: text, number, fraction, boolean, date or json. */
   readonly types?: Record<string, unknown>;
 
-  /** What stands for no value, beside empty cells. */
+  /** Null markers, besides empty cells. */
   readonly nulls?: readonly string[];
 
   /** The sheet of a workbook. */
@@ -1018,27 +985,27 @@ export interface ImportSettings {
   readonly records?: string;
 }
 
-/** How a file is read for a preview. */
+/** The options of a preview. */
 export interface ImportToPreview {
-  /** How it is read. */
+  /** The parsing options. */
   readonly options?: ImportSettings;
 }
 
-/** Where the rows of a file go, and how it is read. */
+/** The target and options of a load. */
 export interface ImportToStart {
-  /** Where to; it is made if there is none. */
+  /** The target collection; it is created if missing. */
   readonly collection: string;
 
-  /** Where that is. Without it, `default`. */
+  /** Its namespace. Default: `default`. */
   readonly namespace?: string;
 
-  /** How it is read and stored. Those of a preview are not remembered. */
+  /** The parsing and loading options. A preview's options are not reused. */
   readonly options?: ImportSettings;
 }
 
-/** A way to read something, and the option that says so. */
+/** One interpretation, and the option that selects it. */
 export interface ImportChoice {
-  /** What comes of it. For people. */
+  /** Its human-readable effect. */
   readonly meaning: string;
 
   /** The member of the options to set, such as `dates` or `last_row`. */
@@ -1051,54 +1018,57 @@ export interface ImportChoice {
   readonly value: unknown;
 }
 
-/** Something in a file that can be read in several ways. */
+/** An ambiguity in a file. */
 export interface ImportQuestion {
-  /** What is unclear. For people. */
+  /** A human-readable question. */
   readonly text: string;
 
-  /** The ways to read it. */
+  /** The possible interpretations. */
   readonly choices: readonly ImportChoice[];
 }
 
 /** A value of a column, cut to 200 characters. */
 export interface ImportExample {
-  /** As the file has it. */
+  /** The value in the file. */
   readonly written: string;
 
-  /** As it is stored: a text as it is, anything else in JSON. */
+  /** The stored value: a string as is, anything else as JSON. */
   readonly stored: string;
 }
 
-/** What a column becomes. */
+/** The inferred mapping of a column. */
 export interface ImportColumn {
   /** The name of the member. */
   readonly name: string;
 
-  /** What it is, such as text, number or date. For people. */
+  /** Its human-readable type, such as text, number or date. */
   readonly type: string;
 
   /** Up to three of its values. */
   readonly examples: readonly ImportExample[];
 
-  /** What is worth knowing of it. */
+  /** Notes on the column. */
   readonly notes: readonly string[];
 }
 
-/** A row that is not stored. */
+/** A rejected row. */
 export interface RejectedRow {
-  /** Its number, as spreadsheets count. */
+  /** Its row number, as in a spreadsheet. */
   readonly row: number;
 
-  /** Why. For people. */
+  /** A human-readable reason. */
   readonly reason: string;
 
   /** What it holds, in JSON, cut to 1,000 characters. */
   readonly record: string;
 }
 
-/** What a file becomes. */
+/** The preview of an import. */
 export interface ImportPreview {
-  /** What the file is, such as its encoding and separator. For people. */
+  /**
+   * A human-readable description of the file, such as its encoding and
+   * separator.
+   */
   readonly about: string;
 
   /** How many rows it has, faulty ones included. */
@@ -1110,7 +1080,7 @@ export interface ImportPreview {
    */
   readonly columns: readonly ImportColumn[];
 
-  /** What is left out, and what was taken for granted. */
+  /** What was skipped or assumed. */
   readonly notes: readonly string[];
 
   /** How many rows will be rejected, whatever the collection holds. */
@@ -1120,18 +1090,18 @@ export interface ImportPreview {
   readonly faulty_rows: readonly RejectedRow[];
 }
 
-/** What became of the rows of a file so far. */
+/** The progress of an import. */
 export interface ImportProgress {
-  /** How much of the file is done. */
+  /** The fraction of the file that is processed. */
   readonly share: number;
 
   /** How many rows were stored. */
   readonly written: number;
 
-  /** How many were there already. */
+  /** How many were already stored. */
   readonly unchanged: number;
 
-  /** How many were left out, for their keys were taken. */
+  /** How many were skipped because their keys exist. */
   readonly skipped: number;
 
   /** How many were rejected. */
@@ -1140,16 +1110,16 @@ export interface ImportProgress {
   /** The first 20 of those. */
   readonly rejected_rows: readonly RejectedRow[];
 
-  /** What is left out, and what was taken for granted. */
+  /** What was skipped or assumed. */
   readonly notes: readonly string[];
 }
 
-/** A file on its way into a collection. */
+/** A file import. */
 export interface FileImport {
   /** Its id. */
   readonly import_id: string;
 
-  /** What the file is called. */
+  /** The file's name. */
   readonly file_name: string;
 
   /** How many bytes it has. */
@@ -1161,29 +1131,29 @@ export interface FileImport {
   /** How many parts there are. */
   readonly parts: number;
 
-  /** How many of them are here. */
+  /** How many parts were received. */
   readonly parts_received: number;
 
-  /** How far it is. */
+  /** Its state. */
   readonly state: string;
 
   /**
-   * What has to be said if it is `unclear`. Answers may lead to further
+   * The ambiguities to resolve if it is `unclear`. Answers may raise further
    * questions.
    */
   readonly questions: readonly ImportQuestion[];
 
-  /** What the file becomes, when a preview has ended well. */
+  /** The result of a successful preview. */
   readonly preview?: ImportPreview;
 
-  /** What became of the rows, from the first that were stored on. */
+  /** Row counts, once loading has begun. */
   readonly progress?: ImportProgress;
 
-  /** Why it has `failed`. For people. */
+  /** A human-readable reason if it has `failed`. */
   readonly error?: string;
 }
 
-/** A page of rows that are not stored. */
+/** A page of rejected rows. */
 export interface RejectList {
   /** The rows, in the order of the file. */
   readonly items: readonly RejectedRow[];
@@ -1231,7 +1201,7 @@ export interface GraphList {
   readonly cursor?: string;
 }
 
-/** A collection of edges for a graph, and what they lead from and to. */
+/** An edge collection of a graph, with its source and target collections. */
 export interface EdgeDefinition {
   /** Its name. */
   readonly collection: string;
@@ -1255,67 +1225,67 @@ export interface GraphCreate {
   readonly orphan_collections?: readonly string[];
 }
 
-/** The vector to compare with, how many are wanted, and where to look. */
+/** A nearest-neighbor search. */
 export interface VectorSearch {
   /** The vector. */
   readonly embedding: readonly number[];
 
-  /** How many are answered at most. Without it, 10. */
+  /** The maximum number of results. Default: 10. */
   readonly k?: number;
 
   /**
-   * What the documents must have: values by names or paths (`address.city`), or
-   * objects of comparisons: `{"year": {"$gte": 2020}}` with `$eq`, `$ne`,
-   * `$gt`, `$gte`, `$lt`, `$lte`, `$in` and `$nin`. Ranges match only values of
-   * the bound's type. `$and` and `$or` join arrays of filters, `$not` negates a
-   * filter or comparisons. At most 256 comparisons, nested 16 deep.
+   * A metadata filter: values by name or path (`address.city`), or comparisons
+   * such as `{"year": {"$gte": 2020}}` with `$eq`, `$ne`, `$gt`, `$gte`, `$lt`,
+   * `$lte`, `$in` and `$nin`. Ranges match only values of the bound's type.
+   * `$and` and `$or` combine arrays of filters; `$not` negates a filter or
+   * comparisons. At most 256 comparisons, nested 16 deep.
    */
   readonly filter?: Record<string, unknown>;
 
-  /** Where to look. Without it, in all collections of model vector. */
+  /** The collection to search. Default: all collections of model vector. */
   readonly collection?: string;
 
-  /** The attribute that has the vectors. Without it, `embedding`. */
+  /** The attribute that has the vectors. Default: `embedding`. */
   readonly attribute?: string;
 
-  /** How two vectors are compared. Without it, cosine. */
+  /** The similarity metric. Default: cosine. */
   readonly metric?: VectorMetric;
 
   /**
-   * Which part of the nearest has to be found on average: with 1 all of them.
-   * Without it, 0.95. Up to some ten thousand vectors all are found in any
-   * case.
+   * The target mean recall; 1 is exact. Default: 0.95. Up to some tens of
+   * thousands of vectors, the search is always exact.
    */
   readonly recall?: number;
 
   /**
-   * Words to look for as well. The nearest and the best by BM25 are then merged
-   * by their ranks: the score is the sum of 1 / (60 + rank) over both lists.
+   * A full-text query for hybrid search. Vector and BM25 results are merged by
+   * reciprocal rank fusion: the score is the sum of 1 / (60 + rank) over both
+   * lists.
    */
   readonly text?: string;
 
-  /** The attribute that has the texts. Without it, `text`. */
+  /** The attribute for the full-text search. Default: `text`. */
   readonly text_attribute?: string;
 
-  /** What makes words of texts, such as `text_de`. Without it, `text_en`. */
+  /** The full-text analyzer, such as `text_de`. Default: `text_en`. */
   readonly analyzer?: string;
 
-  /** Where the collection is. Without it, `default`. */
+  /** The collection's namespace. Default: `default`. */
   readonly namespace?: string;
 }
 
-/** An entity that is near. */
+/** A match of a vector search. */
 export interface VectorMatch {
   /** Its uuid. */
   readonly uuid: string;
 
-  /** How near it is. */
+  /** Its similarity score. */
   readonly score: number;
 
   /** Its URN. */
   readonly urn: string;
 
-  /** The document as AQL has it, without the vector. */
+  /** The document as AQL returns it, without the vector. */
   readonly doc: Record<string, unknown>;
 
   /**
@@ -1325,13 +1295,13 @@ export interface VectorMatch {
   readonly key?: string;
 }
 
-/** What a search has found. */
+/** The result of a vector search. */
 export interface VectorMatches {
   /** The nearest first. */
   readonly results: readonly VectorMatch[];
 }
 
-/** What InfluxDB answers to a health check. */
+/** InfluxDB's health check response. */
 export interface InfluxdbHealth {
   /** Always `influxdb`. */
   readonly name: string;
@@ -1343,13 +1313,13 @@ export interface InfluxdbHealth {
   readonly version: string;
 }
 
-/** What InfluxDB answers to a statement. */
+/** InfluxDB's response to a statement. */
 export interface InfluxdbResults {
   /** One result. */
   readonly results: readonly Record<string, unknown>[];
 }
 
-/** What InfluxDB answers to a verbose ping. */
+/** InfluxDB's response to a verbose ping. */
 export interface InfluxdbVersion {
   /** The release of InfluxDB whose write API is served. */
   readonly version: string;
@@ -1357,24 +1327,21 @@ export interface InfluxdbVersion {
 
 /** Points of one series, in columns. */
 export interface SeriesToAppend {
-  /**
-   * The texts by names that tell this series from others. Without them, the one
-   * that has none.
-   */
+  /** The tags that identify the series. Default: the series without tags. */
   readonly tags?: Record<string, unknown>;
 
-  /** When each point is. */
+  /** The time of each point. */
   readonly time: readonly unknown[];
 
   /**
-   * For each field an array with its value at each of the times: numbers, texts
-   * or booleans, and null where there is none.
+   * For each field, an array with one value per time: numbers, strings or
+   * booleans, and null for none.
    */
   readonly values: Record<string, unknown>;
 
   /**
-   * The fields in whose values the texts `Infinity` and `-Infinity` stand for
-   * those numbers.
+   * The fields in which the strings `Infinity` and `-Infinity` stand for those
+   * numbers.
    */
   readonly infinite_fields?: readonly string[];
 }
@@ -1387,10 +1354,10 @@ export interface PointsToAppend {
   /** The series with their points. */
   readonly series: readonly SeriesToAppend[];
 
-  /** What a number stands for that is a time. Without it, ms. */
+  /** The unit of numeric times. Default: ms. */
   readonly unit?: TimeUnit;
 
-  /** Where the collection is. Without it, `default`. */
+  /** The collection's namespace. Default: `default`. */
   readonly namespace?: string;
 }
 
@@ -1400,111 +1367,107 @@ export interface PointsAppended {
   readonly points: number;
 }
 
-/** Which series, which time, and what of it. */
+/** The series, time range and aggregates. */
 export interface PointsQuery {
   /** A collection of model timeseries. */
   readonly collection: string;
 
   /**
-   * What the series must have: by the name of each tag a text, or an array of
-   * texts of which it is one. Without it, all.
+   * The tags that series must have, each with a string or an array of allowed
+   * strings. Default: all series.
    */
   readonly tags?: Record<string, unknown>;
 
   /**
-   * The first time: a number, a text as ISO 8601 has it, or one like `-1h`, for
-   * an hour ago. Without it, from the first point on.
+   * The inclusive start: a number, an ISO 8601 string, or a relative time such
+   * as `-1h`. Default: the first point.
    */
   readonly from?: unknown;
 
-  /** The time behind the last, likewise. Without it, up to the last point. */
+  /**
+   * The exclusive end, in the same forms. By default all later points are
+   * included.
+   */
   readonly to?: unknown;
 
-  /** The fields that are wanted. Without it, all. */
+  /** The fields to return. Default: all. */
   readonly fields?: readonly string[];
 
   /**
-   * How long windows are: `30s`, `5m`, `1h`, `1d`, `1w`, `1mo`, `1y`. Without
-   * it, one window for the whole time.
+   * The window length: `30s`, `5m`, `1h`, `1d`, `1w`, `1mo`, `1y`. Default: one
+   * window for the whole range.
    */
   readonly every?: string;
 
   /**
-   * What is answered of each field in each window: `avg`, `min`, `max`, `sum`,
-   * `count`, `first`, `last`, `stddev`, `rate`, `increase`, `delta`, or a
-   * percentile like `p99`. The answer has `usage_avg` of `usage`. Without it,
-   * the points as they are.
+   * The aggregates per field and window: `avg`, `min`, `max`, `sum`, `count`,
+   * `first`, `last`, `stddev`, `rate`, `increase`, `delta`, or a percentile
+   * like `p99`. `usage` becomes `usage_avg`. Default: raw points.
    */
   readonly aggregates?: readonly string[];
 
   /**
-   * What windows without points have: `null`, `previous`, `linear` or a number;
-   * `previous` and `linear` look beyond `from` and `to`. Without it, they are
-   * left out.
+   * The value of empty windows: `null`, `previous`, `linear` or a number;
+   * `previous` and `linear` look beyond `from` and `to`. By default empty
+   * windows are omitted.
    */
   readonly fill?: unknown;
 
   /**
-   * The tags by which series are taken together; an empty one makes one series
-   * of all. Without it, each stays alone.
+   * The tags to group series by; an empty array merges all series. Default: no
+   * grouping.
    */
   readonly by?: readonly string[];
 
   /**
-   * The time zone by whose clock windows begin, such as `Europe/Berlin`.
-   * Without it, UTC.
+   * The time zone that windows align to, such as `Europe/Berlin`. Default: UTC.
    */
   readonly zone?: string;
 
-  /**
-   * What a number stands for that is a time, here and in the answer. Without
-   * it, ms.
-   */
+  /** The unit of numeric times in request and response. Default: ms. */
   readonly unit?: TimeUnit;
 
-  /** Where the collection is. Without it, `default`. */
+  /** The collection's namespace. Default: `default`. */
   readonly namespace?: string;
 }
 
-/** Which points, which windows, and where they go. */
+/** The source, the windows and the target. */
 export interface PointsDownsampling {
   /** A collection of model timeseries. */
   readonly collection: string;
 
-  /** Another one, in the same namespace. */
+  /** The target collection, a different one in the same namespace. */
   readonly into: string;
 
-  /** How long windows are: `5m`, `1h`, `1d`. */
+  /** The window length: `5m`, `1h`, `1d`. */
   readonly every: string;
 
   /**
-   * What is kept of each field in each window: `avg`, `min`, `max`, `sum`,
+   * The aggregates to store per field and window: `avg`, `min`, `max`, `sum`,
    * `count`, `first`, `last`, `stddev`, or a percentile like `p99`. `usage`
    * becomes `usage_avg`.
    */
   readonly aggregates: readonly string[];
 
   /**
-   * A time in the first window: milliseconds, a text as ISO 8601 has it, or one
-   * like `-1h`. Without it, from the first point on.
+   * A time in the first window: milliseconds, an ISO 8601 string, or a relative
+   * time such as `-1h`. Default: the first point.
    */
   readonly from?: unknown;
 
   /**
-   * A time in the window behind the last, likewise. Without it, up to the last
-   * point.
+   * A time in the window after the last, in the same forms. By default all
+   * later points are included.
    */
   readonly to?: unknown;
 
-  /**
-   * The tags by which series are taken together. Without it, each stays alone.
-   */
+  /** The tags to group series by. Default: no grouping. */
   readonly by?: readonly string[];
 
-  /** The time zone by whose clock windows begin. Without it, UTC. */
+  /** The time zone that windows align to. Default: UTC. */
   readonly zone?: string;
 
-  /** Where the collections are. Without it, `default`. */
+  /** The namespace of the collections. Default: `default`. */
   readonly namespace?: string;
 }
 
@@ -1513,37 +1476,33 @@ export interface SeriesFound {
   /** The tags of the series. */
   readonly tags: Record<string, unknown>;
 
-  /** When each point is, or its window begins; ascending. */
+  /** The time of each point, or the start of its window; ascending. */
   readonly time: readonly number[];
 
-  /**
-   * For each field an array with its value at each of the times, null where
-   * there is none.
-   */
+  /** For each field, an array with one value per time, and null for none. */
   readonly values: Record<string, unknown>;
 
   /**
-   * With the unit `ns`, the exact times. They are too large for the numbers of
-   * many JSON parsers, so they are texts, and `time` has milliseconds. The SDK
-   * for Python puts them into `time`, as integers.
+   * With the unit `ns`, the exact times as strings, because they overflow many
+   * JSON parsers; `time` then has milliseconds. The Python SDK puts them into
+   * `time` as integers.
    */
   readonly time_ns?: readonly string[];
 
   /**
-   * The numeric fields that have infinite values, which JSON has no numbers
-   * for: in `values` they are the texts `Infinity` and `-Infinity`. The SDK for
-   * Python turns them into floats.
+   * The numeric fields with infinite values, which `values` holds as the
+   * strings `Infinity` and `-Infinity`. The Python SDK converts them to floats.
    */
   readonly infinite_fields?: readonly string[];
 }
 
-/** What was found. */
+/** The verification result. */
 export interface PointsFound {
   /** The series that have points, each once. */
   readonly series: readonly SeriesFound[];
 }
 
-/** Where to begin, how far to go, and along which edges. */
+/** The start, depth and edges to follow. */
 export interface GraphTraversal {
   /**
    * The entity to begin at: its URN, or its collection and key as in
@@ -1551,47 +1510,47 @@ export interface GraphTraversal {
    */
   readonly start: string;
 
-  /** How many edges away an entity may be. Without it, 3. */
+  /** The maximum depth in edges. Default: 3. */
   readonly max_depth?: number;
 
   /**
-   * The collection of the edges to follow. Without it, all collections of model
+   * The collection of the edges to follow. Default: all collections of model
    * graph in the namespace.
    */
   readonly edge_type?: string;
 
-  /** How many edges away it must be. Without it, 1. */
+  /** The minimum depth in edges. Default: 1. */
   readonly min_depth?: number;
 
-  /** How edges are followed. Without it, outbound. */
+  /** How edges are followed. Default: outbound. */
   readonly direction?: EdgeDirection;
 
   /**
-   * How many entities are answered at most. Without it, all; more than 100,000
-   * are an error.
+   * The maximum number of entities. Default: all; more than 100,000 is an
+   * error.
    */
   readonly limit?: number;
 
   /**
-   * Whether entities are answered by collection and key, as in `airports/JFK`,
-   * instead of by URN. Without it, false.
+   * Whether to return ids such as `airports/JFK` instead of URNs. Default:
+   * false.
    */
   readonly ids?: boolean;
 
   /**
-   * Where collections are looked for, unless `start` is a URN and names
-   * another. Without it, `default`.
+   * The namespace of the collections, unless `start` is a URN in another.
+   * Default: `default`.
    */
   readonly namespace?: string;
 }
 
-/** What a traversal has met. */
+/** The result of a traversal. */
 export interface GraphNodes {
   /** The entities, the nearest first. */
   readonly nodes: readonly string[];
 }
 
-/** Two entities, and which paths between them are wanted. */
+/** A path search between two entities. */
 export interface GraphPathSearch {
   /**
    * Where the paths begin: a URN, or a collection and a key as in
@@ -1602,27 +1561,27 @@ export interface GraphPathSearch {
   /** Where they end, likewise. */
   readonly target: string;
 
-  /** How many paths are answered at most. Without it, 1. */
+  /** The maximum number of paths. Default: 1. */
   readonly k?: number;
 
   /**
-   * The attribute of edges whose sum is to be least; an edge without it weighs
-   * 1. Without it, the fewest edges are best.
+   * The edge attribute whose sum is minimized; an edge without it weighs 1. By
+   * default the number of edges is minimized.
    */
   readonly weight?: string;
 
   /**
-   * The collection of the edges to follow. Without it, all collections of model
+   * The collection of the edges to follow. Default: all collections of model
    * graph in the namespace.
    */
   readonly edge_type?: string;
 
-  /** How edges are followed. Without it, outbound. */
+  /** How edges are followed. Default: outbound. */
   readonly direction?: EdgeDirection;
 
   /**
-   * Where collections are looked for, unless `start` is a URN and names
-   * another. Without it, `default`.
+   * The namespace of the collections, unless `start` is a URN in another.
+   * Default: `default`.
    */
   readonly namespace?: string;
 }
@@ -1635,7 +1594,7 @@ export interface GraphPath {
   /** The URNs of the edges between them. */
   readonly edges: readonly string[];
 
-  /** What its edges weigh together; without a `weight`, how many there are. */
+  /** The total weight of its edges; without a `weight`, their number. */
   readonly weight: number;
 
   /**
@@ -1654,149 +1613,145 @@ export interface GraphPathList {
   readonly paths: readonly GraphPath[];
 }
 
-/** Which rules the optimiser follows. No rule ever changes a result. */
+/** The optimizer settings. No rule ever changes a result. */
 export interface QueryOptimizer {
   /**
-   * `-name` switches a rule off and `+name` on; `-all` and `+all` all of them.
-   * In the order given.
+   * `-name` disables a rule and `+name` enables it; `-all` and `+all` apply to
+   * all. They take effect in order.
    */
   readonly rules?: readonly string[];
 }
 
-/**
- * How to carry out a query; what is not named is as the server is configured.
- */
+/** Query execution options; omitted ones follow the server's configuration. */
 export interface QueryOptions {
   /**
-   * Whether to say in `stats.full_count` how many rows there would be without
-   * the last LIMIT.
+   * Whether to report in `stats.full_count` the number of rows without the last
+   * LIMIT.
    */
   readonly full_count?: boolean;
 
   /**
-   * Whether to say in `count` how many rows there are in all, which computes
-   * them all first.
+   * Whether to report the total number of rows in `count`, which computes them
+   * all first.
    */
   readonly count?: boolean;
 
   /** Whether to measure each step. */
   readonly profile?: boolean;
 
-  /** Whether rows are computed as they are fetched. Without it, they are. */
+  /** Whether rows are computed as they are fetched. Default: true. */
   readonly stream?: boolean;
 
-  /** After how many milliseconds of work the query is ended. */
+  /** The limit on execution time in milliseconds. */
   readonly max_runtime_ms?: number;
 
-  /** How many bytes of memory it may take. */
+  /** The memory limit in bytes. */
   readonly memory_limit?: number;
 
-  /** Whether a warning ends the query as an error. */
+  /** Whether a warning fails the query. */
   readonly fail_on_warning?: boolean;
 
-  /** How many warnings are answered at most. Without it, 10. */
+  /** The maximum number of warnings returned. Default: 10. */
   readonly max_warning_count?: number;
 
-  /** How fresh what it reads must be, as for entities. Without it, strong. */
+  /** The read consistency level, as for entities. Default: strong. */
   readonly consistency?: ReadLevel;
 
   /**
    * With bounded consistency, how far behind a replica may be, in milliseconds.
-   * Without it, 5000.
+   * Default: 5000.
    */
   readonly max_lag_ms?: number;
 
   /**
-   * Whether what is in memory of earlier questions may be used: whole answers
-   * while nothing that they read has changed, and columns. Without it, it may.
+   * Whether the result cache and the column cache may be used. A cached result
+   * is used only while its inputs are unchanged. Default: true.
    */
   readonly cache?: boolean;
 
-  /** After how many seconds a cursor that nobody asks ends. Without it, 60. */
+  /** The cursor's idle timeout in seconds. Default: 60. */
   readonly idle_ttl_s?: number;
 
-  /** Which rules the optimiser follows. */
+  /** The optimizer settings. */
   readonly optimizer?: QueryOptimizer;
 }
 
 /** A query. */
 export interface QueryRequest {
-  /** The text in AQL. */
+  /** The AQL query. */
   readonly query: string;
 
   /**
-   * The values of its parameters, `@name` under `name`; the name of a
-   * collection, `@@name`, under `@name`.
+   * Its bind parameters: the value of `@name` under `name`, and the collection
+   * for `@@name` under `@name`.
    */
   readonly params?: Record<string, unknown>;
 
-  /** Where collections are looked for. Without it, `default`. */
+  /** The namespace of the collections. Default: `default`. */
   readonly namespace?: string;
 
-  /** How many rows an answer has at most. Without it, 1000. */
+  /** The maximum number of rows per response. Default: 1000. */
   readonly batch_size?: number;
 
   /**
-   * An id for the query, so that it can be stopped before it answers. Without
-   * it, the server makes one.
+   * An id by which the query can be stopped before its first response. By
+   * default the server generates one.
    */
   readonly query_id?: string;
 
-  /** How to carry it out. */
+  /** Its execution options. */
   readonly options?: QueryOptions;
 }
 
-/** Which rows of a query are wanted next. */
+/** A request for the next rows of a query. */
 export interface QueryNext {
   /**
-   * How many rows the caller has. The last answer is repeated if that is where
-   * it began. Without it, the next rows.
+   * How many rows the caller has received. If the last response started there,
+   * it is repeated. By default the next rows are returned.
    */
   readonly after?: number;
 
-  /** How many rows an answer has at most. Without it, as before. */
+  /** The maximum number of rows per response. Default: unchanged. */
   readonly batch_size?: number;
 }
 
-/** A value that could not be had; it is null in the rows. */
+/**
+ * A warning about a value that could not be computed and is null in the rows.
+ */
 export interface QueryWarning {
   /** Its number, as in the public table of AQL. */
   readonly code: number;
 
-  /** What happened. For people. */
+  /** A human-readable message. */
   readonly message: string;
 }
 
-/** What a query took. */
+/** A query's execution statistics. */
 export interface QueryStats {
   /** How many documents it wrote. */
   readonly writes_executed: number;
 
-  /** How many it could not write and was told to ignore. */
+  /** How many writes it skipped, as its options allow. */
   readonly writes_ignored: number;
 
-  /** How many documents it read by going through collections. */
+  /** How many documents it read in scans. */
   readonly documents_scanned: number;
 
   /** How many documents it read by their keys. */
   readonly documents_looked_up: number;
 
   /**
-   * How many rows there would be without the last LIMIT, if that was asked and
-   * there is one.
+   * The number of rows without the last LIMIT, if requested and there is one.
    */
   readonly full_count?: number;
 
-  /** How many seconds it has worked. */
+  /** Its execution time in seconds. */
   readonly execution_time_s: number;
 
-  /**
-   * How many bytes of memory it has taken at most beyond those of an idle
-   * worker.
-   */
+  /** Its peak memory in bytes, beyond that of an idle worker. */
   readonly memory_bytes_max: number;
 
-  /** Whether the rows were in memory. */
+  /** Whether the rows came from the result cache. */
   readonly from_cache?: boolean;
 }
 
@@ -1808,30 +1763,27 @@ export interface QueryStep {
   /** How deep it is nested. */
   readonly depth: number;
 
-  /** What it does, in the words of AQL. */
+  /** Its AQL operation. */
   readonly operation: string;
 
-  /** What it works with, as AQL. */
+  /** Its arguments, as AQL. */
   readonly text: string;
 
-  /** How it is done; may be empty. */
+  /** Its execution strategy; may be empty. */
   readonly note: string;
 
-  /** How many rows it is expected to give, if that can be told. */
+  /** The estimated number of rows, if known. */
   readonly rows_estimated?: number;
 
-  /** How many rows it gave, if it was measured. */
+  /** The actual number of rows, if profiled. */
   readonly rows?: number;
 
-  /**
-   * How many seconds it took, those of the steps below it included, if it was
-   * measured.
-   */
+  /** Its time in seconds, including the steps below it, if profiled. */
   readonly time_s?: number;
 
   /**
-   * True where it is planned to read a whole collection, by no key and no
-   * index; else absent.
+   * True if the plan scans a whole collection, using no key or index; otherwise
+   * absent.
    */
   readonly full_scan?: boolean;
 }
@@ -1841,40 +1793,40 @@ export interface QueryCollection {
   /** Its name. */
   readonly name: string;
 
-  /** What it does with it. */
+  /** How the query accesses it. */
   readonly access: string;
 }
 
-/** How a query is carried out. */
+/** A query's execution plan. */
 export interface QueryPlan {
-  /** The plan for people, a step a line. */
+  /** The human-readable plan, one step per line. */
   readonly text: string;
 
   /**
-   * The steps in the order in which rows pass them; those of subqueries stand
-   * deeper, before the step that uses them.
+   * The steps in pipeline order; a subquery's steps are nested deeper, before
+   * the step that uses them.
    */
   readonly steps: readonly QueryStep[];
 
   /** The rules that changed the plan. */
   readonly rules: readonly string[];
 
-  /** What is read and written. */
+  /** The collections read and written. */
   readonly collections: readonly QueryCollection[];
 
-  /** Warnings that came while it was planned. */
+  /** Warnings from planning. */
   readonly warnings: readonly QueryWarning[];
 }
 
-/** What is said of a query so far. */
+/** A query's warnings, statistics and profile so far. */
 export interface QueryExtra {
-  /** The warnings, in the order in which they came. */
+  /** The warnings, in order of occurrence. */
   readonly warnings: readonly QueryWarning[];
 
-  /** What it took. */
+  /** Its execution statistics. */
   readonly stats: QueryStats;
 
-  /** The plan, with what each step did, if that was asked. */
+  /** The plan with per-step measurements, if profiling was requested. */
   readonly plan?: QueryPlan;
 }
 
@@ -1886,17 +1838,17 @@ export interface QueryResult {
   /** The rows, each any JSON value. */
   readonly results: readonly unknown[];
 
-  /** Where the next rows are fetched; missing with the last ones. */
+  /** The cursor for the next rows; missing in the last response. */
   readonly cursor?: string;
 
-  /** How many rows there are in all, if that was asked. */
+  /** The total number of rows, if requested. */
   readonly count?: number;
 
-  /** What is to be said beside the rows. */
+  /** Warnings, statistics and the profile. */
   readonly extra: QueryExtra;
 }
 
-/** A query that runs, or ran. */
+/** A running or finished query. */
 export interface QueryInfo {
   /** Its id. */
   readonly query_id: string;
@@ -1918,10 +1870,10 @@ export interface QueryInfo {
   /** How many seconds ago that was, or how long it took. */
   readonly running_s: number;
 
-  /** What it does: an idle one waits for somebody to fetch rows. */
+  /** Its state; an idle query waits for its rows to be fetched. */
   readonly state: string;
 
-  /** How many rows it has answered. */
+  /** How many rows it has returned. */
   readonly rows: number;
 }
 
@@ -1930,16 +1882,16 @@ export interface QueryList {
   /** The queries. */
   readonly items: readonly QueryInfo[];
 
-  /** The nodes that did not answer. */
+  /** The nodes that did not respond. */
   readonly missing: readonly string[];
 }
 
-/** A query that does not run any more. */
+/** The result of stopping a query. */
 export interface QueryStopped {
   /** Its id. */
   readonly query_id: string;
 
-  /** Whether it ran until now. */
+  /** Whether it was still running. */
   readonly stopped: boolean;
 }
 
@@ -1954,10 +1906,10 @@ export interface QueryExample {
 
 /** An operation. */
 export interface QueryOperation {
-  /** What it begins with. */
+  /** Its leading keyword. */
   readonly word: string;
 
-  /** How it is written; there may be several ways. */
+  /** Its syntax, in one or more forms. */
   readonly syntax: readonly string[];
 
   /** What it does. */
@@ -1975,7 +1927,7 @@ export interface QueryFunction {
   /** Its other names. */
   readonly aliases: readonly string[];
 
-  /** What it is listed under. */
+  /** Its category. */
   readonly family: string;
 
   /**
@@ -1990,12 +1942,12 @@ export interface QueryFunction {
   readonly examples: readonly QueryExample[];
 }
 
-/** The words of AQL. */
+/** The keywords, operations and functions of AQL. */
 export interface QueryLanguage {
   /** The reserved words, in upper case. */
   readonly keywords: readonly string[];
 
-  /** The operations, in the order in which one learns them. */
+  /** The operations, in tutorial order. */
   readonly operations: readonly QueryOperation[];
 
   /** The functions, by name. */
@@ -2016,15 +1968,15 @@ export interface Node {
   /** The rack it is in. */
   readonly rack: string;
 
-  /** What it is doing. leaving: its replicas move to other nodes. */
+  /** Its lifecycle state. leaving: its replicas are moving to other nodes. */
   readonly state: string;
 
   /** The version of its server. */
   readonly version: string;
 
   /**
-   * healthy; degraded: it serves, but something is wrong with it; down: nothing
-   * has been heard of it for longer than its lease.
+   * healthy; degraded: serving, with a problem; down: silent for longer than
+   * its lease.
    */
   readonly health?: string;
 
@@ -2072,17 +2024,17 @@ export interface Topology {
   /** The shards, in the order of their ids. */
   readonly shards: readonly Shard[];
 
-  /** Which database this is; nodes before 0.2 do not say. */
+  /** The cluster's id; missing from nodes before 0.2. */
   readonly cluster_id?: string;
 
   /**
-   * The token table, sorted by token as unsigned numbers (which is the order of
-   * the texts). No token occurs twice.
+   * The token table, sorted by token as unsigned numbers, which is also their
+   * string order. Tokens are unique.
    */
   readonly tokens: readonly (readonly [string, string])[];
 }
 
-/** What the server is and can do. */
+/** The server's version and features. */
 export interface VersionInfo {
   /** The version of the server. */
   readonly server: string;
@@ -2090,18 +2042,17 @@ export interface VersionInfo {
   /** The version of this API, major.minor. */
   readonly api: string;
 
-  /** The features it has, in no order that matters. */
+  /** Its features, in no particular order. */
   readonly features: readonly string[];
 }
 
-/** That all is well. */
+/** A successful health check. */
 export interface Health {
   /** Always ok; anything else is a Problem. */
   readonly status: string;
 
   /**
-   * Which database the node belongs to, once it knows; nodes before 0.2 do not
-   * say.
+   * The id of the node's cluster, once known; missing from nodes before 0.2.
    */
   readonly cluster_id?: string;
 }
@@ -2144,18 +2095,18 @@ export interface AdminShard {
    */
   readonly key_count: number;
 
-  /** Whether key_count was learned; missing means yes. */
+  /** Whether key_count is known; missing means yes. */
   readonly key_count_known?: boolean;
 }
 
-/** A node that was asked and did not answer. */
+/** A node that did not respond. */
 export interface UnreachableNode {
   /** Its id. */
   readonly node_id: string;
 
   /**
-   * Since when the answering node has not reached it (RFC 3339); missing if
-   * that is not known.
+   * Since when it has been unreachable from the responding node (RFC 3339);
+   * missing if unknown.
    */
   readonly since?: string;
 }
@@ -2172,34 +2123,34 @@ export interface AdminTopology {
   readonly unreachable?: readonly UnreachableNode[];
 }
 
-/** What a node has done. */
+/** A node's metrics history. */
 export interface NodeHistory {
   /** The node. */
   readonly node_id: string;
 
-  /** When the time of each row ended, in milliseconds since 1970. */
+  /** The end of each row's interval, in Unix milliseconds. */
   readonly timestamps: readonly number[];
 
   /**
-   * For each figure an array with its value in each row, null where it is not
-   * known: `requests_per_s`, `errors_per_s`, `p50_ms`, `p95_ms`, `p99_ms`,
+   * For each metric, an array with one value per row, and null if unknown:
+   * `requests_per_s`, `errors_per_s`, `p50_ms`, `p95_ms`, `p99_ms`,
    * `fsync_p99_ms`, `writes_waiting`, `queries`, `connections`, `cpu_cores`,
    * `rss_bytes`, `disk_free_bytes`, `event_loop_lag_p99_ms`, and `lag_entries`:
-   * the most entries by which a reachable follower of a shard that the node
-   * leads is behind (null if there is no such follower).
+   * the largest lag of a reachable follower of a shard that the node leads
+   * (null if there is no such follower).
    */
   readonly figures: Record<string, unknown>;
 }
 
-/** What all nodes have done in a span of time. */
+/** The metrics history of all nodes. */
 export interface AdminHistory {
-  /** For how long a row stands, in milliseconds. */
+  /** The interval of a row in milliseconds. */
   readonly step_ms: number;
 
-  /** The nodes that answered. */
+  /** The nodes that responded. */
   readonly nodes: readonly NodeHistory[];
 
-  /** Nodes that did not answer. */
+  /** Nodes that did not respond. */
   readonly missing: readonly string[];
 }
 
@@ -2212,15 +2163,15 @@ export interface Point {
   readonly value: number;
 }
 
-/** Figures of one operation. */
+/** Metrics of one operation. */
 export interface OperationFigures {
   /** The operationId. */
   readonly operation: string;
 
-  /** Requests answered. */
+  /** Requests served. */
   readonly requests: number;
 
-  /** Answers with a status of 500 or more. */
+  /** Responses with a status of 500 or more. */
   readonly errors: number;
 
   /** The median latency in milliseconds. */
@@ -2233,15 +2184,15 @@ export interface OperationFigures {
   readonly p99_ms: number;
 }
 
-/** Figures for a dashboard. */
+/** Metrics for a dashboard. */
 export interface AdminMetrics {
-  /** The node whose figures they are. */
+  /** The node that they describe. */
   readonly node_id?: string;
 
   /** When they were taken, in milliseconds since 1970. */
   readonly timestamp_ms: number;
 
-  /** The distance of the points of a series in milliseconds. */
+  /** The interval between points in milliseconds. */
   readonly interval_ms: number;
 
   /**
@@ -2256,35 +2207,35 @@ export interface AdminMetrics {
   /** Totals since the start, by operation, in the order of their names. */
   readonly operations: readonly OperationFigures[];
 
-  /** Of the storage engine. */
+  /** Storage engine metrics. */
   readonly storage: Figures;
 
-  /** Of the Raft groups on this node. */
+  /** Metrics of the Raft groups on this node. */
   readonly raft: Figures;
 
-  /** Of the process. */
+  /** Process metrics. */
   readonly process: Figures;
 
-  /** What `span` or `nodes` have asked for. */
+  /** The history requested by `span` or `nodes`. */
   readonly history?: AdminHistory;
 }
 
-/** How many there are, by their health. */
+/** Counts by health. */
 export interface HealthCounts {
   /** All of them. */
   readonly total: number;
 
-  /** Those with which all is well. */
+  /** The healthy ones. */
   readonly healthy: number;
 
-  /** Those that serve although something is wrong. */
+  /** Those that serve despite a problem. */
   readonly degraded: number;
 
   /** Those that do not serve. */
   readonly down: number;
 }
 
-/** Where topology and catalogue are kept, and whether they can be changed. */
+/** Where topology and catalog are stored, and whether they are writable. */
 export interface MetadataStatus {
   /** embedded: in a Raft group of the cluster; etcd: in an etcd cluster. */
   readonly store: string;
@@ -2301,7 +2252,7 @@ export interface MetadataStatus {
    */
   readonly leader: string | null;
 
-  /** The members of its group as the topology wants them; empty with etcd. */
+  /** The desired members of its group; empty with etcd. */
   readonly members: readonly Replica[];
 }
 
@@ -2310,13 +2261,13 @@ export interface ClusterStatus {
   /** Its name. */
   readonly cluster: string;
 
-  /** The node that answered. */
+  /** The responding node. */
   readonly node_id: string;
 
   /** The epoch of the topology. */
   readonly epoch: number;
 
-  /** How many voting replicas each shard shall have. */
+  /** The desired number of voters per shard. */
   readonly replicas: number;
 
   /**
@@ -2338,20 +2289,16 @@ export interface ClusterStatus {
   readonly metadata: MetadataStatus;
 
   /**
-   * The shards whose replicas are not yet where the topology wants them, and
-   * `metadata` if that is so of its group.
+   * The shards, including `metadata`, whose replicas do not yet match the
+   * desired placement.
    */
   readonly unsettled: readonly string[];
 
-  /**
-   * What an operator should look at, the gravest first. For people; do not
-   * parse it.
-   */
+  /** Human-readable problems, most severe first; do not parse them. */
   readonly findings: readonly string[];
 
   /**
-   * The nodes that the answering node does not reach; missing if it reaches
-   * all.
+   * The nodes that the responding node cannot reach; missing if there are none.
    */
   readonly unreachable?: readonly UnreachableNode[];
 }
@@ -2400,7 +2347,7 @@ export interface ClusterNode {
   /** What it is for. */
   readonly kind: string;
 
-  /** What it is doing. */
+  /** Its lifecycle state. */
   readonly state: string;
 
   /** As the cluster sees it, by its registration. */
@@ -2412,12 +2359,12 @@ export interface ClusterNode {
   /** The version of its server. */
   readonly version: string;
 
-  /** Whether it answered the node that was asked. */
+  /** Whether it responded to the node that served this request. */
   readonly reachable: boolean;
 
   /**
-   * Since when it has not been reached (RFC 3339); missing if it is, or if that
-   * is not known.
+   * Since when it has been unreachable (RFC 3339); missing if it is reachable
+   * or the time is unknown.
    */
   readonly unreachable_since?: string;
 
@@ -2461,7 +2408,7 @@ export interface NodeGroup {
   readonly log_bytes: number;
 }
 
-/** What a node says of itself. */
+/** A node's own report. */
 export interface NodeDetails {
   /** How long it has been running. */
   readonly uptime_s: number;
@@ -2470,7 +2417,7 @@ export interface NodeDetails {
   readonly groups: readonly NodeGroup[];
 }
 
-/** A node, and what it says of itself. */
+/** A node with its own report. */
 export interface ClusterNodeDetail {
   /** The epoch of the topology. */
   readonly epoch: number;
@@ -2478,7 +2425,7 @@ export interface ClusterNodeDetail {
   /** The node. */
   readonly node: ClusterNode;
 
-  /** What it says of itself; missing if it did not answer. */
+  /** Its own report; missing if it did not respond. */
   readonly details?: NodeDetails;
 }
 
@@ -2490,7 +2437,7 @@ export interface NodeChanged {
   /** Its state now. */
   readonly state: string;
 
-  /** The epoch of the topology that says so. */
+  /** The epoch of the topology that names this owner. */
   readonly epoch: number;
 }
 
@@ -2509,21 +2456,21 @@ export interface ReplicaStatus {
   readonly node_id: string;
 
   /**
-   * What it is now: voter, learner, or none if it is not a member of the Raft
-   * group (any more). As the topology has it where the leader did not answer.
+   * Its current role: voter, learner, or none if it is not a member of the Raft
+   * group. Taken from the topology if the leader did not respond.
    */
   readonly role: string;
 
-  /** What the topology wants it to be; none: it is to go. */
+  /** Its desired role; none: it is being removed. */
   readonly wanted: string;
 
   /**
-   * Its state in Raft; absent: its node answered and has no such replica (yet);
-   * unreachable: its node did not answer.
+   * Its Raft state; absent: its node responded and has no such replica (yet);
+   * unreachable: its node did not respond.
    */
   readonly state: string;
 
-  /** The index up to which the leader knows its log to be the same. */
+  /** The highest log index known to match the leader's. */
   readonly match?: number;
 
   /** How many entries of the leader's log it does not have yet. */
@@ -2531,7 +2478,7 @@ export interface ReplicaStatus {
 
   /**
    * The index of the last entry it has applied; missing if its node did not
-   * answer.
+   * respond.
    */
   readonly applied?: number;
 }
@@ -2542,8 +2489,8 @@ export interface ClusterShard {
   readonly shard_id: string;
 
   /**
-   * healthy: all replicas are there and answer; degraded: some do not; down:
-   * there is no leader.
+   * healthy: all replicas exist and respond; degraded: some do not; down: there
+   * is no leader.
    */
   readonly health: string;
 
@@ -2555,19 +2502,18 @@ export interface ClusterShard {
 
   /**
    * The index of the last committed entry; missing if the leader did not
-   * answer.
+   * respond.
    */
   readonly commit?: number;
 
   /**
-   * Whether its replicas are where the topology wants them; missing if the
-   * leader did not answer.
+   * Whether its replicas match the desired placement; missing if the leader did
+   * not respond.
    */
   readonly settled?: boolean;
 
   /**
-   * Its replicas, those to come and those to go included, in the order of node
-   * ids.
+   * Its replicas, including those being added or removed, ordered by node id.
    */
   readonly replicas: readonly ReplicaStatus[];
 }
@@ -2580,17 +2526,17 @@ export interface ClusterShardList {
   /** The shards, in the order of their ids. */
   readonly items: readonly ClusterShard[];
 
-  /** The nodes that did not answer; missing if all did. */
+  /** The nodes that did not respond; missing if all did. */
   readonly unreachable?: readonly UnreachableNode[];
 }
 
-/** Where a leader is to go. */
+/** The target of a leadership transfer. */
 export interface LeaderTransfer {
-  /** The node that is to lead. Without it, the voter that is furthest. */
+  /** The new leader. Default: the most current voter. */
   readonly target?: string;
 }
 
-/** Who leads now. */
+/** The result of a leadership transfer. */
 export interface LeaderTransferred {
   /** The shard. */
   readonly shard_id: string;
@@ -2602,52 +2548,52 @@ export interface LeaderTransferred {
   readonly leader_term: number;
 }
 
-/** Which replica is to go where. */
+/** A replica move. */
 export interface ReplicaReplacement {
   /** The node that holds the replica now. */
   readonly source: string;
 
-  /** The node that is to hold it. Without it the cluster chooses. */
+  /** The target node. By default the cluster chooses. */
   readonly target?: string;
 
   /**
-   * Also where the shard has no leader, which could copy what `source` has;
-   * false without it. For a node that is destroyed: what only it has is lost
-   * when it is removed.
+   * Proceed even if the shard has no leader to copy the data; false by default.
+   * Only for a destroyed node: data that only it has is lost when it is
+   * removed.
    */
   readonly force?: boolean;
 }
 
-/** A shard whose places were changed. */
+/** A shard whose placement was changed. */
 export interface ShardChanged {
   /** The shard. */
   readonly shard_id: string;
 
-  /** The epoch of the topology that says so. */
+  /** The epoch of the topology that names this owner. */
   readonly epoch: number;
 
-  /** The places that the topology wants. */
+  /** The desired placement. */
   readonly replicas: readonly Replica[];
 }
 
-/** How many replicas are wanted. */
+/** The desired replication factor. */
 export interface ReplicasTarget {
-  /** How many voting replicas each shard shall have. */
+  /** The desired number of voters per shard. */
   readonly replicas: number;
 }
 
-/** How many replicas are wanted now. */
+/** The new replication factor. */
 export interface ReplicasSet {
-  /** How many voting replicas each shard shall have. */
+  /** The desired number of voters per shard. */
   readonly replicas: number;
 
-  /** The epoch of the topology that says so. */
+  /** The epoch of the topology that names this owner. */
   readonly epoch: number;
 }
 
-/** A join token to make. */
+/** A join token to create. */
 export interface JoinTokenCreate {
-  /** For how many seconds it is good. Without it, a day. */
+  /** Its lifetime in seconds. Default: one day. */
   readonly ttl_s?: number;
 
   /** What it is for. */
@@ -2662,10 +2608,10 @@ export interface JoinToken {
   /** What it is for; may be empty. */
   readonly description: string;
 
-  /** When it was made (RFC 3339). */
+  /** When it was created (RFC 3339). */
   readonly created_at: string;
 
-  /** When it ceases to be good (RFC 3339). */
+  /** When it expires (RFC 3339). */
   readonly expires_at: string;
 }
 
@@ -2680,16 +2626,16 @@ export interface JoinTokenCreated {
   /** What it is for; may be empty. */
   readonly description: string;
 
-  /** When it was made (RFC 3339). */
+  /** When it was created (RFC 3339). */
   readonly created_at: string;
 
-  /** When it ceases to be good (RFC 3339). */
+  /** When it expires (RFC 3339). */
   readonly expires_at: string;
 }
 
-/** The join tokens that are good. */
+/** The valid join tokens. */
 export interface JoinTokenList {
-  /** The tokens, in the order in which they were made. */
+  /** The tokens, in creation order. */
   readonly items: readonly JoinToken[];
 }
 
@@ -2700,7 +2646,7 @@ export interface JoinTokenRevoked {
 }
 
 /**
- * Why a request failed (RFC 9457). Members beyond `request_id` are there where
+ * Why a request failed (RFC 9457). Members after `request_id` are present where
  * they apply.
  */
 export interface Problem {
@@ -2713,16 +2659,19 @@ export interface Problem {
   /** The HTTP status. */
   readonly status: number;
 
-  /** What happened this time. For people; do not parse it. */
+  /** Human-readable details of this occurrence; do not parse them. */
   readonly detail: string;
 
   /** The path of the request. */
   readonly instance: string;
 
-  /** The stable code, one of docs/reference/errors.md. New ones may come. */
+  /**
+   * The stable code, listed in docs/reference/errors.md. New codes may be
+   * added.
+   */
   readonly code: string;
 
-  /** Whether the same request may be sent again as it is. */
+  /** Whether the request may be retried unchanged. */
   readonly retryable: boolean;
 
   /** The id under which the server logged the request. */
@@ -2737,7 +2686,7 @@ export interface Problem {
   /** Where in the URN (characters) or in the body (bytes), from 0. */
   readonly position?: number;
 
-  /** The limit that was passed; `detail` says of what. */
+  /** The limit that was exceeded; `detail` names it. */
   readonly limit?: number;
 
   /**
@@ -2745,15 +2694,13 @@ export interface Problem {
    */
   readonly version?: number | null;
 
-  /** With wrong_shard, the endpoint to ask; null while it is not known. */
+  /** With wrong_shard, the endpoint to use; null if unknown. */
   readonly owner?: string | null;
 
-  /**
-   * With wrong_shard and stale_epoch, the epoch of the topology that says so.
-   */
+  /** With wrong_shard and stale_epoch, the epoch of the newer topology. */
   readonly epoch?: number;
 
-  /** After how many seconds to try again, as in Retry-After. */
+  /** The number of seconds to wait before retrying, as in Retry-After. */
   readonly retry_after_s?: number;
 
   /** What would have been accepted instead. */
@@ -2763,35 +2710,32 @@ export interface Problem {
   readonly expected?: string;
 
   /**
-   * With lag_exceeded, the least lag that a replica could prove, in
+   * With lag_exceeded, the lowest lag that a replica could confirm, in
    * milliseconds; missing if none could.
    */
   readonly lag_ms?: number;
 
-  /**
-   * With schema_changed, which revision of the catalogue has the schema in
-   * force.
-   */
+  /** With schema_changed, the catalog revision of the active schema. */
   readonly revision?: number;
 
-  /** With schema_violation, everything that is wrong with the document. */
+  /** With schema_violation, all violations of the document. */
   readonly violations?: readonly Violation[];
 
   /**
-   * With schema_violation, if nothing is wrong but the key: the one that the
-   * document has by its primary key.
+   * With schema_violation, if only the key is wrong: the key that the
+   * document's primary key gives.
    */
   readonly key?: string;
 
-  /** Of a query, the number of the error in the public table of AQL. */
+  /** For a query, the AQL error number. */
   readonly error_num?: number;
 
-  /** Where in the text of a query, from 1. */
+  /** The line in the query, from 1. */
   readonly line?: number;
 
-  /** Where in that line, in characters, from 1. */
+  /** The column in that line, in characters, from 1. */
   readonly column?: number;
 
-  /** How many documents a query had written before it broke off. */
+  /** How many documents a query had written before it failed. */
   readonly writes_executed?: number;
 }

@@ -49,23 +49,22 @@ class AsyncHandleOperations(AsyncHandleMethods):
     ) -> Collection:
         """Create a collection.
 
-        The model is fixed for the life of the collection, and its name is unique in the namespace across models: a
-        taken name is 409 collection_exists, or collection_model_mismatch if the one there has another model.
+        The model is fixed for the life of the collection. Its name is unique in the namespace across models: an
+        existing name is 409 collection_exists, or collection_model_mismatch if that collection has another model.
 
         Args:
             model: Its model.
-            description: What it is for. At first empty.
-            cache_max_age_s: How many seconds a client may keep a document without asking. At first 0.
-            change_feed: Whether changes are recorded for the change feed. At first true.
-            points_retention_days: After how many days the points of its time series go, in UTC; 0 keeps them. At first
-                0.
+            description: What it is for. Initially empty.
+            cache_max_age_s: How many seconds a client may cache a document. Initially 0.
+            change_feed: Whether changes are recorded for the change feed. Initially true.
+            points_retention_days: The retention of time-series points in UTC days; 0 keeps them forever. Initially 0.
             exist_ok: Whether creating a collection that exists with this model returns it as it is, instead of failing.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             AlreadyExists: A collection of this name and this model exists already in the namespace.
-            ModelMismatch: The collection exists with another model than the one in the URN or the request; `expected`
-                is the model it has.
+            ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
+                model.
         """
         return await self._client.create_collection(
             model=model,
@@ -83,7 +82,7 @@ class AsyncHandleOperations(AsyncHandleMethods):
     async def describe(self, *, timeout: float | None = None) -> Collection:
         """Describe a collection.
 
-        Answers its model, its options and when it was created.
+        Returns its model, options and creation time.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -103,14 +102,13 @@ class AsyncHandleOperations(AsyncHandleMethods):
     ) -> Collection:
         """Change the options of a collection.
 
-        Options that the body does not name stay as they are. The model cannot be changed.
+        Options omitted from the body are unchanged. The model cannot be changed.
 
         Args:
-            description: What it is for. At first empty.
-            cache_max_age_s: How many seconds a client may keep a document without asking. At first 0.
-            change_feed: Whether changes are recorded for the change feed. At first true.
-            points_retention_days: After how many days the points of its time series go, in UTC; 0 keeps them. At first
-                0.
+            description: What it is for. Initially empty.
+            cache_max_age_s: How many seconds a client may cache a document. Initially 0.
+            change_feed: Whether changes are recorded for the change feed. Initially true.
+            points_retention_days: The retention of time-series points in UTC days; 0 keeps them forever. Initially 0.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -130,8 +128,7 @@ class AsyncHandleOperations(AsyncHandleMethods):
     async def drop(self, *, idempotency_key: IdempotencyKey = None, timeout: float | None = None) -> str:
         """Drop a collection with its data.
 
-        When it is answered, no read finds an entity of the collection any more; the space is given back in the
-        background.
+        After the response no read finds the collection's entities; disk space is reclaimed in the background.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -144,7 +141,7 @@ class AsyncHandleOperations(AsyncHandleMethods):
     async def list_indexes(self, *, timeout: float | None = None) -> list[Index]:
         """List the indexes of a collection.
 
-        In the order in which they were made, each with how far it is built.
+        In creation order, with their build progress.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -166,33 +163,32 @@ class AsyncHandleOperations(AsyncHandleMethods):
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
     ) -> Index:
-        """Create an index, by which queries find documents without reading all of them.
+        """Create a secondary index.
 
-        It is built in the background while reads and writes go on, and queries use it as soon as it is complete. If the
-        same index is there already, that one is answered.
+        The index is built online, and queries use it once it is complete. If an identical index exists, it is returned.
 
-        The fields are names of attributes. A dot leads into an object, and `[*]` to each member of an array: by an
-        index over `tags[*]` documents are found with `FILTER "new" IN doc.tags`. Of several fields the first have to be
-        asked for values, and the one behind them may be asked for a range.
+        The fields are attribute paths. A dot descends into an object and `[*]` expands an array: an index on `tags[*]`
+        serves `FILTER "new" IN doc.tags`. A compound index serves equality predicates on its leading fields, and a
+        range on the next.
 
         Args:
-            fields: The attributes by which documents are to be found, the first one first.
-            name: Its name. By default it is made of the fields.
+            fields: The indexed attributes, in order.
+            name: Its name. By default it is derived from the fields.
             type: Its type. By default persistent.
-            sparse: Whether documents are left out in which a field is null or missing. By default they are not.
-            unique: Whether no two documents may have the same values. Only false is accepted by now: such an index
-                would need writes that are atomic over shards. Keys are unique; a value that must be, can be part of the
-                key.
-            expire_after_s: For type `ttl`: how many seconds after the moment in its one field a document is deleted.
-                The moment is a number of seconds since 1970, or a date as text (ISO 8601). By default 0.
-            stored: Further attributes that the entries carry, so that a query which needs no others reads no documents.
+            sparse: Whether to omit documents with a null or missing field. Default: false.
+            unique: Whether values must be unique. Only false is accepted, because a unique index needs multi-shard
+                transactions. Keys are unique, so make such a value part of the key.
+            expire_after_s: For type `ttl`: how many seconds after the timestamp in its single field a document is
+                deleted. The timestamp is Unix seconds or an ISO 8601 string. Default: 0.
+            stored: Additional attributes stored in the entries, so that queries which the index covers read no
+                documents.
             wait: Whether to return only when the index is ready. If the call's timeout passes first, the build goes on.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
-            Conflict: The collection has an index of this name, and it is another one than the request describes. The
-                collection has as many indexes as a collection may have; `limit` is that number.
+            Conflict: The collection has an index with this name and a different definition. The collection has reached
+                its limit of `limit` indexes.
         """
         return await self._client.create_index(
             fields=fields,
@@ -212,7 +208,7 @@ class AsyncHandleOperations(AsyncHandleMethods):
     async def get_index(self, name: str, *, timeout: float | None = None) -> Index:
         """Describe an index.
 
-        Answers its fields, and how far it is built.
+        Returns its fields and build progress.
 
         Args:
             name: The name of the index.
@@ -229,7 +225,7 @@ class AsyncHandleOperations(AsyncHandleMethods):
     ) -> str:
         """Drop an index.
 
-        Queries go on without it. Its space is given back in the background.
+        Queries continue without it. Its disk space is reclaimed in the background.
 
         Args:
             name: The name of the index.
@@ -244,11 +240,11 @@ class AsyncHandleOperations(AsyncHandleMethods):
         )
 
     async def verify_index(self, index: str, *, timeout: float | None = None) -> IndexVerified:
-        """Compare an index with the documents.
+        """Verify an index against the documents.
 
-        Every node reads the collection and the index from its own disks, and says what the index lacks or has too much.
-        Reads and writes go on. It takes some seconds for a million documents: give the call enough time. An index that
-        is not sound is dropped and made anew.
+        Every node compares its local collection and index, and reports missing and surplus entries. Reads and writes
+        continue. It takes some seconds per million documents, so allow enough time. Drop and recreate an index that is
+        not sound.
 
         Args:
             index: The name of the index.
@@ -263,14 +259,13 @@ class AsyncHandleOperations(AsyncHandleMethods):
         )
 
     async def sample_fields(self, *, sample: int = 1000, timeout: float | None = None) -> FieldSample:
-        """Look into some documents for the fields that they have.
+        """Sample documents to discover their fields.
 
-        Documents of a collection need not be alike. This takes some from all over the collection, and answers which
-        fields they have and of which types, the most frequent first. Members of objects have paths (`address.city`),
-        and those of arrays a star (`tags[*]`).
+        Samples documents from across the collection and returns their fields and types, most frequent first. Object
+        members have paths (`address.city`), and array elements a star (`tags[*]`).
 
         Args:
-            sample: How many documents to look into, at most.
+            sample: The maximum number of documents to sample.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -283,7 +278,7 @@ class AsyncHandleOperations(AsyncHandleMethods):
     async def get_schema(self, *, timeout: float | None = None) -> CollectionSchema:
         """Describe the schema of a collection.
 
-        Answers what documents have to be like, and whether those that were there before are so.
+        Returns the schema, and whether existing documents conform to it.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -302,24 +297,24 @@ class AsyncHandleOperations(AsyncHandleMethods):
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
     ) -> CollectionSchema:
-        """Say what the documents of a collection have to be like.
+        """Set the schema of a collection.
 
-        When this is answered, every write is checked, whichever node takes it and whichever way it comes. What was
-        there before stays, and is looked at in the background. A schema replaces the one before.
+        After the response, every write is validated, on every node and route. Existing documents are kept and validated
+        in the background. The schema replaces any previous one.
 
         Args:
-            schema: A JSON Schema (2020-12). It refers only to its own parts, by pointer, `$id` or `$anchor`. A
-                `default` of an attribute is written where that is missing, at any depth. Patterns are those of
-                ECMA-262; `format` asserts nothing by default.
-            primary_key: The attributes that the key of a document is made of, so that none is there twice.
-            checks: Conditions in AQL by their names, in which NEW is the document: `{"positive": "NEW.price > 0"}`.
-            generated: What is made for attributes that are missing: `now`, the moment as text, or `uuid`, a new uuid.
+            schema: A JSON Schema (2020-12). References resolve only within it, by pointer, `$id` or `$anchor`. A
+                `default` fills a missing attribute at any depth. Patterns are ECMA-262; `format` is not enforced by
+                default.
+            primary_key: The attributes that form a document's key, and are therefore unique together.
+            checks: Named AQL check constraints, in which NEW is the document: `{"positive": "NEW.price > 0"}`.
+            generated: Generators for missing attributes: `now` for a timestamp string, or `uuid` for a new uuid.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
-            ModelMismatch: The collection exists with another model than the one in the URN or the request; `expected`
-                is the model it has.
+            ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
+                model.
         """
         return await self._client.set_schema(
             schema=schema,
@@ -333,7 +328,7 @@ class AsyncHandleOperations(AsyncHandleMethods):
         )
 
     async def drop_schema(self, *, idempotency_key: IdempotencyKey = None, timeout: float | None = None) -> str:
-        """Let the documents of a collection be as they like.
+        """Drop the schema of a collection.
 
         Documents stay as they are.
 
@@ -357,24 +352,23 @@ class AsyncHandleOperations(AsyncHandleMethods):
         ids: bool | None = None,
         timeout: float | None = None,
     ) -> list[str]:
-        """Find what can be reached from an entity.
+        """Find the entities reachable from an entity.
 
-        Follows edges from `start` and answers the entities that it meets, the nearest first, each once and without the
-        start. Edges may lead to entities that do not exist; those are left out, and what lies behind them is found.
+        Follows edges from `start` and returns each entity reached once, nearest first, excluding the start. Missing
+        entities are omitted, but the traversal continues through them.
 
         Args:
             start_node: The entity to begin at: its URN, or its collection and key as in `airports/JFK`.
-            max_depth: How many edges away an entity may be. Without it, 3.
-            min_depth: How many edges away it must be. Without it, 1.
-            direction: How edges are followed. Without it, outbound.
-            limit: How many entities are answered at most. Without it, all; more than 100,000 are an error.
-            ids: Whether entities are answered by collection and key, as in `airports/JFK`, instead of by URN. Without
-                it, false.
+            max_depth: The maximum depth in edges. Default: 3.
+            min_depth: The minimum depth in edges. Default: 1.
+            direction: How edges are followed. Default: outbound.
+            limit: The maximum number of entities. Default: all; more than 100,000 is an error.
+            ids: Whether to return ids such as `airports/JFK` instead of URNs. Default: false.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
-            QueryError: Somebody has stopped the query.
+            QueryError: The query was cancelled.
         """
         return await self._client.graph_traverse(
             start_node=start_node,
@@ -400,22 +394,22 @@ class AsyncHandleOperations(AsyncHandleMethods):
     ) -> list[GraphPath]:
         """Find paths between two entities.
 
-        Answers the shortest path from `start` to `target`, or the `k` shortest, the best first; no path meets an entity
-        twice. With `weight` the best is the one whose edges have the least sum of that attribute. Paths through
-        entities that do not exist are left out.
+        Returns the shortest path from `start` to `target`, or the `k` shortest, best first; no path visits an entity
+        twice. With `weight`, paths are ranked by the sum of that edge attribute. Paths through missing entities are
+        omitted.
 
         Args:
             start: Where the paths begin: a URN, or a collection and a key as in `airports/JFK`.
             target: Where they end, likewise.
-            k: How many paths are answered at most. Without it, 1.
-            weight: The attribute of edges whose sum is to be least; an edge without it weighs 1. Without it, the fewest
-                edges are best.
-            direction: How edges are followed. Without it, outbound.
+            k: The maximum number of paths. Default: 1.
+            weight: The edge attribute whose sum is minimized; an edge without it weighs 1. By default the number of
+                edges is minimized.
+            direction: How edges are followed. Default: outbound.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
-            QueryError: Somebody has stopped the query.
+            QueryError: The query was cancelled.
         """
         return await self._client.graph_paths(
             start=start,
@@ -442,33 +436,33 @@ class AsyncHandleOperations(AsyncHandleMethods):
         analyzer: str | None = None,
         timeout: float | None = None,
     ) -> list[VectorMatch]:
-        """Find the entities whose vectors are nearest to one.
+        """Find the nearest neighbors of a vector.
 
-        Compares the vector in an attribute of each document with `embedding`, and answers the nearest that meet
-        `filter`, as many as there are up to `k`. What was written before is found; entities without a vector of this
-        length are not. Among very many vectors a few of the nearest may be missed: see `recall`. If there are
-        documents, but none has a vector of this length in `attribute`, the answer is `invalid_body`.
+        Returns up to `k` documents that match `filter` and whose vectors are nearest to `embedding`. The search sees
+        every earlier write, and skips entities without a vector of this dimension. In large collections it is
+        approximate: see `recall`. If documents exist but none has a vector of this dimension in `attribute`, it fails
+        with `invalid_body`.
 
         Args:
             embedding: The vector.
-            top_k: How many are answered at most. Without it, 10.
-            metadata_filter: What the documents must have: values by names or paths (`address.city`), or objects of
-                comparisons: `{"year": {"$gte": 2020}}` with `$eq`, `$ne`, `$gt`, `$gte`, `$lt`, `$lte`, `$in` and
-                `$nin`. Ranges match only values of the bound's type. `$and` and `$or` join arrays of filters, `$not`
-                negates a filter or comparisons. At most 256 comparisons, nested 16 deep.
-            attribute: The attribute that has the vectors. Without it, `embedding`.
-            metric: How two vectors are compared. Without it, cosine.
-            recall: Which part of the nearest has to be found on average: with 1 all of them. Without it, 0.95. Up to
-                some ten thousand vectors all are found in any case.
-            text: Words to look for as well. The nearest and the best by BM25 are then merged by their ranks: the score
-                is the sum of 1 / (60 + rank) over both lists.
-            text_attribute: The attribute that has the texts. Without it, `text`.
-            analyzer: What makes words of texts, such as `text_de`. Without it, `text_en`.
+            top_k: The maximum number of results. Default: 10.
+            metadata_filter: A metadata filter: values by name or path (`address.city`), or comparisons such as
+                `{"year": {"$gte": 2020}}` with `$eq`, `$ne`, `$gt`, `$gte`, `$lt`, `$lte`, `$in` and `$nin`. Ranges
+                match only values of the bound's type. `$and` and `$or` combine arrays of filters; `$not` negates a
+                filter or comparisons. At most 256 comparisons, nested 16 deep.
+            attribute: The attribute that has the vectors. Default: `embedding`.
+            metric: The similarity metric. Default: cosine.
+            recall: The target mean recall; 1 is exact. Default: 0.95. Up to some tens of thousands of vectors, the
+                search is always exact.
+            text: A full-text query for hybrid search. Vector and BM25 results are merged by reciprocal rank fusion: the
+                score is the sum of 1 / (60 + rank) over both lists.
+            text_attribute: The attribute for the full-text search. Default: `text`.
+            analyzer: The full-text analyzer, such as `text_de`. Default: `text_en`.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
-            QueryError: Somebody has stopped the query.
+            QueryError: The query was cancelled.
         """
         return await self._client.vector_search(
             embedding=embedding,
@@ -497,29 +491,29 @@ class AsyncHandleOperations(AsyncHandleMethods):
         zone: str | None = None,
         timeout: float | None = None,
     ) -> int:
-        """Keep what points come to by windows of time, in another collection.
+        """Downsample points into another collection.
 
-        Appends one point for each series and window to `into`, which is made where it may be. Only whole windows are
-        taken, so repeating it changes nothing but the windows that have got more points since. If it fails, some of the
-        points may be written. A window that begins before the retention of `collection` does not replace what `into`
-        has of it.
+        Appends one point per series and window to `into`, which is created if automatic creation is enabled. Only whole
+        windows are computed, so repeating the request changes only windows that have gained points. After a failure,
+        some points may have been written. A window that starts before the retention of `collection` does not overwrite
+        a value in `into`.
 
         Args:
-            into: Another one, in the same namespace.
-            every: How long windows are: `5m`, `1h`, `1d`.
-            aggregates: What is kept of each field in each window: `avg`, `min`, `max`, `sum`, `count`, `first`, `last`,
-                `stddev`, or a percentile like `p99`. `usage` becomes `usage_avg`.
-            start: A time in the first window: milliseconds, a text as ISO 8601 has it, or one like `-1h`. Without it,
-                from the first point on.
-            end: A time in the window behind the last, likewise. Without it, up to the last point.
-            by: The tags by which series are taken together. Without it, each stays alone.
-            zone: The time zone by whose clock windows begin. Without it, UTC.
+            into: The target collection, a different one in the same namespace.
+            every: The window length: `5m`, `1h`, `1d`.
+            aggregates: The aggregates to store per field and window: `avg`, `min`, `max`, `sum`, `count`, `first`,
+                `last`, `stddev`, or a percentile like `p99`. `usage` becomes `usage_avg`.
+            start: A time in the first window: milliseconds, an ISO 8601 string, or a relative time such as `-1h`.
+                Default: the first point.
+            end: A time in the window after the last, in the same forms. By default all later points are included.
+            by: The tags to group series by. Default: no grouping.
+            zone: The time zone that windows align to. Default: UTC.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
-            ModelMismatch: The collection exists with another model than the one in the URN or the request; `expected`
-                is the model it has.
+            ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
+                model.
         """
         return await self._client.downsample_points(
             into=into,
@@ -549,35 +543,34 @@ class AsyncHandleOperations(AsyncHandleMethods):
         unit: TimeUnit | None = None,
         timeout: float | None = None,
     ) -> list[SeriesFound]:
-        """Read points of time series, or what they come to by windows of time.
+        """Read raw or aggregated time-series points.
 
-        Answers the points of all series that have `tags`, as they are, or with `aggregates` one point for each window
-        of `every`. What was written before is found.
+        Returns the points of all series that match `tags`, raw or with `aggregates` per window of `every`. The query
+        sees every earlier write.
 
         Args:
-            tags: What the series must have: by the name of each tag a text, or an array of texts of which it is one.
-                Without it, all.
-            start: The first time: a number, a text as ISO 8601 has it, or one like `-1h`, for an hour ago. Without it,
-                from the first point on.
-            end: The time behind the last, likewise. Without it, up to the last point.
-            fields: The fields that are wanted. Without it, all.
-            every: How long windows are: `30s`, `5m`, `1h`, `1d`, `1w`, `1mo`, `1y`. Without it, one window for the
-                whole time.
-            aggregates: What is answered of each field in each window: `avg`, `min`, `max`, `sum`, `count`, `first`,
-                `last`, `stddev`, `rate`, `increase`, `delta`, or a percentile like `p99`. The answer has `usage_avg` of
-                `usage`. Without it, the points as they are.
-            fill: What windows without points have: `null`, `previous`, `linear` or a number; `previous` and `linear`
-                look beyond `from` and `to`. Without it, they are left out.
-            by: The tags by which series are taken together; an empty one makes one series of all. Without it, each
-                stays alone.
-            zone: The time zone by whose clock windows begin, such as `Europe/Berlin`. Without it, UTC.
-            unit: What a number stands for that is a time, here and in the answer. Without it, ms.
+            tags: The tags that series must have, each with a string or an array of allowed strings. Default: all
+                series.
+            start: The inclusive start: a number, an ISO 8601 string, or a relative time such as `-1h`. Default: the
+                first point.
+            end: The exclusive end, in the same forms. By default all later points are included.
+            fields: The fields to return. Default: all.
+            every: The window length: `30s`, `5m`, `1h`, `1d`, `1w`, `1mo`, `1y`. Default: one window for the whole
+                range.
+            aggregates: The aggregates per field and window: `avg`, `min`, `max`, `sum`, `count`, `first`, `last`,
+                `stddev`, `rate`, `increase`, `delta`, or a percentile like `p99`. `usage` becomes `usage_avg`. Default:
+                raw points.
+            fill: The value of empty windows: `null`, `previous`, `linear` or a number; `previous` and `linear` look
+                beyond `from` and `to`. By default empty windows are omitted.
+            by: The tags to group series by; an empty array merges all series. Default: no grouping.
+            zone: The time zone that windows align to, such as `Europe/Berlin`. Default: UTC.
+            unit: The unit of numeric times in request and response. Default: ms.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
-            ModelMismatch: The collection exists with another model than the one in the URN or the request; `expected`
-                is the model it has.
+            ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
+                model.
         """
         return await self._client.query_points(
             tags=tags,
@@ -619,38 +612,37 @@ class AsyncHandleOperations(AsyncHandleMethods):
         records: str | None = None,
         timeout: float | None = None,
     ) -> FileImport:
-        """Begin to store the rows of the file of an import.
+        """Start loading the rows of an import.
 
-        The import is `loading`, and then `done`, `unclear` (nothing was written) or `failed`. It is no transaction. The
-        same request again changes nothing while it is `loading` or `done`; after a failure it stores what is missing.
+        The import is `loading`, then `done`, `unclear` (nothing was written) or `failed`. It is not a transaction.
+        Repeating the request has no effect while it is `loading` or `done`; after a failure it stores the missing rows.
 
         Args:
             import_id: The id of the import, as received.
-            key: The columns that name each document. Without them its `_key` or `_id` does, else a uuid made from the
-                row.
-            edge_from: To make edges, the column with their beginnings; `airports/origin` says that it has keys of
-                airports.
-            edge_to: The column with the ends of edges, likewise. The two go together.
-            on_duplicate: What happens if another document has the key. Without it, the row is rejected.
-            table: Whether a new collection takes only rows with these columns, and of their types.
-            model: The model of a new collection. Without it, graph for edges, timeseries for points, relational for a
+            key: The columns that form each document's key. Default: its `_key` or `_id`, or else a uuid derived from
+                the row.
+            edge_from: To create edges, the source column; `airports/origin` means that it holds keys of airports.
+            edge_to: The target column of edges, in the same form. Both must be given.
+            on_duplicate: How to handle an existing key. By default the row is rejected.
+            table: Whether a new collection gets a schema with these columns and types.
+            model: The model of a new collection. Default: graph for edges, timeseries for points, relational for a
                 table, else document.
-            reject_faulty: Whether rows that do not fit the table are rejected without a question.
-            format: What the file is, if neither name nor content tell.
-            encoding: How its text is written, such as cp1250 or shift_jis.
-            separator: What stands between cells; the word tab for a tab.
-            header: The row with the names of the columns, from 1; 0 if there is none.
-            last_row: The row below which all is left out.
+            reject_faulty: Whether to reject malformed rows without asking.
+            format: The file format, if name and content are ambiguous.
+            encoding: The text encoding, such as cp1250 or shift_jis.
+            separator: The cell separator; the word tab for a tab.
+            header: The header row, from 1; 0 if there is none.
+            last_row: The last row to import.
             decimal: The decimal mark, a point or a comma.
-            dates: How 1/2/2024 is meant: `day-first`, `month-first` or `year-first`.
-            types: What columns are, by their names: text, number, fraction, boolean, date or json.
-            nulls: What stands for no value, beside empty cells.
+            dates: The order in dates such as 1/2/2024: `day-first`, `month-first` or `year-first`.
+            types: Column types by name: text, number, fraction, boolean, date or json.
+            nulls: Null markers, besides empty cells.
             sheet: The sheet of a workbook.
             records: The member of a JSON object that has the records.
 
         Raises:
-            NotFound: There is no import of this id (any more).
-            Conflict: The import is not in a state in which this can be done.
+            NotFound: The import does not exist or has expired.
+            Conflict: The import's state does not allow this operation.
         """
         return await self._client.start_import(
             import_id=import_id,

@@ -109,7 +109,7 @@ class AsyncOperationMethods(AsyncMethods):
     async def list_namespaces(self, *, timeout: float | None = None) -> list[Namespace]:
         """List the namespaces.
 
-        In the order of their names, page by page.
+        Paginated, ordered by name.
         """
         return await self._run(fetch_all_pages(self._core, "listNamespaces", NamespaceList, timeout))
 
@@ -127,8 +127,8 @@ class AsyncOperationMethods(AsyncMethods):
 
         Args:
             name: Its name.
-            auto_create_collections: Whether the first write into an unknown collection creates it. At first as the
-                server is configured.
+            auto_create_collections: Whether the first write into an unknown collection creates it. Initially the
+                server's setting.
 
         Raises:
             AlreadyExists: A namespace of this name exists already.
@@ -150,7 +150,7 @@ class AsyncOperationMethods(AsyncMethods):
     async def get_namespace(self, name: str, *, timeout: float | None = None) -> Namespace:
         """Describe a namespace.
 
-        Answers its options and when it was created.
+        Returns its options and creation time.
 
         Args:
             name: The name of the namespace.
@@ -172,12 +172,12 @@ class AsyncOperationMethods(AsyncMethods):
     ) -> Namespace:
         """Change the options of a namespace.
 
-        Options that the body does not name stay as they are.
+        Options omitted from the body are unchanged.
 
         Args:
             name: The name of the namespace.
-            auto_create_collections: Whether the first write into an unknown collection creates it. At first as the
-                server is configured.
+            auto_create_collections: Whether the first write into an unknown collection creates it. Initially the
+                server's setting.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -199,7 +199,8 @@ class AsyncOperationMethods(AsyncMethods):
     ) -> str:
         """Drop a namespace.
 
-        Without `force=true` only an empty namespace is dropped; with it, all its collections and their data go too.
+        Without `force=true` only an empty namespace is dropped; with it, all its collections and their data are dropped
+        too.
 
         Args:
             name: The name of the namespace.
@@ -207,7 +208,7 @@ class AsyncOperationMethods(AsyncMethods):
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
-            NamespaceNotEmpty: The namespace still has collections, and the request did not say force=true.
+            NamespaceNotEmpty: The namespace still has collections, and force=true was not given.
         """
         answer = await self._run(
             call_operation(
@@ -225,7 +226,7 @@ class AsyncOperationMethods(AsyncMethods):
     async def list_collections(self, *, namespace: str | None = None, timeout: float | None = None) -> list[Collection]:
         """List the collections of a namespace.
 
-        In the order of their names, page by page.
+        Paginated, ordered by name.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -256,24 +257,23 @@ class AsyncOperationMethods(AsyncMethods):
     ) -> Collection:
         """Create a collection.
 
-        The model is fixed for the life of the collection, and its name is unique in the namespace across models: a
-        taken name is 409 collection_exists, or collection_model_mismatch if the one there has another model.
+        The model is fixed for the life of the collection. Its name is unique in the namespace across models: an
+        existing name is 409 collection_exists, or collection_model_mismatch if that collection has another model.
 
         Args:
             name: Its name.
             model: Its model.
-            description: What it is for. At first empty.
-            cache_max_age_s: How many seconds a client may keep a document without asking. At first 0.
-            change_feed: Whether changes are recorded for the change feed. At first true.
-            points_retention_days: After how many days the points of its time series go, in UTC; 0 keeps them. At first
-                0.
+            description: What it is for. Initially empty.
+            cache_max_age_s: How many seconds a client may cache a document. Initially 0.
+            change_feed: Whether changes are recorded for the change feed. Initially true.
+            points_retention_days: The retention of time-series points in UTC days; 0 keeps them forever. Initially 0.
             exist_ok: Whether creating a collection that exists with this model returns it as it is, instead of failing.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             AlreadyExists: A collection of this name and this model exists already in the namespace.
-            ModelMismatch: The collection exists with another model than the one in the URN or the request; `expected`
-                is the model it has.
+            ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
+                model.
         """
         return await self._run(
             or_existing(
@@ -308,7 +308,7 @@ class AsyncOperationMethods(AsyncMethods):
     ) -> Collection:
         """Describe a collection.
 
-        Answers its model, its options and when it was created.
+        Returns its model, options and creation time.
 
         Args:
             name: The name of the collection.
@@ -341,15 +341,14 @@ class AsyncOperationMethods(AsyncMethods):
     ) -> Collection:
         """Change the options of a collection.
 
-        Options that the body does not name stay as they are. The model cannot be changed.
+        Options omitted from the body are unchanged. The model cannot be changed.
 
         Args:
             name: The name of the collection.
-            description: What it is for. At first empty.
-            cache_max_age_s: How many seconds a client may keep a document without asking. At first 0.
-            change_feed: Whether changes are recorded for the change feed. At first true.
-            points_retention_days: After how many days the points of its time series go, in UTC; 0 keeps them. At first
-                0.
+            description: What it is for. Initially empty.
+            cache_max_age_s: How many seconds a client may cache a document. Initially 0.
+            change_feed: Whether changes are recorded for the change feed. Initially true.
+            points_retention_days: The retention of time-series points in UTC days; 0 keeps them forever. Initially 0.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -384,8 +383,7 @@ class AsyncOperationMethods(AsyncMethods):
     ) -> str:
         """Drop a collection with its data.
 
-        When it is answered, no read finds an entity of the collection any more; the space is given back in the
-        background.
+        After the response no read finds the collection's entities; disk space is reclaimed in the background.
 
         Args:
             name: The name of the collection.
@@ -411,7 +409,7 @@ class AsyncOperationMethods(AsyncMethods):
     ) -> list[Index]:
         """List the indexes of a collection.
 
-        In the order in which they were made, each with how far it is built.
+        In creation order, with their build progress.
 
         Args:
             collection: The name of the collection.
@@ -450,34 +448,33 @@ class AsyncOperationMethods(AsyncMethods):
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
     ) -> Index:
-        """Create an index, by which queries find documents without reading all of them.
+        """Create a secondary index.
 
-        It is built in the background while reads and writes go on, and queries use it as soon as it is complete. If the
-        same index is there already, that one is answered.
+        The index is built online, and queries use it once it is complete. If an identical index exists, it is returned.
 
-        The fields are names of attributes. A dot leads into an object, and `[*]` to each member of an array: by an
-        index over `tags[*]` documents are found with `FILTER "new" IN doc.tags`. Of several fields the first have to be
-        asked for values, and the one behind them may be asked for a range.
+        The fields are attribute paths. A dot descends into an object and `[*]` expands an array: an index on `tags[*]`
+        serves `FILTER "new" IN doc.tags`. A compound index serves equality predicates on its leading fields, and a
+        range on the next.
 
         Args:
             collection: The name of the collection.
-            fields: The attributes by which documents are to be found, the first one first.
-            name: Its name. By default it is made of the fields.
+            fields: The indexed attributes, in order.
+            name: Its name. By default it is derived from the fields.
             type: Its type. By default persistent.
-            sparse: Whether documents are left out in which a field is null or missing. By default they are not.
-            unique: Whether no two documents may have the same values. Only false is accepted by now: such an index
-                would need writes that are atomic over shards. Keys are unique; a value that must be, can be part of the
-                key.
-            expire_after_s: For type `ttl`: how many seconds after the moment in its one field a document is deleted.
-                The moment is a number of seconds since 1970, or a date as text (ISO 8601). By default 0.
-            stored: Further attributes that the entries carry, so that a query which needs no others reads no documents.
+            sparse: Whether to omit documents with a null or missing field. Default: false.
+            unique: Whether values must be unique. Only false is accepted, because a unique index needs multi-shard
+                transactions. Keys are unique, so make such a value part of the key.
+            expire_after_s: For type `ttl`: how many seconds after the timestamp in its single field a document is
+                deleted. The timestamp is Unix seconds or an ISO 8601 string. Default: 0.
+            stored: Additional attributes stored in the entries, so that queries which the index covers read no
+                documents.
             wait: Whether to return only when the index is ready. If the call's timeout passes first, the build goes on.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
-            Conflict: The collection has an index of this name, and it is another one than the request describes. The
-                collection has as many indexes as a collection may have; `limit` is that number.
+            Conflict: The collection has an index with this name and a different definition. The collection has reached
+                its limit of `limit` indexes.
         """
         return await self._run(
             until_ready(
@@ -514,7 +511,7 @@ class AsyncOperationMethods(AsyncMethods):
     ) -> Index:
         """Describe an index.
 
-        Answers its fields, and how far it is built.
+        Returns its fields and build progress.
 
         Args:
             collection: The name of the collection.
@@ -550,7 +547,7 @@ class AsyncOperationMethods(AsyncMethods):
     ) -> str:
         """Drop an index.
 
-        Queries go on without it. Its space is given back in the background.
+        Queries continue without it. Its disk space is reclaimed in the background.
 
         Args:
             collection: The name of the collection.
@@ -580,11 +577,11 @@ class AsyncOperationMethods(AsyncMethods):
     async def verify_index(
         self, collection: str, index: str, *, namespace: str | None = None, timeout: float | None = None
     ) -> IndexVerified:
-        """Compare an index with the documents.
+        """Verify an index against the documents.
 
-        Every node reads the collection and the index from its own disks, and says what the index lacks or has too much.
-        Reads and writes go on. It takes some seconds for a million documents: give the call enough time. An index that
-        is not sound is dropped and made anew.
+        Every node compares its local collection and index, and reports missing and surplus entries. Reads and writes
+        continue. It takes some seconds per million documents, so allow enough time. Drop and recreate an index that is
+        not sound.
 
         Args:
             collection: The name of the collection.
@@ -612,15 +609,14 @@ class AsyncOperationMethods(AsyncMethods):
     async def sample_fields(
         self, collection: str, *, sample: int = 1000, namespace: str | None = None, timeout: float | None = None
     ) -> FieldSample:
-        """Look into some documents for the fields that they have.
+        """Sample documents to discover their fields.
 
-        Documents of a collection need not be alike. This takes some from all over the collection, and answers which
-        fields they have and of which types, the most frequent first. Members of objects have paths (`address.city`),
-        and those of arrays a star (`tags[*]`).
+        Samples documents from across the collection and returns their fields and types, most frequent first. Object
+        members have paths (`address.city`), and array elements a star (`tags[*]`).
 
         Args:
             collection: The name of the collection.
-            sample: How many documents to look into, at most.
+            sample: The maximum number of documents to sample.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -645,7 +641,7 @@ class AsyncOperationMethods(AsyncMethods):
     ) -> CollectionSchema:
         """Describe the schema of a collection.
 
-        Answers what documents have to be like, and whether those that were there before are so.
+        Returns the schema, and whether existing documents conform to it.
 
         Args:
             collection: The name of the collection.
@@ -680,25 +676,25 @@ class AsyncOperationMethods(AsyncMethods):
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
     ) -> CollectionSchema:
-        """Say what the documents of a collection have to be like.
+        """Set the schema of a collection.
 
-        When this is answered, every write is checked, whichever node takes it and whichever way it comes. What was
-        there before stays, and is looked at in the background. A schema replaces the one before.
+        After the response, every write is validated, on every node and route. Existing documents are kept and validated
+        in the background. The schema replaces any previous one.
 
         Args:
             collection: The name of the collection.
-            schema: A JSON Schema (2020-12). It refers only to its own parts, by pointer, `$id` or `$anchor`. A
-                `default` of an attribute is written where that is missing, at any depth. Patterns are those of
-                ECMA-262; `format` asserts nothing by default.
-            primary_key: The attributes that the key of a document is made of, so that none is there twice.
-            checks: Conditions in AQL by their names, in which NEW is the document: `{"positive": "NEW.price > 0"}`.
-            generated: What is made for attributes that are missing: `now`, the moment as text, or `uuid`, a new uuid.
+            schema: A JSON Schema (2020-12). References resolve only within it, by pointer, `$id` or `$anchor`. A
+                `default` fills a missing attribute at any depth. Patterns are ECMA-262; `format` is not enforced by
+                default.
+            primary_key: The attributes that form a document's key, and are therefore unique together.
+            checks: Named AQL check constraints, in which NEW is the document: `{"positive": "NEW.price > 0"}`.
+            generated: Generators for missing attributes: `now` for a timestamp string, or `uuid` for a new uuid.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
-            ModelMismatch: The collection exists with another model than the one in the URN or the request; `expected`
-                is the model it has.
+            ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
+                model.
         """
         return await self._run(
             call_operation(
@@ -728,7 +724,7 @@ class AsyncOperationMethods(AsyncMethods):
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
     ) -> str:
-        """Let the documents of a collection be as they like.
+        """Drop the schema of a collection.
 
         Documents stay as they are.
 
@@ -766,7 +762,7 @@ class AsyncOperationMethods(AsyncMethods):
     ) -> CollectionCount:
         """Count the entities of a collection.
 
-        Answers the sum and the count of each shard. The shards are asked at slightly different moments.
+        Returns the total and the count per shard. Shards are read at slightly different moments.
 
         Args:
             name: The name of the collection.
@@ -789,7 +785,7 @@ class AsyncOperationMethods(AsyncMethods):
     async def list_graphs(self, *, namespace: str | None = None, timeout: float | None = None) -> list[Graph]:
         """List the graphs of a namespace.
 
-        In the order of their names, page by page.
+        Paginated, ordered by name.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -812,8 +808,8 @@ class AsyncOperationMethods(AsyncMethods):
     ) -> Graph:
         """Create a graph.
 
-        Says which collections belong together, so that a query can name them as one: `GRAPH "network"`. Those that are
-        missing are created, of edges with model graph, others with model document.
+        Groups collections under one name for queries: `GRAPH "network"`. Missing edge collections are created with
+        model graph, and others with model document.
 
         Args:
             name: Its name.
@@ -823,8 +819,8 @@ class AsyncOperationMethods(AsyncMethods):
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             AlreadyExists: A graph of this name exists already in the namespace.
-            ModelMismatch: The collection exists with another model than the one in the URN or the request; `expected`
-                is the model it has.
+            ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
+                model.
         """
         return await self._run(
             call_operation(
@@ -874,20 +870,20 @@ class AsyncOperationMethods(AsyncMethods):
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
     ) -> SavedQuery:
-        """Save a query for later, or change one.
+        """Create or replace a saved query.
 
-        It is there for everybody who may read the namespace. Nothing checks or runs the text.
+        It is visible to all readers of the namespace. The query is neither validated nor run.
 
         Args:
             name: The name of the saved query.
             query: Its text.
-            title: What people call it. Without it, its name.
-            params: The values that its parameters begin with.
-            view: How its rows are shown. Without it, as a table.
+            title: Its display title. Default: its name.
+            params: The initial values of its bind parameters.
+            view: Its preferred view. Default: a table.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
-            Conflict: The namespace has as many saved queries as it may have.
+            Conflict: The namespace has reached its limit of saved queries.
         """
         return await self._run(
             call_operation(
@@ -942,7 +938,7 @@ class AsyncOperationMethods(AsyncMethods):
     async def get_graph(self, name: str, *, namespace: str | None = None, timeout: float | None = None) -> Graph:
         """Describe a graph.
 
-        Answers which collections it consists of.
+        Returns its collections.
 
         Args:
             name: The name of the graph.
@@ -971,7 +967,7 @@ class AsyncOperationMethods(AsyncMethods):
     ) -> str:
         """Drop a graph.
 
-        Its collections stay, with all that is in them.
+        Its collections and their data are kept.
 
         Args:
             name: The name of the graph.
@@ -1005,26 +1001,24 @@ class AsyncOperationMethods(AsyncMethods):
         namespace: str | None = None,
         timeout: float | None = None,
     ) -> list[str]:
-        """Find what can be reached from an entity.
+        """Find the entities reachable from an entity.
 
-        Follows edges from `start` and answers the entities that it meets, the nearest first, each once and without the
-        start. Edges may lead to entities that do not exist; those are left out, and what lies behind them is found.
+        Follows edges from `start` and returns each entity reached once, nearest first, excluding the start. Missing
+        entities are omitted, but the traversal continues through them.
 
         Args:
             start_node: The entity to begin at: its URN, or its collection and key as in `airports/JFK`.
-            max_depth: How many edges away an entity may be. Without it, 3.
-            edge_type: The collection of the edges to follow. Without it, all collections of model graph in the
-                namespace.
-            min_depth: How many edges away it must be. Without it, 1.
-            direction: How edges are followed. Without it, outbound.
-            limit: How many entities are answered at most. Without it, all; more than 100,000 are an error.
-            ids: Whether entities are answered by collection and key, as in `airports/JFK`, instead of by URN. Without
-                it, false.
+            max_depth: The maximum depth in edges. Default: 3.
+            edge_type: The collection of the edges to follow. Default: all collections of model graph in the namespace.
+            min_depth: The minimum depth in edges. Default: 1.
+            direction: How edges are followed. Default: outbound.
+            limit: The maximum number of entities. Default: all; more than 100,000 is an error.
+            ids: Whether to return ids such as `airports/JFK` instead of URNs. Default: false.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
-            QueryError: Somebody has stopped the query.
+            QueryError: The query was cancelled.
         """
         answer = await self._run(
             call_operation(
@@ -1062,24 +1056,23 @@ class AsyncOperationMethods(AsyncMethods):
     ) -> list[GraphPath]:
         """Find paths between two entities.
 
-        Answers the shortest path from `start` to `target`, or the `k` shortest, the best first; no path meets an entity
-        twice. With `weight` the best is the one whose edges have the least sum of that attribute. Paths through
-        entities that do not exist are left out.
+        Returns the shortest path from `start` to `target`, or the `k` shortest, best first; no path visits an entity
+        twice. With `weight`, paths are ranked by the sum of that edge attribute. Paths through missing entities are
+        omitted.
 
         Args:
             start: Where the paths begin: a URN, or a collection and a key as in `airports/JFK`.
             target: Where they end, likewise.
-            k: How many paths are answered at most. Without it, 1.
-            weight: The attribute of edges whose sum is to be least; an edge without it weighs 1. Without it, the fewest
-                edges are best.
-            edge_type: The collection of the edges to follow. Without it, all collections of model graph in the
-                namespace.
-            direction: How edges are followed. Without it, outbound.
+            k: The maximum number of paths. Default: 1.
+            weight: The edge attribute whose sum is minimized; an edge without it weighs 1. By default the number of
+                edges is minimized.
+            edge_type: The collection of the edges to follow. Default: all collections of model graph in the namespace.
+            direction: How edges are followed. Default: outbound.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
-            QueryError: Somebody has stopped the query.
+            QueryError: The query was cancelled.
         """
         answer = await self._run(
             call_operation(
@@ -1118,34 +1111,34 @@ class AsyncOperationMethods(AsyncMethods):
         namespace: str | None = None,
         timeout: float | None = None,
     ) -> list[VectorMatch]:
-        """Find the entities whose vectors are nearest to one.
+        """Find the nearest neighbors of a vector.
 
-        Compares the vector in an attribute of each document with `embedding`, and answers the nearest that meet
-        `filter`, as many as there are up to `k`. What was written before is found; entities without a vector of this
-        length are not. Among very many vectors a few of the nearest may be missed: see `recall`. If there are
-        documents, but none has a vector of this length in `attribute`, the answer is `invalid_body`.
+        Returns up to `k` documents that match `filter` and whose vectors are nearest to `embedding`. The search sees
+        every earlier write, and skips entities without a vector of this dimension. In large collections it is
+        approximate: see `recall`. If documents exist but none has a vector of this dimension in `attribute`, it fails
+        with `invalid_body`.
 
         Args:
             embedding: The vector.
-            top_k: How many are answered at most. Without it, 10.
-            metadata_filter: What the documents must have: values by names or paths (`address.city`), or objects of
-                comparisons: `{"year": {"$gte": 2020}}` with `$eq`, `$ne`, `$gt`, `$gte`, `$lt`, `$lte`, `$in` and
-                `$nin`. Ranges match only values of the bound's type. `$and` and `$or` join arrays of filters, `$not`
-                negates a filter or comparisons. At most 256 comparisons, nested 16 deep.
-            collection: Where to look. Without it, in all collections of model vector.
-            attribute: The attribute that has the vectors. Without it, `embedding`.
-            metric: How two vectors are compared. Without it, cosine.
-            recall: Which part of the nearest has to be found on average: with 1 all of them. Without it, 0.95. Up to
-                some ten thousand vectors all are found in any case.
-            text: Words to look for as well. The nearest and the best by BM25 are then merged by their ranks: the score
-                is the sum of 1 / (60 + rank) over both lists.
-            text_attribute: The attribute that has the texts. Without it, `text`.
-            analyzer: What makes words of texts, such as `text_de`. Without it, `text_en`.
+            top_k: The maximum number of results. Default: 10.
+            metadata_filter: A metadata filter: values by name or path (`address.city`), or comparisons such as
+                `{"year": {"$gte": 2020}}` with `$eq`, `$ne`, `$gt`, `$gte`, `$lt`, `$lte`, `$in` and `$nin`. Ranges
+                match only values of the bound's type. `$and` and `$or` combine arrays of filters; `$not` negates a
+                filter or comparisons. At most 256 comparisons, nested 16 deep.
+            collection: The collection to search. Default: all collections of model vector.
+            attribute: The attribute that has the vectors. Default: `embedding`.
+            metric: The similarity metric. Default: cosine.
+            recall: The target mean recall; 1 is exact. Default: 0.95. Up to some tens of thousands of vectors, the
+                search is always exact.
+            text: A full-text query for hybrid search. Vector and BM25 results are merged by reciprocal rank fusion: the
+                score is the sum of 1 / (60 + rank) over both lists.
+            text_attribute: The attribute for the full-text search. Default: `text`.
+            analyzer: The full-text analyzer, such as `text_de`. Default: `text_en`.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
-            QueryError: Somebody has stopped the query.
+            QueryError: The query was cancelled.
         """
         answer = await self._run(
             call_operation(
@@ -1186,30 +1179,30 @@ class AsyncOperationMethods(AsyncMethods):
         namespace: str | None = None,
         timeout: float | None = None,
     ) -> int:
-        """Keep what points come to by windows of time, in another collection.
+        """Downsample points into another collection.
 
-        Appends one point for each series and window to `into`, which is made where it may be. Only whole windows are
-        taken, so repeating it changes nothing but the windows that have got more points since. If it fails, some of the
-        points may be written. A window that begins before the retention of `collection` does not replace what `into`
-        has of it.
+        Appends one point per series and window to `into`, which is created if automatic creation is enabled. Only whole
+        windows are computed, so repeating the request changes only windows that have gained points. After a failure,
+        some points may have been written. A window that starts before the retention of `collection` does not overwrite
+        a value in `into`.
 
         Args:
             collection: A collection of model timeseries.
-            into: Another one, in the same namespace.
-            every: How long windows are: `5m`, `1h`, `1d`.
-            aggregates: What is kept of each field in each window: `avg`, `min`, `max`, `sum`, `count`, `first`, `last`,
-                `stddev`, or a percentile like `p99`. `usage` becomes `usage_avg`.
-            start: A time in the first window: milliseconds, a text as ISO 8601 has it, or one like `-1h`. Without it,
-                from the first point on.
-            end: A time in the window behind the last, likewise. Without it, up to the last point.
-            by: The tags by which series are taken together. Without it, each stays alone.
-            zone: The time zone by whose clock windows begin. Without it, UTC.
+            into: The target collection, a different one in the same namespace.
+            every: The window length: `5m`, `1h`, `1d`.
+            aggregates: The aggregates to store per field and window: `avg`, `min`, `max`, `sum`, `count`, `first`,
+                `last`, `stddev`, or a percentile like `p99`. `usage` becomes `usage_avg`.
+            start: A time in the first window: milliseconds, an ISO 8601 string, or a relative time such as `-1h`.
+                Default: the first point.
+            end: A time in the window after the last, in the same forms. By default all later points are included.
+            by: The tags to group series by. Default: no grouping.
+            zone: The time zone that windows align to. Default: UTC.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
-            ModelMismatch: The collection exists with another model than the one in the URN or the request; `expected`
-                is the model it has.
+            ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
+                model.
         """
         answer = await self._run(
             call_operation(
@@ -1249,37 +1242,36 @@ class AsyncOperationMethods(AsyncMethods):
         namespace: str | None = None,
         timeout: float | None = None,
     ) -> list[SeriesFound]:
-        """Read points of time series, or what they come to by windows of time.
+        """Read raw or aggregated time-series points.
 
-        Answers the points of all series that have `tags`, as they are, or with `aggregates` one point for each window
-        of `every`. What was written before is found.
+        Returns the points of all series that match `tags`, raw or with `aggregates` per window of `every`. The query
+        sees every earlier write.
 
         Args:
             *names: The collection, or its namespace and the collection.
             collection: A collection of model timeseries.
-            tags: What the series must have: by the name of each tag a text, or an array of texts of which it is one.
-                Without it, all.
-            start: The first time: a number, a text as ISO 8601 has it, or one like `-1h`, for an hour ago. Without it,
-                from the first point on.
-            end: The time behind the last, likewise. Without it, up to the last point.
-            fields: The fields that are wanted. Without it, all.
-            every: How long windows are: `30s`, `5m`, `1h`, `1d`, `1w`, `1mo`, `1y`. Without it, one window for the
-                whole time.
-            aggregates: What is answered of each field in each window: `avg`, `min`, `max`, `sum`, `count`, `first`,
-                `last`, `stddev`, `rate`, `increase`, `delta`, or a percentile like `p99`. The answer has `usage_avg` of
-                `usage`. Without it, the points as they are.
-            fill: What windows without points have: `null`, `previous`, `linear` or a number; `previous` and `linear`
-                look beyond `from` and `to`. Without it, they are left out.
-            by: The tags by which series are taken together; an empty one makes one series of all. Without it, each
-                stays alone.
-            zone: The time zone by whose clock windows begin, such as `Europe/Berlin`. Without it, UTC.
-            unit: What a number stands for that is a time, here and in the answer. Without it, ms.
+            tags: The tags that series must have, each with a string or an array of allowed strings. Default: all
+                series.
+            start: The inclusive start: a number, an ISO 8601 string, or a relative time such as `-1h`. Default: the
+                first point.
+            end: The exclusive end, in the same forms. By default all later points are included.
+            fields: The fields to return. Default: all.
+            every: The window length: `30s`, `5m`, `1h`, `1d`, `1w`, `1mo`, `1y`. Default: one window for the whole
+                range.
+            aggregates: The aggregates per field and window: `avg`, `min`, `max`, `sum`, `count`, `first`, `last`,
+                `stddev`, `rate`, `increase`, `delta`, or a percentile like `p99`. `usage` becomes `usage_avg`. Default:
+                raw points.
+            fill: The value of empty windows: `null`, `previous`, `linear` or a number; `previous` and `linear` look
+                beyond `from` and `to`. By default empty windows are omitted.
+            by: The tags to group series by; an empty array merges all series. Default: no grouping.
+            zone: The time zone that windows align to, such as `Europe/Berlin`. Default: UTC.
+            unit: The unit of numeric times in request and response. Default: ms.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
-            ModelMismatch: The collection exists with another model than the one in the URN or the request; `expected`
-                is the model it has.
+            ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
+                model.
         """
         namespace, collection = resolve_collection_arguments(names, namespace, collection)
         answer = await self._run(
@@ -1307,17 +1299,17 @@ class AsyncOperationMethods(AsyncMethods):
         return decode_series(answer.series)
 
     async def running_queries(self, *, timeout: float | None = None) -> QueryList:
-        """List the queries that run now.
+        """List the running queries.
 
-        Those of all nodes that answer; `missing` names the others.
+        Covers all responding nodes; `missing` lists the others.
         """
         return await self._run(call_operation(self._core, "queryRunning", QueryList, timeout))
 
     async def stop_query(self, query_id: str, *, timeout: float | None = None) -> QueryStopped:
         """Stop a query.
 
-        Whoever waits for it is answered query_stopped. `stopped` is false if there was no such query any more. A caller
-        that gave its query an id of its own can stop it before it has answered.
+        The query's caller gets query_stopped. `stopped` is false if the query was not running. A caller that supplied
+        its own query id can stop the query before its first response.
 
         Args:
             query_id: The id of the query.
@@ -1333,17 +1325,17 @@ class AsyncOperationMethods(AsyncMethods):
         )
 
     async def slow_queries(self, *, timeout: float | None = None) -> QueryList:
-        """List the slowest queries of late.
+        """List recent slow queries.
 
-        Of each node that answers those that took longer than `query.slow_s`, the latest first; `missing` names the
-        nodes that did not answer. Each is in the log of its node, too.
+        Queries that took longer than `query.slow_s`, latest first, from all responding nodes; `missing` lists the
+        others. Each is also in its node's log.
         """
         return await self._run(call_operation(self._core, "querySlow", QueryList, timeout))
 
     async def query_language(self, *, timeout: float | None = None) -> QueryLanguage:
-        """Ask for the words of the language.
+        """Describe the query language.
 
-        What an editor needs to highlight, complete and explain, as this server understands it.
+        The data that an editor needs for highlighting, completion and help, for this server's version of AQL.
         """
         return await self._run(call_operation(self._core, "queryLanguage", QueryLanguage, timeout))
 
@@ -1360,24 +1352,24 @@ class AsyncOperationMethods(AsyncMethods):
         namespace: str | None = None,
         timeout: float | None = None,
     ) -> FileExport:
-        """Get an address at which the rows of a query are a file.
+        """Create a download URL for a query's rows.
 
-        The query begins at once, and what is wrong with it up to its first rows is answered here. One that writes is
-        refused. The address is good for one download from the node that answered, which has to begin within a minute.
+        The query starts at once, and errors before its first rows are returned here. Queries that write are rejected.
+        The URL is valid for one download from the responding node, which must start within a minute.
 
         Args:
-            query: The text in AQL.
+            query: The AQL query.
             params: The values of its parameters.
-            format: The format of the file. Without it, ndjson.
-            file_name: What a browser calls the file. Without it, `export` and the format.
-            separator: What stands between the cells of CSV: a comma, a semicolon, a bar or a tab. Without it, a comma.
-            decimal: The decimal mark in CSV. Without it, a point.
-            memory_limit: How many bytes of memory the query may take.
+            format: The format of the file. Default: ndjson.
+            file_name: The download's file name. Default: `export`, with the format as extension.
+            separator: The CSV separator: a comma, semicolon, bar or tab. Default: a comma.
+            decimal: The decimal mark in CSV. Default: a point.
+            memory_limit: The query's memory limit in bytes.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
-            QueryError: Somebody has stopped the query.
+            QueryError: The query was cancelled.
         """
         return await self._run(
             call_operation(
@@ -1399,16 +1391,16 @@ class AsyncOperationMethods(AsyncMethods):
         )
 
     async def create_import(self, file_name: str, size: int, *, timeout: float | None = None) -> FileImport:
-        """Announce a file that is to be imported.
+        """Create a file import.
 
-        The answer says in which parts to send it.
+        The response gives the size and number of the parts to upload.
 
         Args:
-            file_name: What the file is called.
-            size: How many bytes it has. An empty file is refused.
+            file_name: The file's name.
+            size: Its size in bytes. An empty file is rejected.
 
         Raises:
-            Conflict: The node does not take this file.
+            Conflict: The node cannot accept this file.
         """
         return await self._run(
             call_operation(
@@ -1417,17 +1409,16 @@ class AsyncOperationMethods(AsyncMethods):
         )
 
     async def get_import(self, import_id: str, *, max_wait_ms: int = 0, timeout: float | None = None) -> FileImport:
-        """Tell how far an import is.
+        """Get the status of an import.
 
-        With its preview, its questions or what became of its rows, as its state has them.
+        Includes its preview, questions or progress, depending on its state.
 
         Args:
             import_id: The id of the import, as received.
-            max_wait_ms: While it is `reading` or `loading`, how many milliseconds to wait for the end of that before
-                answering.
+            max_wait_ms: How many milliseconds to wait for a `reading` or `loading` import to finish.
 
         Raises:
-            NotFound: There is no import of this id (any more).
+            NotFound: The import does not exist or has expired.
         """
         return await self._run(
             call_operation(
@@ -1443,13 +1434,13 @@ class AsyncOperationMethods(AsyncMethods):
     async def delete_import(self, import_id: str, *, timeout: float | None = None) -> FileImport:
         """Delete an import and its file.
 
-        What it does is cancelled. Rows that are stored stay.
+        Cancels any work in progress. Stored rows are kept.
 
         Args:
             import_id: The id of the import, as received.
 
         Raises:
-            NotFound: There is no import of this id (any more).
+            NotFound: The import does not exist or has expired.
         """
         return await self._run(
             call_operation(
@@ -1464,19 +1455,18 @@ class AsyncOperationMethods(AsyncMethods):
     async def send_import_part(
         self, import_id: str, part: int, data: str, *, timeout: float | None = None
     ) -> FileImport:
-        """Send a part of the file of an import.
+        """Upload a part of an import's file.
 
-        Parts may be sent in any order, at the same time, and again. Once all are there, the file does not change any
-        more.
+        Parts may be sent in any order, concurrently and repeatedly. Once complete, the file is immutable.
 
         Args:
             import_id: The id of the import, as received.
             part: Which part it is, from 0.
-            data: Its bytes in base64: as many as the import says, in the last part the rest.
+            data: Its bytes in base64: the import's part size, or the remainder for the last part.
 
         Raises:
-            NotFound: There is no import of this id (any more).
-            Conflict: The import is not in a state in which this can be done. The node does not take this file.
+            NotFound: The import does not exist or has expired.
+            Conflict: The import's state does not allow this operation. The node cannot accept this file.
         """
         return await self._run(
             call_operation(
@@ -1513,38 +1503,37 @@ class AsyncOperationMethods(AsyncMethods):
         records: str | None = None,
         timeout: float | None = None,
     ) -> FileImport:
-        """Begin to find out what the file of an import becomes.
+        """Start previewing an import.
 
-        All of the file is read, and nothing is written. The import is `reading`, and then `previewed`, `unclear` or
-        `failed`. A preview with other options takes the place of one that is under way.
+        Reads the whole file and writes nothing. The import is `reading`, then `previewed`, `unclear` or `failed`. A
+        preview with different options replaces one in progress.
 
         Args:
             import_id: The id of the import, as received.
-            key: The columns that name each document. Without them its `_key` or `_id` does, else a uuid made from the
-                row.
-            edge_from: To make edges, the column with their beginnings; `airports/origin` says that it has keys of
-                airports.
-            edge_to: The column with the ends of edges, likewise. The two go together.
-            on_duplicate: What happens if another document has the key. Without it, the row is rejected.
-            table: Whether a new collection takes only rows with these columns, and of their types.
-            model: The model of a new collection. Without it, graph for edges, timeseries for points, relational for a
+            key: The columns that form each document's key. Default: its `_key` or `_id`, or else a uuid derived from
+                the row.
+            edge_from: To create edges, the source column; `airports/origin` means that it holds keys of airports.
+            edge_to: The target column of edges, in the same form. Both must be given.
+            on_duplicate: How to handle an existing key. By default the row is rejected.
+            table: Whether a new collection gets a schema with these columns and types.
+            model: The model of a new collection. Default: graph for edges, timeseries for points, relational for a
                 table, else document.
-            reject_faulty: Whether rows that do not fit the table are rejected without a question.
-            format: What the file is, if neither name nor content tell.
-            encoding: How its text is written, such as cp1250 or shift_jis.
-            separator: What stands between cells; the word tab for a tab.
-            header: The row with the names of the columns, from 1; 0 if there is none.
-            last_row: The row below which all is left out.
+            reject_faulty: Whether to reject malformed rows without asking.
+            format: The file format, if name and content are ambiguous.
+            encoding: The text encoding, such as cp1250 or shift_jis.
+            separator: The cell separator; the word tab for a tab.
+            header: The header row, from 1; 0 if there is none.
+            last_row: The last row to import.
             decimal: The decimal mark, a point or a comma.
-            dates: How 1/2/2024 is meant: `day-first`, `month-first` or `year-first`.
-            types: What columns are, by their names: text, number, fraction, boolean, date or json.
-            nulls: What stands for no value, beside empty cells.
+            dates: The order in dates such as 1/2/2024: `day-first`, `month-first` or `year-first`.
+            types: Column types by name: text, number, fraction, boolean, date or json.
+            nulls: Null markers, besides empty cells.
             sheet: The sheet of a workbook.
             records: The member of a JSON object that has the records.
 
         Raises:
-            NotFound: There is no import of this id (any more).
-            Conflict: The import is not in a state in which this can be done.
+            NotFound: The import does not exist or has expired.
+            Conflict: The import's state does not allow this operation.
         """
         return await self._run(
             call_operation(
@@ -1608,39 +1597,38 @@ class AsyncOperationMethods(AsyncMethods):
         namespace: str | None = None,
         timeout: float | None = None,
     ) -> FileImport:
-        """Begin to store the rows of the file of an import.
+        """Start loading the rows of an import.
 
-        The import is `loading`, and then `done`, `unclear` (nothing was written) or `failed`. It is no transaction. The
-        same request again changes nothing while it is `loading` or `done`; after a failure it stores what is missing.
+        The import is `loading`, then `done`, `unclear` (nothing was written) or `failed`. It is not a transaction.
+        Repeating the request has no effect while it is `loading` or `done`; after a failure it stores the missing rows.
 
         Args:
             import_id: The id of the import, as received.
-            collection: Where to; it is made if there is none.
-            key: The columns that name each document. Without them its `_key` or `_id` does, else a uuid made from the
-                row.
-            edge_from: To make edges, the column with their beginnings; `airports/origin` says that it has keys of
-                airports.
-            edge_to: The column with the ends of edges, likewise. The two go together.
-            on_duplicate: What happens if another document has the key. Without it, the row is rejected.
-            table: Whether a new collection takes only rows with these columns, and of their types.
-            model: The model of a new collection. Without it, graph for edges, timeseries for points, relational for a
+            collection: The target collection; it is created if missing.
+            key: The columns that form each document's key. Default: its `_key` or `_id`, or else a uuid derived from
+                the row.
+            edge_from: To create edges, the source column; `airports/origin` means that it holds keys of airports.
+            edge_to: The target column of edges, in the same form. Both must be given.
+            on_duplicate: How to handle an existing key. By default the row is rejected.
+            table: Whether a new collection gets a schema with these columns and types.
+            model: The model of a new collection. Default: graph for edges, timeseries for points, relational for a
                 table, else document.
-            reject_faulty: Whether rows that do not fit the table are rejected without a question.
-            format: What the file is, if neither name nor content tell.
-            encoding: How its text is written, such as cp1250 or shift_jis.
-            separator: What stands between cells; the word tab for a tab.
-            header: The row with the names of the columns, from 1; 0 if there is none.
-            last_row: The row below which all is left out.
+            reject_faulty: Whether to reject malformed rows without asking.
+            format: The file format, if name and content are ambiguous.
+            encoding: The text encoding, such as cp1250 or shift_jis.
+            separator: The cell separator; the word tab for a tab.
+            header: The header row, from 1; 0 if there is none.
+            last_row: The last row to import.
             decimal: The decimal mark, a point or a comma.
-            dates: How 1/2/2024 is meant: `day-first`, `month-first` or `year-first`.
-            types: What columns are, by their names: text, number, fraction, boolean, date or json.
-            nulls: What stands for no value, beside empty cells.
+            dates: The order in dates such as 1/2/2024: `day-first`, `month-first` or `year-first`.
+            types: Column types by name: text, number, fraction, boolean, date or json.
+            nulls: Null markers, besides empty cells.
             sheet: The sheet of a workbook.
             records: The member of a JSON object that has the records.
 
         Raises:
-            NotFound: There is no import of this id (any more).
-            Conflict: The import is not in a state in which this can be done.
+            NotFound: The import does not exist or has expired.
+            Conflict: The import's state does not allow this operation.
         """
         return await self._run(
             call_operation(
@@ -1681,15 +1669,15 @@ class AsyncOperationMethods(AsyncMethods):
         )
 
     async def cancel_import(self, import_id: str, *, timeout: float | None = None) -> FileImport:
-        """Stop what an import does.
+        """Cancel an import's work in progress.
 
-        Rows that are stored stay, which may be a few thousand more than are counted. The file stays, too.
+        The file and the stored rows are kept; there may be a few thousand more rows than were counted.
 
         Args:
             import_id: The id of the import, as received.
 
         Raises:
-            NotFound: There is no import of this id (any more).
+            NotFound: The import does not exist or has expired.
         """
         return await self._run(
             call_operation(
@@ -1702,15 +1690,15 @@ class AsyncOperationMethods(AsyncMethods):
         )
 
     async def list_import_rejects(self, import_id: str, *, timeout: float | None = None) -> list[RejectedRow]:
-        """List the rows that an import has not stored.
+        """List the rejected rows of an import.
 
-        Those of its latest start or, after a preview, the faulty ones; the first 100,000, or 32 MiB of them.
+        The rows rejected by the latest load, or found invalid by a preview; at most 100,000 rows or 32 MiB.
 
         Args:
             import_id: The id of the import, as received.
 
         Raises:
-            NotFound: There is no import of this id (any more).
+            NotFound: The import does not exist or has expired.
         """
         return await self._run(
             fetch_all_pages(
@@ -1723,21 +1711,21 @@ class AsyncOperationMethods(AsyncMethods):
         )
 
     async def version(self, *, timeout: float | None = None) -> VersionInfo:
-        """Ask what the server is and can do.
+        """Get the server's version and features.
 
-        The version of the server, of this API, and the features it has. An SDK asks for a feature, never for a version.
-        `consistency`: reads other than strong ones are answered by followers too; `sessions`: Themis-Session is
-        answered and kept; `cluster`: the operations on nodes, shards and join tokens are there; `query`: so is AQL;
-        `names`: entities may be called by names, which waits until all nodes of a cluster have been upgraded.
+        Returns the server version, API version and features. SDKs should test for features, never for versions.
+        `consistency`: followers serve bounded and eventual reads; `sessions`: Themis-Session is supported; `cluster`:
+        node, shard and join token operations; `query`: AQL; `names`: named keys, enabled once all nodes of a cluster
+        are upgraded.
         """
         return await self._run(call_operation(self._core, "getVersion", VersionInfo, timeout))
 
     async def admin_topology(self, *, timeout: float | None = None) -> AdminTopology:
-        """Read the shards as an operator sees them.
+        """List the shards for administration.
 
-        For each shard its primary, its replicas, its health, its share of the ring and how many keys it has. The answer
-        is an object with the list in it, so that members can be added. Nodes that are down are named in `unreachable`;
-        where nobody could count the keys of a shard, `key_count_known` is false.
+        Returns each shard's primary, replicas, health, token ranges and key count. The list is wrapped in an object so
+        that members can be added. `unreachable` lists the nodes that are down; `key_count_known` is false if a shard's
+        keys could not be counted.
         """
         return await self._run(call_operation(self._core, "adminTopology", AdminTopology, timeout))
 
@@ -1749,16 +1737,16 @@ class AsyncOperationMethods(AsyncMethods):
         nodes: str | None = None,
         timeout: float | None = None,
     ) -> AdminMetrics:
-        """Read the figures of this node for a dashboard.
+        """Get a node's metrics for a dashboard.
 
-        The last minutes as short series, and totals since the start, of one node: the one that answers, or the one that
-        `node_id` names, which is then asked. For monitoring use /metrics.
+        Returns short series for the last minutes and totals since startup, for the responding node or the one in
+        `node_id`. For monitoring use /metrics.
 
         Args:
-            node_id: The node whose figures are wanted. Without it, the one that answers.
-            span: Adds `history`, of so many minutes, hours or days (`15m`, `6h`, `7d`). No more than seven days are
-                kept.
-            nodes: With `all`, `history` is that of all nodes; of 15 minutes, unless `span` says otherwise.
+            node_id: The node to report on. Default: the responding node.
+            span: Adds `history` for this many minutes, hours or days (`15m`, `6h`, `7d`). At most seven days are
+                retained.
+            nodes: With `all`, `history` covers all nodes, for `span` or else 15 minutes.
 
         Raises:
             NotFound: The cluster has no node of this id.
@@ -1778,40 +1766,40 @@ class AsyncOperationMethods(AsyncMethods):
         )
 
     async def admin_history(self, *, minutes: int = 15, timeout: float | None = None) -> AdminHistory:
-        """Read what all nodes have done in the last minutes, hours or days.
+        """Get the metrics history of all nodes.
 
-        For charts without Prometheus. Each node keeps its own figures, every 5 seconds for 15 minutes, every minute for
-        6 hours and every 10 minutes for 7 days, also over a restart. The node that answers collects those of the
-        others; who does not answer soon is in `missing`.
+        For charts without Prometheus. Each node retains its own metrics across restarts: every 5 seconds for 15
+        minutes, every minute for 6 hours and every 10 minutes for 7 days. The responding node collects the others';
+        `missing` lists those that do not respond in time.
 
         Args:
-            minutes: How far to look back. The rows are the finest that reach so far.
+            minutes: How far to look back. The finest resolution that covers the span is used.
         """
         return await self._run(
             call_operation(self._core, "adminHistory", AdminHistory, timeout, query={"minutes": minutes})
         )
 
     async def admin_status(self, *, timeout: float | None = None) -> ClusterStatus:
-        """Read how the cluster is.
+        """Get the cluster status.
 
-        One look at everything: how many nodes and shards there are and are well, whether the metadata can be changed,
-        and in `findings` what an operator should look at, the gravest first. An empty list means that all is well.
+        A summary of node and shard health and metadata availability. `findings` lists problems, most severe first, and
+        is empty if there are none.
         """
         return await self._run(call_operation(self._core, "adminStatus", ClusterStatus, timeout))
 
     async def admin_nodes(self, *, timeout: float | None = None) -> ClusterNodeList:
         """List the nodes.
 
-        Each node with its place, its health as the cluster sees it, how many replicas it holds and leads, and its disk.
-        All nodes are asked at once; one that does not answer has `reachable: false` and keeps what it last reported.
+        Returns each node's location, health, replica and leader counts, and disk. All nodes are queried concurrently;
+        one that does not respond has `reachable: false` and its last reported values.
         """
         return await self._run(call_operation(self._core, "adminNodes", ClusterNodeList, timeout))
 
     async def admin_node(self, node_id: str, *, timeout: float | None = None) -> ClusterNodeDetail:
         """Describe a node.
 
-        What `admin_nodes` says of the node, and what the node says of itself: its uptime, its connections to the others
-        and each of its replicas. Of a node that does not answer, only the former.
+        Returns the node's `admin_nodes` entry and, if it responds, its own report: uptime, peer connections and
+        replicas.
 
         Args:
             node_id: The id of the node.
@@ -1830,10 +1818,10 @@ class AsyncOperationMethods(AsyncMethods):
     ) -> NodeRemoved:
         """Remove a node from the cluster.
 
-        The node is taken out of the topology and refused by all others from then on, for good: to come back, it must
-        join anew with an empty data directory. Without `force=true` only a drained node is removed. With it, its
-        replicas are given up and made anew elsewhere. Use it for a node that will never come back. A node that has the
-        only voter of a shard is not removed even so. Repeating it answers node_not_found.
+        Removes the node from the topology permanently: the others reject it, and it can rejoin only with an empty data
+        directory. Without `force=true` the node must be drained. With it, its replicas are abandoned and rebuilt
+        elsewhere; use that for a permanently lost node. A node with a shard's only voter is never removed. Repeating
+        the request returns node_not_found.
 
         Args:
             node_id: The id of the node.
@@ -1841,8 +1829,8 @@ class AsyncOperationMethods(AsyncMethods):
 
         Raises:
             NotFound: The cluster has no node of this id.
-            Conflict: The node cannot be drained or removed, for it holds what no other node would have; `detail` says
-                what. Nothing was changed.
+            Conflict: The node cannot be drained or removed because it holds data that no other node would have;
+                `detail` says which. Nothing was changed.
         """
         return await self._run(
             call_operation(
@@ -1856,19 +1844,19 @@ class AsyncOperationMethods(AsyncMethods):
         )
 
     async def admin_drain_node(self, node_id: str, *, timeout: float | None = None) -> NodeChanged:
-        """Move everything off a node.
+        """Drain a node.
 
-        The node becomes `leaving`: it gives up its leaders, its replicas are made anew on other nodes, one at a time
-        for each shard, and then taken from it. It serves meanwhile. The answer comes at once; the node is drained when
-        `replicas` of `admin_node` are all 0. Repeating it does nothing more.
+        The node becomes `leaving`: it transfers its leaderships, and its replicas are rebuilt on other nodes, one at a
+        time per shard, and then removed. It keeps serving meanwhile. The request is idempotent and returns at once; the
+        node is drained when all `replicas` counts of `admin_node` are 0.
 
         Args:
             node_id: The id of the node.
 
         Raises:
             NotFound: The cluster has no node of this id.
-            Conflict: The node cannot be drained or removed, for it holds what no other node would have; `detail` says
-                what. Nothing was changed.
+            Conflict: The node cannot be drained or removed because it holds data that no other node would have;
+                `detail` says which. Nothing was changed.
         """
         return await self._run(
             call_operation(
@@ -1877,10 +1865,10 @@ class AsyncOperationMethods(AsyncMethods):
         )
 
     async def admin_undrain_node(self, node_id: str, *, timeout: float | None = None) -> NodeChanged:
-        """Let a node that is leaving stay.
+        """Cancel the draining of a node.
 
-        The node is `up` again and keeps what it still has; what has moved away comes back as balance asks for it.
-        Repeating it does nothing more.
+        The node is `up` again and keeps its remaining replicas; rebalancing may move others back. The request is
+        idempotent.
 
         Args:
             node_id: The id of the node.
@@ -1897,20 +1885,19 @@ class AsyncOperationMethods(AsyncMethods):
     async def admin_shards(self, *, timeout: float | None = None) -> ClusterShardList:
         """List the shards with their replicas.
 
-        Each shard with its leader, and each of its replicas with how far it is. Only a leader knows how far the others
-        are: where none answered, `match` and `lag_entries` are missing, and the nodes that did not answer are named.
+        Returns each shard's leader and the progress of its replicas. Only the leader knows that progress: if it does
+        not respond, `match` and `lag_entries` are missing. Unresponsive nodes are listed.
         """
         return await self._run(call_operation(self._core, "adminShards", ClusterShardList, timeout))
 
     async def admin_shard(self, shard_id: str, *, timeout: float | None = None) -> ClusterShard:
         """Describe a shard.
 
-        What `admin_shards` says of it; only the nodes that hold a replica are asked. After a change of replicas it is
-        complete when `settled` is true.
+        Returns the shard's `admin_shards` entry, querying only the nodes with a replica. A replica change is complete
+        when `settled` is true.
 
         Args:
-            shard_id: The id of the shard. `metadata` stands for the Raft group that keeps the metadata, where it is
-                embedded.
+            shard_id: The id of the shard. `metadata` is the Raft group of embedded metadata.
 
         Raises:
             NotFound: The topology has no shard of this id.
@@ -1924,21 +1911,20 @@ class AsyncOperationMethods(AsyncMethods):
     async def admin_transfer_leader(
         self, shard_id: str, target: str | None = None, *, timeout: float | None = None
     ) -> LeaderTransferred:
-        """Move the leader of a shard.
+        """Transfer the leadership of a shard.
 
-        To the node that `target` names, or to the voter that is furthest if it is left out. The leader brings it up to
-        date, then lets it be elected; writes wait for a moment, none fails. Answered when the new leader leads. If it
-        leads already, nothing is done. The cluster balances leaders by itself and may move this one again.
+        Transfers it to `target`, or by default to the most current voter. The leader brings that node up to date and
+        triggers its election; writes pause briefly and none fails. Returns once the target leads, at once if it already
+        does. Automatic balancing may move the leader again.
 
         Args:
-            shard_id: The id of the shard. `metadata` stands for the Raft group that keeps the metadata, where it is
-                embedded.
-            target: The node that is to lead. Without it, the voter that is furthest.
+            shard_id: The id of the shard. `metadata` is the Raft group of embedded metadata.
+            target: The new leader. Default: the most current voter.
 
         Raises:
             NotFound: The cluster has no node of this id. The topology has no shard of this id.
-            Conflict: The leader cannot be moved to this node, or did not move in time; `detail` says why. It is where
-                it was, or where the shard has since put it.
+            Conflict: Leadership cannot be transferred to this node, or the transfer timed out; `detail` says why. The
+                leader is unchanged unless the shard has since elected another.
         """
         return await self._run(
             call_operation(
@@ -1962,22 +1948,21 @@ class AsyncOperationMethods(AsyncMethods):
     ) -> ShardChanged:
         """Move a replica of a shard to another node.
 
-        The topology names the new place at once; then the shard makes it real: a learner catches up on `target`, both
-        change places in one step (joint consensus), and the replica on `source` is removed. Without `target` the
-        cluster chooses the place. Complete when `settled` of `admin_shard` is true. Where `target` has the replica
-        already in place of `source`, nothing is done. Refused while the shard has no leader, unless `force` is true.
+        The topology records the new placement at once, and the shard then applies it: a learner catches up on `target`,
+        the two swap roles in one step (joint consensus), and the replica on `source` is removed. Without `target` the
+        cluster chooses a node. The move is complete when `settled` of `admin_shard` is true. It has no effect if
+        `target` has already replaced `source`, and is rejected for a leaderless shard unless `force` is true.
 
         Args:
-            shard_id: The id of the shard. `metadata` stands for the Raft group that keeps the metadata, where it is
-                embedded.
+            shard_id: The id of the shard. `metadata` is the Raft group of embedded metadata.
             source: The node that holds the replica now.
-            target: The node that is to hold it. Without it the cluster chooses.
-            force: Also where the shard has no leader, which could copy what `source` has; false without it. For a node
-                that is destroyed: what only it has is lost when it is removed.
+            target: The target node. By default the cluster chooses.
+            force: Proceed even if the shard has no leader to copy the data; false by default. Only for a destroyed
+                node: data that only it has is lost when it is removed.
 
         Raises:
             NotFound: The cluster has no node of this id. The topology has no shard of this id.
-            Conflict: A replica cannot be placed as the request wants; `detail` says why. Nothing was changed.
+            Conflict: The requested replica placement is not possible; `detail` says why. Nothing was changed.
         """
         return await self._run(
             call_operation(
@@ -1995,14 +1980,14 @@ class AsyncOperationMethods(AsyncMethods):
         )
 
     async def admin_set_replicas(self, replicas: int, *, timeout: float | None = None) -> ReplicasSet:
-        """Set how many replicas each shard shall have.
+        """Set the replication factor.
 
-        The cluster adds or removes replicas until each shard has so many that vote, as far as there are nodes. An odd
-        number is best: four replicas survive no more losses than three. Answered at once; `unsettled` of `admin_status`
-        names the shards still on their way.
+        The cluster adds or removes replicas until each shard has this many voters, limited by the number of nodes.
+        Prefer odd numbers: four replicas tolerate no more failures than three. Returns at once; `unsettled` of
+        `admin_status` lists the shards still changing.
 
         Args:
-            replicas: How many voting replicas each shard shall have.
+            replicas: The desired number of voters per shard.
         """
         return await self._run(
             call_operation(self._core, "adminSetReplicas", ReplicasSet, timeout, body=ReplicasTarget(replicas=replicas))
@@ -2011,8 +1996,7 @@ class AsyncOperationMethods(AsyncMethods):
     async def admin_join_tokens(self, *, timeout: float | None = None) -> list[JoinToken]:
         """List the join tokens.
 
-        Those that have neither expired nor been revoked, by the time they were made. The tokens themselves are not
-        kept.
+        Lists the valid tokens by creation time. Their secrets are not stored.
         """
         answer = await self._run(call_operation(self._core, "adminJoinTokens", JoinTokenList, timeout))
         return answer.items
@@ -2020,14 +2004,13 @@ class AsyncOperationMethods(AsyncMethods):
     async def admin_create_join_token(
         self, *, ttl_s: int | None = None, description: str | None = None, timeout: float | None = None
     ) -> JoinTokenCreated:
-        """Make a join token.
+        """Create a join token.
 
-        A node that shows it may join the cluster, until it expires or is revoked. The answer is the only time that the
-        token is seen: the cluster keeps a hash of it. Hand it to `themis-server start --join`, by a file. Repeating it
-        makes another one.
+        Nodes can join with the token until it expires or is revoked. It is returned only once: the cluster stores its
+        hash. Pass it to `themis-server start --join` in a file. Repeating the request creates another token.
 
         Args:
-            ttl_s: For how many seconds it is good. Without it, a day.
+            ttl_s: Its lifetime in seconds. Default: one day.
             description: What it is for.
         """
         return await self._run(
@@ -2043,13 +2026,14 @@ class AsyncOperationMethods(AsyncMethods):
     async def admin_revoke_join_token(self, token_id: str, *, timeout: float | None = None) -> str:
         """Revoke a join token.
 
-        No node joins with it any more. Nodes that joined with it stay. Repeating it answers join_token_not_found.
+        No further node can join with it; existing members are unaffected. Repeating the request returns
+        join_token_not_found.
 
         Args:
             token_id: The id of the join token, as listed; not the token itself, which is a secret.
 
         Raises:
-            NotFound: There is no join token of this id, or none any more.
+            NotFound: No join token has this id.
         """
         answer = await self._run(
             call_operation(

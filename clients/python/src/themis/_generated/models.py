@@ -183,55 +183,53 @@ OpenapiDocument: TypeAlias = dict[str, Any]
 """An OpenAPI 3.1 document."""
 
 Figures: TypeAlias = dict[str, Any]
-"""Figures by name, the unit last in the name. Names may be added at any time."""
+"""Metrics by name, with the unit as the name's suffix. Names may be added at any time."""
 
 IndexType: TypeAlias = Literal["persistent", "ttl", "geo"]
-"""What an index is for. A `persistent` one finds values and ranges. By one of type `ttl` documents are deleted
-when their time has come; it finds values and ranges, too. One of type `geo` finds places: its field has
-GeoJSON or an array [longitude, latitude], or it has two fields, a latitude and a longitude.
+"""The index type. `persistent` serves equality and range lookups. `ttl` does too, and deletes expired documents.
+`geo` is a geospatial index on one field with GeoJSON or [longitude, latitude], or on two fields, latitude and
+longitude.
 """
 
 QueryView: TypeAlias = Literal["table", "json", "chart", "graph", "map"]
-"""How the rows of a query are best shown."""
+"""The preferred view of a query's rows."""
 
 ExportFormat: TypeAlias = Literal["json", "ndjson", "csv"]
-"""One JSON array, a JSON value a line, or a table as `themis export` writes it."""
+"""A JSON array, JSON Lines, or a table as `themis export` writes it."""
 
 ImportFormat: TypeAlias = Literal["csv", "json"]
-"""Whether a text is a table with separators, or JSON."""
+"""Whether a text file is delimited or JSON."""
 
 ImportDuplicates: TypeAlias = Literal["fail", "skip", "replace", "merge"]
-"""What becomes of a row whose key another document has. It is rejected, left out, takes its place, or is added
-to it.
-"""
+"""How to handle a row whose key exists: reject it, skip it, replace the document, or merge into it."""
 
 ImportState: TypeAlias = Literal[
     "receiving", "received", "reading", "previewed", "unclear", "loading", "done", "failed", "cancelled"
 ]
-"""Parts are missing (`receiving`), or all are there (`received`). The node works on a preview (`reading`) or
-stores rows (`loading`). The others say how that has ended.
+"""The file is incomplete (`receiving`) or complete (`received`), or the node is previewing (`reading`) or
+storing rows (`loading`). The other states are outcomes.
 """
 
 EdgeDirection: TypeAlias = Literal["outbound", "inbound", "any"]
 """How edges are followed; outbound is from `_from` to `_to`."""
 
 VectorMetric: TypeAlias = Literal["cosine", "dot", "l2"]
-"""How two vectors are compared, and the score: `cosine` is their cosine, `dot` the sum of their products, `l2` 1
-/ (1 + distance). A greater score is nearer in each.
+"""The similarity metric and its score: the `cosine`, the `dot` product, or for `l2` 1 / (1 + distance). A
+greater score is always nearer.
 """
 
 TimeUnit: TypeAlias = Literal["s", "ms", "us", "ns"]
-"""What a time that is a number counts, since 1970."""
+"""The unit of a numeric Unix time."""
 
 ReadLevel: TypeAlias = Literal["strong", "bounded", "eventual"]
-"""How fresh a read must be."""
+"""The read consistency level."""
 
 
 class WriteResult(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """The outcome of a write."""
 
     urn: str
-    """The URN, normalised."""
+    """The URN, normalized."""
 
     version: int
     """The version that this write gave to the entity."""
@@ -241,7 +239,7 @@ class BatchGetRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_
     """What to read."""
 
     urns: list[str]
-    """The entities to read. A URN may occur twice; it is then answered twice."""
+    """The entities to read. A repeated URN is returned repeatedly."""
 
 
 class PutItem(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
@@ -254,7 +252,7 @@ class PutItem(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=T
     """Its document."""
 
     name: str | None = None
-    """The name whose uuid the URN ends with; it stays with the entity."""
+    """The name that maps to the URN's uuid; it is stored with the entity."""
 
     if_match: int | None = None
     """The version that the entity must have; 0 if it must not exist."""
@@ -288,19 +286,19 @@ class BatchDeleteRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unkno
 
 
 class Violation(msgspec.Struct, kw_only=True, frozen=True, gc=False):
-    """One thing in a document that the schema of its collection does not allow."""
+    """One schema violation in a document."""
 
     column: str
-    """The attribute that is concerned; empty if it is the document as a whole."""
+    """The affected attribute; empty for the document as a whole."""
 
     pointer: str
     """Where in the document, as a JSON pointer (RFC 6901)."""
 
     rule: str
-    """What is broken: a keyword of JSON Schema, the name of a check, or `primary_key`."""
+    """The violated rule: a JSON Schema keyword, the name of a check, or `primary_key`."""
 
     message: str
-    """What is wrong. For people; do not parse it."""
+    """A human-readable message; do not parse it."""
 
 
 class ItemError(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
@@ -316,10 +314,10 @@ class ItemError(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """The short name of the code."""
 
     detail: str
-    """What happened this time."""
+    """The details of this occurrence."""
 
     retryable: bool
-    """Whether the item may be sent again as it is."""
+    """Whether the item may be retried unchanged."""
 
     version: int | None | msgspec.UnsetType = msgspec.UNSET
     """With precondition_failed, the current version; null if there is no entity."""
@@ -331,7 +329,7 @@ class ItemError(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """Where in the URN or in the JSON text."""
 
     limit: int | None = None
-    """The limit that was passed."""
+    """The limit that was exceeded."""
 
     expected: str | None = None
     """What was expected."""
@@ -340,26 +338,26 @@ class ItemError(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """The endpoint of the owner of the key."""
 
     epoch: int | None = None
-    """The epoch of the topology that says so."""
+    """The epoch of the topology that names this owner."""
 
     retry_after_s: int | None = None
-    """After how many seconds to try again."""
+    """The number of seconds to wait before retrying."""
 
     lag_ms: int | None = None
-    """The least lag that a replica could prove in milliseconds."""
+    """The lowest lag that a replica could confirm, in milliseconds."""
 
     revision: int | None = None
-    """Which revision of the catalogue has the schema in force."""
+    """The catalog revision of the active schema."""
 
     violations: list[Violation] | None = None
-    """Everything that is wrong with the document."""
+    """All schema violations of the document."""
 
 
 class BatchItem(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """The outcome of one item; it has either `version` (and `doc`, if it was read) or `error`."""
 
     urn: str
-    """The URN, normalised; as it was sent if it is not a URN."""
+    """The URN, normalized; as it was sent if it is not a URN."""
 
     version: int | None = None
     """The version that was read or written."""
@@ -375,10 +373,10 @@ class BatchItem(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
 
 class BatchResponse(msgspec.Struct, kw_only=True, frozen=True):
-    """The answer to a batch, one item for each of the request."""
+    """The response to a batch, with one item per request item."""
 
     items: list[BatchItem]
-    """The outcomes, in the order asked."""
+    """The outcomes, in request order."""
 
 
 class NamespaceOptions(msgspec.Struct, kw_only=True, frozen=True, gc=False):
@@ -404,10 +402,10 @@ class Namespace(msgspec.Struct, kw_only=True, frozen=True):
 class NamespaceOptionsChange(
     msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False
 ):
-    """The options to set; those not named stay as they are, or as by default in a new namespace."""
+    """The options to set; omitted ones are unchanged, or have their defaults in a new namespace."""
 
     auto_create_collections: bool | None = None
-    """Whether the first write into an unknown collection creates it. At first as the server is configured."""
+    """Whether the first write into an unknown collection creates it. Initially the server's setting."""
 
 
 class NamespaceCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
@@ -421,7 +419,7 @@ class NamespaceCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_
 
 
 class NamespaceAlter(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True):
-    """What to change of a namespace."""
+    """Changes to a namespace."""
 
     options: NamespaceOptionsChange
     """The options to change."""
@@ -444,13 +442,13 @@ class CollectionOptions(msgspec.Struct, kw_only=True, frozen=True, omit_defaults
     """What it is for."""
 
     cache_max_age_s: int
-    """How many seconds a client may keep a document without asking; 0 means that it asks each time."""
+    """How many seconds a client may cache a document; 0 means always revalidate."""
 
     change_feed: bool
     """Whether changes are recorded for the change feed."""
 
     points_retention_days: int | None = None
-    """After how many days the points of its time series go. Without it, they stay."""
+    """The retention of time-series points in days. If missing, they never expire."""
 
 
 class Collection(msgspec.Struct, kw_only=True, frozen=True):
@@ -466,7 +464,7 @@ class Collection(msgspec.Struct, kw_only=True, frozen=True):
     """Its model, fixed when it was created."""
 
     id: int
-    """A number that no other collection of the cluster ever has, a dropped one included."""
+    """A number that is unique in the cluster and never reused."""
 
     options: CollectionOptions
     """Its options."""
@@ -478,19 +476,19 @@ class Collection(msgspec.Struct, kw_only=True, frozen=True):
 class CollectionOptionsChange(
     msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False
 ):
-    """The options to set; those not named stay as they are, or as by default in a new collection."""
+    """The options to set; omitted ones are unchanged, or have their defaults in a new collection."""
 
     description: str | None = None
-    """What it is for. At first empty."""
+    """What it is for. Initially empty."""
 
     cache_max_age_s: int | None = None
-    """How many seconds a client may keep a document without asking. At first 0."""
+    """How many seconds a client may cache a document. Initially 0."""
 
     change_feed: bool | None = None
-    """Whether changes are recorded for the change feed. At first true."""
+    """Whether changes are recorded for the change feed. Initially true."""
 
     points_retention_days: int | None = None
-    """After how many days the points of its time series go, in UTC; 0 keeps them. At first 0."""
+    """The retention of time-series points in UTC days; 0 keeps them forever. Initially 0."""
 
 
 class CollectionCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
@@ -507,7 +505,7 @@ class CollectionCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown
 
 
 class CollectionAlter(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True):
-    """What to change of a collection."""
+    """Changes to a collection."""
 
     options: CollectionOptionsChange
     """The options to change."""
@@ -517,29 +515,29 @@ class IndexCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
     """An index to create."""
 
     fields: list[str]
-    """The attributes by which documents are to be found, the first one first."""
+    """The indexed attributes, in order."""
 
     name: str | None = None
-    """Its name. By default it is made of the fields."""
+    """Its name. By default it is derived from the fields."""
 
     type: IndexType | None = None
     """Its type. By default persistent."""
 
     sparse: bool | None = None
-    """Whether documents are left out in which a field is null or missing. By default they are not."""
+    """Whether to omit documents with a null or missing field. Default: false."""
 
     unique: bool | None = None
-    """Whether no two documents may have the same values. Only false is accepted by now: such an index would need
-    writes that are atomic over shards. Keys are unique; a value that must be, can be part of the key.
+    """Whether values must be unique. Only false is accepted, because a unique index needs multi-shard transactions.
+    Keys are unique, so make such a value part of the key.
     """
 
     expire_after_s: int | None = None
-    """For type `ttl`: how many seconds after the moment in its one field a document is deleted. The moment is a
-    number of seconds since 1970, or a date as text (ISO 8601). By default 0.
+    """For type `ttl`: how many seconds after the timestamp in its single field a document is deleted. The timestamp
+    is Unix seconds or an ISO 8601 string. Default: 0.
     """
 
     stored: list[str] | None = None
-    """Further attributes that the entries carry, so that a query which needs no others reads no documents."""
+    """Additional attributes stored in the entries, so that queries which the index covers read no documents."""
 
 
 class Index(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
@@ -552,22 +550,22 @@ class Index(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """Its type."""
 
     fields: list[str]
-    """The attributes by which it finds documents."""
+    """The indexed attributes."""
 
     sparse: bool
-    """Whether documents are left out in which a field is null or missing."""
+    """Whether documents with a null or missing field are omitted."""
 
     expire_after_s: int | None = None
-    """How many seconds after the moment in its field a document is deleted, for type ttl."""
+    """For type ttl, how many seconds after its timestamp a document is deleted."""
 
     stored: list[str] | None = None
-    """Further attributes that its entries carry; missing if there are none."""
+    """Additional attributes stored in the entries; missing if there are none."""
 
     state: str
     """ready: queries use it."""
 
     progress: float
-    """Which part of the collection is in it."""
+    """The fraction of the collection that is indexed."""
 
     created_at: datetime.datetime
     """When it was created (RFC 3339)."""
@@ -577,24 +575,24 @@ class IndexList(msgspec.Struct, kw_only=True, frozen=True):
     """The indexes of a collection."""
 
     items: list[Index]
-    """The indexes, in the order of their making."""
+    """The indexes, in creation order."""
 
 
 class SampledField(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """A field that some documents have."""
 
     path: str
-    """Where it is in them."""
+    """Its path."""
 
     documents: int
-    """How many of those looked into have it."""
+    """How many sampled documents have it."""
 
     types: dict[str, Any]
     """How many have it with each type: `null`, `boolean`, `number`, `string`, `array`, `object`."""
 
     names: list[str] | None = None
-    """The names of the members that lead to it, from the top; absent where its path goes into an array. A name may
-    have a dot in it, so two fields may have the same path.
+    """The member names along its path; absent if the path enters an array. Names may contain dots, so two fields may
+    have the same path.
     """
 
 
@@ -602,7 +600,7 @@ class FieldSample(msgspec.Struct, kw_only=True, frozen=True):
     """Which fields documents have."""
 
     sampled: int
-    """How many documents were looked into."""
+    """How many documents were sampled."""
 
     fields: list[SampledField]
     """The fields, the most frequent first; 500 at most."""
@@ -615,7 +613,7 @@ class IndexOnNode(msgspec.Struct, kw_only=True, frozen=True):
     """The node."""
 
     replicas: int
-    """Of how many shards it has replicas."""
+    """How many shard replicas it has."""
 
     documents: int
     """How many documents it has read."""
@@ -624,65 +622,64 @@ class IndexOnNode(msgspec.Struct, kw_only=True, frozen=True):
     """How many entries the index has."""
 
     lacking: int
-    """How many entries should be there and are not."""
+    """How many entries are missing."""
 
     surplus: int
-    """How many entries are there and should not be."""
+    """How many entries are surplus."""
 
     urns: list[str]
     """Some documents whose entries are wrong."""
 
 
 class IndexVerified(msgspec.Struct, kw_only=True, frozen=True):
-    """Whether an index has what the documents say."""
+    """The result of verifying an index against the documents."""
 
     sound: bool
-    """Whether the index is right on all nodes that answered."""
+    """Whether the index is correct on all responding nodes."""
 
     nodes: list[IndexOnNode]
-    """What each of them has found."""
+    """The result on each node."""
 
     missing: list[str]
-    """Nodes that did not answer."""
+    """Nodes that did not respond."""
 
 
 class CollectionSchemaChange(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
-    """What the documents of a collection have to be like."""
+    """A collection's schema and constraints."""
 
     schema: dict[str, Any]
-    """A JSON Schema (2020-12). It refers only to its own parts, by pointer, `$id` or `$anchor`. A `default` of an
-    attribute is written where that is missing, at any depth. Patterns are those of ECMA-262; `format` asserts
-    nothing by default.
+    """A JSON Schema (2020-12). References resolve only within it, by pointer, `$id` or `$anchor`. A `default` fills
+    a missing attribute at any depth. Patterns are ECMA-262; `format` is not enforced by default.
     """
 
     primary_key: list[str] | None = None
-    """The attributes that the key of a document is made of, so that none is there twice."""
+    """The attributes that form a document's key, and are therefore unique together."""
 
     checks: dict[str, Any] | None = None
-    """Conditions in AQL by their names, in which NEW is the document: `{"positive": "NEW.price > 0"}`."""
+    """Named AQL check constraints, in which NEW is the document: `{"positive": "NEW.price > 0"}`."""
 
     generated: dict[str, Any] | None = None
-    """What is made for attributes that are missing: `now`, the moment as text, or `uuid`, a new uuid."""
+    """Generators for missing attributes: `now` for a timestamp string, or `uuid` for a new uuid."""
 
 
 class CollectionSchema(msgspec.Struct, kw_only=True, frozen=True):
-    """What the documents of a collection have to be like, and whether they are."""
+    """A collection's schema and constraints, and their validation state."""
 
     schema: dict[str, Any]
     """The JSON Schema."""
 
     primary_key: list[str]
-    """The attributes that keys are made of."""
+    """The attributes that form the key."""
 
     checks: dict[str, Any]
-    """Conditions in AQL by their names."""
+    """Named AQL check constraints."""
 
     generated: dict[str, Any]
-    """What is made for attributes that are missing."""
+    """Generators for missing attributes."""
 
     state: str
-    """`beginning`: some shards do not go by it yet. `checking`: new documents conform, and old ones are being looked
-    at. `valid`: all documents conform. `violated`: some old ones do not.
+    """`beginning`: some shards do not enforce it yet. `checking`: new writes conform, and existing documents are
+    being validated. `valid`: all documents conform. `violated`: some existing ones do not.
     """
 
     violations: int
@@ -712,7 +709,7 @@ class ShardCount(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """The shard."""
 
     count: int
-    """How many."""
+    """The replication factor."""
 
 
 class CollectionCount(msgspec.Struct, kw_only=True, frozen=True):
@@ -745,11 +742,11 @@ class ListedEntity(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True
     """Its name, if it has one."""
 
     doc: Document | None = None
-    """Its document, unless the listing was asked for versions only."""
+    """Its document, unless only versions were requested."""
 
     cut: dict[str, Any] | None = None
-    """In a preview: the names of members that are not whole, with their sizes in bytes. Only texts are shortened,
-    others are missing.
+    """In a preview: the names of incomplete members, with their sizes in bytes. Strings are truncated, and other
+    values omitted.
     """
 
 
@@ -770,13 +767,13 @@ class QueryToSave(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
     """Its text."""
 
     title: str | None = None
-    """What people call it. Without it, its name."""
+    """Its display title. Default: its name."""
 
     params: dict[str, Any] | None = None
-    """The values that its parameters begin with."""
+    """The initial values of its bind parameters."""
 
     view: QueryView | None = None
-    """How its rows are shown. Without it, as a table."""
+    """Its preferred view. Default: a table."""
 
 
 class SavedQuery(msgspec.Struct, kw_only=True, frozen=True):
@@ -786,16 +783,16 @@ class SavedQuery(msgspec.Struct, kw_only=True, frozen=True):
     """Its name."""
 
     title: str
-    """What people call it."""
+    """Its display title."""
 
     query: str
     """Its text."""
 
     params: dict[str, Any]
-    """The values that its parameters begin with."""
+    """The initial values of its bind parameters."""
 
     view: str
-    """How its rows are shown."""
+    """Its preferred view."""
 
     changed_at: datetime.datetime
     """When it was saved last."""
@@ -812,50 +809,50 @@ class SavedQueryList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tr
 
 
 class ExportRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
-    """A query whose rows are wanted as a file."""
+    """A query to export."""
 
     query: str
-    """The text in AQL."""
+    """The AQL query."""
 
     params: dict[str, Any] | None = None
     """The values of its parameters."""
 
     namespace: str | None = None
-    """Where collections are looked for. Without it, `default`."""
+    """The namespace of the collections. Default: `default`."""
 
     format: ExportFormat | None = None
-    """The format of the file. Without it, ndjson."""
+    """The format of the file. Default: ndjson."""
 
     file_name: str | None = None
-    """What a browser calls the file. Without it, `export` and the format."""
+    """The download's file name. Default: `export`, with the format as extension."""
 
     separator: str | None = None
-    """What stands between the cells of CSV: a comma, a semicolon, a bar or a tab. Without it, a comma."""
+    """The CSV separator: a comma, semicolon, bar or tab. Default: a comma."""
 
     decimal: str | None = None
-    """The decimal mark in CSV. Without it, a point."""
+    """The decimal mark in CSV. Default: a point."""
 
     memory_limit: int | None = None
-    """How many bytes of memory the query may take."""
+    """The query's memory limit in bytes."""
 
 
 class FileExport(msgspec.Struct, kw_only=True, frozen=True, gc=False):
-    """Where the rows of a query can be downloaded, once."""
+    """A single-use download of a query's rows."""
 
     path: str
-    """The address on the node that answered."""
+    """The URL path on the responding node."""
 
     url: str
-    """The same with the endpoint of that node before it."""
+    """The full URL, with that node's endpoint."""
 
     file_name: str
-    """What a browser calls the file."""
+    """The download's file name."""
 
     query_id: str
     """The id of the query, by which it is listed and stopped."""
 
     expires_at: datetime.datetime
-    """Until when the download has to begin."""
+    """The deadline for starting the download."""
 
     def __repr__(self) -> str:
         """Describe it without its secret."""
@@ -865,38 +862,38 @@ class FileExport(msgspec.Struct, kw_only=True, frozen=True, gc=False):
 class CollectionExportRequest(
     msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False
 ):
-    """How a collection is wanted as a file."""
+    """The options of a collection export."""
 
     format: ExportFormat | None = None
-    """The format of the file. Without it, ndjson."""
+    """The format of the file. Default: ndjson."""
 
     file_name: str | None = None
-    """What a browser calls the file. Without it, the collection and the format."""
+    """The download's file name. Default: the collection's name, with the format as extension."""
 
     separator: str | None = None
-    """What stands between the cells of CSV: a comma, a semicolon, a bar or a tab. Without it, a comma."""
+    """The CSV separator: a comma, semicolon, bar or tab. Default: a comma."""
 
     decimal: str | None = None
-    """The decimal mark in CSV. Without it, a point."""
+    """The decimal mark in CSV. Default: a point."""
 
 
 class CollectionExport(msgspec.Struct, kw_only=True, frozen=True):
-    """Where a collection can be downloaded, once."""
+    """A single-use download of a collection."""
 
     path: str
-    """The address on the node that answered."""
+    """The URL path on the responding node."""
 
     url: str
-    """The same with the endpoint of that node before it."""
+    """The full URL, with that node's endpoint."""
 
     file_name: str
-    """What a browser calls the file."""
+    """The download's file name."""
 
     expires_at: datetime.datetime
-    """Until when the download has to begin."""
+    """The deadline for starting the download."""
 
     notes: list[str]
-    """What an import of the file does not bring back."""
+    """What an import of the file would not restore."""
 
     def __repr__(self) -> str:
         """Describe it without its secret."""
@@ -904,13 +901,13 @@ class CollectionExport(msgspec.Struct, kw_only=True, frozen=True):
 
 
 class ImportToCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):
-    """A file that is to be imported."""
+    """A file to import."""
 
     file_name: str
-    """What the file is called."""
+    """The file's name."""
 
     size: int
-    """How many bytes it has. An empty file is refused."""
+    """Its size in bytes. An empty file is rejected."""
 
 
 class ImportPart(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):
@@ -920,61 +917,61 @@ class ImportPart(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_field
     """Which part it is, from 0."""
 
     data: str
-    """Its bytes in base64: as many as the import says, in the last part the rest."""
+    """Its bytes in base64: the import's part size, or the remainder for the last part."""
 
 
 class ImportSettings(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
-    """The options of `themis import`. How a file is written is found out where they do not say it."""
+    """The options of `themis import`. Omitted ones are detected from the file."""
 
     key: list[str] | None = None
-    """The columns that name each document. Without them its `_key` or `_id` does, else a uuid made from the row."""
+    """The columns that form each document's key. Default: its `_key` or `_id`, or else a uuid derived from the row."""
 
     edge_from: str | None = None
-    """To make edges, the column with their beginnings; `airports/origin` says that it has keys of airports."""
+    """To create edges, the source column; `airports/origin` means that it holds keys of airports."""
 
     edge_to: str | None = None
-    """The column with the ends of edges, likewise. The two go together."""
+    """The target column of edges, in the same form. Both must be given."""
 
     on_duplicate: ImportDuplicates | None = None
-    """What happens if another document has the key. Without it, the row is rejected."""
+    """How to handle an existing key. By default the row is rejected."""
 
     table: bool | None = None
-    """Whether a new collection takes only rows with these columns, and of their types."""
+    """Whether a new collection gets a schema with these columns and types."""
 
     model: Model | None = None
-    """The model of a new collection. Without it, graph for edges, timeseries for points, relational for a table,
-    else document.
+    """The model of a new collection. Default: graph for edges, timeseries for points, relational for a table, else
+    document.
     """
 
     reject_faulty: bool | None = None
-    """Whether rows that do not fit the table are rejected without a question."""
+    """Whether to reject malformed rows without asking."""
 
     format: ImportFormat | None = None
-    """What the file is, if neither name nor content tell."""
+    """The file format, if name and content are ambiguous."""
 
     encoding: str | None = None
-    """How its text is written, such as cp1250 or shift_jis."""
+    """The text encoding, such as cp1250 or shift_jis."""
 
     separator: str | None = None
-    """What stands between cells; the word tab for a tab."""
+    """The cell separator; the word tab for a tab."""
 
     header: int | None = None
-    """The row with the names of the columns, from 1; 0 if there is none."""
+    """The header row, from 1; 0 if there is none."""
 
     last_row: int | None = None
-    """The row below which all is left out."""
+    """The last row to import."""
 
     decimal: str | None = None
     """The decimal mark, a point or a comma."""
 
     dates: str | None = None
-    """How 1/2/2024 is meant: `day-first`, `month-first` or `year-first`."""
+    """The order in dates such as 1/2/2024: `day-first`, `month-first` or `year-first`."""
 
     types: dict[str, Any] | None = None
-    """What columns are, by their names: text, number, fraction, boolean, date or json."""
+    """Column types by name: text, number, fraction, boolean, date or json."""
 
     nulls: list[str] | None = None
-    """What stands for no value, beside empty cells."""
+    """Null markers, besides empty cells."""
 
     sheet: str | None = None
     """The sheet of a workbook."""
@@ -984,30 +981,30 @@ class ImportSettings(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_f
 
 
 class ImportToPreview(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
-    """How a file is read for a preview."""
+    """The options of a preview."""
 
     options: ImportSettings | None = None
-    """How it is read."""
+    """The parsing options."""
 
 
 class ImportToStart(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
-    """Where the rows of a file go, and how it is read."""
+    """The target and options of a load."""
 
     collection: str
-    """Where to; it is made if there is none."""
+    """The target collection; it is created if missing."""
 
     namespace: str | None = None
-    """Where that is. Without it, `default`."""
+    """Its namespace. Default: `default`."""
 
     options: ImportSettings | None = None
-    """How it is read and stored. Those of a preview are not remembered."""
+    """The parsing and loading options. A preview's options are not reused."""
 
 
 class ImportChoice(msgspec.Struct, kw_only=True, frozen=True):
-    """A way to read something, and the option that says so."""
+    """One interpretation, and the option that selects it."""
 
     meaning: str
-    """What comes of it. For people."""
+    """Its human-readable effect."""
 
     option: str
     """The member of the options to set, such as `dates` or `last_row`."""
@@ -1017,59 +1014,59 @@ class ImportChoice(msgspec.Struct, kw_only=True, frozen=True):
 
 
 class ImportQuestion(msgspec.Struct, kw_only=True, frozen=True):
-    """Something in a file that can be read in several ways."""
+    """An ambiguity in a file."""
 
     text: str
-    """What is unclear. For people."""
+    """A human-readable question."""
 
     choices: list[ImportChoice]
-    """The ways to read it."""
+    """The possible interpretations."""
 
 
 class ImportExample(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """A value of a column, cut to 200 characters."""
 
     written: str
-    """As the file has it."""
+    """The value in the file."""
 
     stored: str
-    """As it is stored: a text as it is, anything else in JSON."""
+    """The stored value: a string as is, anything else as JSON."""
 
 
 class ImportColumn(msgspec.Struct, kw_only=True, frozen=True):
-    """What a column becomes."""
+    """The inferred mapping of a column."""
 
     name: str
     """The name of the member."""
 
     type: str
-    """What it is, such as text, number or date. For people."""
+    """Its human-readable type, such as text, number or date."""
 
     examples: list[ImportExample]
     """Up to three of its values."""
 
     notes: list[str]
-    """What is worth knowing of it."""
+    """Notes on the column."""
 
 
 class RejectedRow(msgspec.Struct, kw_only=True, frozen=True, gc=False):
-    """A row that is not stored."""
+    """A rejected row."""
 
     row: int
-    """Its number, as spreadsheets count."""
+    """Its row number, as in a spreadsheet."""
 
     reason: str
-    """Why. For people."""
+    """A human-readable reason."""
 
     record: str
     """What it holds, in JSON, cut to 1,000 characters."""
 
 
 class ImportPreview(msgspec.Struct, kw_only=True, frozen=True):
-    """What a file becomes."""
+    """The preview of an import."""
 
     about: str
-    """What the file is, such as its encoding and separator. For people."""
+    """A human-readable description of the file, such as its encoding and separator."""
 
     rows: int
     """How many rows it has, faulty ones included."""
@@ -1078,7 +1075,7 @@ class ImportPreview(msgspec.Struct, kw_only=True, frozen=True):
     """The members of its documents, 2,000 at most; of JSON, those of the first 1,000 records."""
 
     notes: list[str]
-    """What is left out, and what was taken for granted."""
+    """What was skipped or assumed."""
 
     faulty: int
     """How many rows will be rejected, whatever the collection holds."""
@@ -1088,19 +1085,19 @@ class ImportPreview(msgspec.Struct, kw_only=True, frozen=True):
 
 
 class ImportProgress(msgspec.Struct, kw_only=True, frozen=True):
-    """What became of the rows of a file so far."""
+    """The progress of an import."""
 
     share: float
-    """How much of the file is done."""
+    """The fraction of the file that is processed."""
 
     written: int
     """How many rows were stored."""
 
     unchanged: int
-    """How many were there already."""
+    """How many were already stored."""
 
     skipped: int
-    """How many were left out, for their keys were taken."""
+    """How many were skipped because their keys exist."""
 
     rejected: int
     """How many were rejected."""
@@ -1109,17 +1106,17 @@ class ImportProgress(msgspec.Struct, kw_only=True, frozen=True):
     """The first 20 of those."""
 
     notes: list[str]
-    """What is left out, and what was taken for granted."""
+    """What was skipped or assumed."""
 
 
 class FileImport(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
-    """A file on its way into a collection."""
+    """A file import."""
 
     import_id: str
     """Its id."""
 
     file_name: str
-    """What the file is called."""
+    """The file's name."""
 
     size: int
     """How many bytes it has."""
@@ -1131,26 +1128,26 @@ class FileImport(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """How many parts there are."""
 
     parts_received: int
-    """How many of them are here."""
+    """How many parts were received."""
 
     state: str
-    """How far it is."""
+    """Its state."""
 
     questions: list[ImportQuestion]
-    """What has to be said if it is `unclear`. Answers may lead to further questions."""
+    """The ambiguities to resolve if it is `unclear`. Answers may raise further questions."""
 
     preview: ImportPreview | None = None
-    """What the file becomes, when a preview has ended well."""
+    """The result of a successful preview."""
 
     progress: ImportProgress | None = None
-    """What became of the rows, from the first that were stored on."""
+    """Row counts, once loading has begun."""
 
     error: str | None = None
-    """Why it has `failed`. For people."""
+    """A human-readable reason if it has `failed`."""
 
 
 class RejectList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
-    """A page of rows that are not stored."""
+    """A page of rejected rows."""
 
     items: list[RejectedRow]
     """The rows, in the order of the file."""
@@ -1202,7 +1199,7 @@ class GraphList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
 
 class EdgeDefinition(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True):
-    """A collection of edges for a graph, and what they lead from and to."""
+    """An edge collection of a graph, with its source and target collections."""
 
     collection: str
     """Its name."""
@@ -1228,64 +1225,64 @@ class GraphCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
 
 
 class VectorSearch(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
-    """The vector to compare with, how many are wanted, and where to look."""
+    """A nearest-neighbor search."""
 
     embedding: list[float]
     """The vector."""
 
     k: int | None = None
-    """How many are answered at most. Without it, 10."""
+    """The maximum number of results. Default: 10."""
 
     filter: dict[str, Any] | None = None
-    """What the documents must have: values by names or paths (`address.city`), or objects of comparisons: `{"year":
-    {"$gte": 2020}}` with `$eq`, `$ne`, `$gt`, `$gte`, `$lt`, `$lte`, `$in` and `$nin`. Ranges match only values
-    of the bound's type. `$and` and `$or` join arrays of filters, `$not` negates a filter or comparisons. At most
-    256 comparisons, nested 16 deep.
+    """A metadata filter: values by name or path (`address.city`), or comparisons such as `{"year": {"$gte": 2020}}`
+    with `$eq`, `$ne`, `$gt`, `$gte`, `$lt`, `$lte`, `$in` and `$nin`. Ranges match only values of the bound's
+    type. `$and` and `$or` combine arrays of filters; `$not` negates a filter or comparisons. At most 256
+    comparisons, nested 16 deep.
     """
 
     collection: str | None = None
-    """Where to look. Without it, in all collections of model vector."""
+    """The collection to search. Default: all collections of model vector."""
 
     attribute: str | None = None
-    """The attribute that has the vectors. Without it, `embedding`."""
+    """The attribute that has the vectors. Default: `embedding`."""
 
     metric: VectorMetric | None = None
-    """How two vectors are compared. Without it, cosine."""
+    """The similarity metric. Default: cosine."""
 
     recall: float | None = None
-    """Which part of the nearest has to be found on average: with 1 all of them. Without it, 0.95. Up to some ten
-    thousand vectors all are found in any case.
+    """The target mean recall; 1 is exact. Default: 0.95. Up to some tens of thousands of vectors, the search is
+    always exact.
     """
 
     text: str | None = None
-    """Words to look for as well. The nearest and the best by BM25 are then merged by their ranks: the score is the
-    sum of 1 / (60 + rank) over both lists.
+    """A full-text query for hybrid search. Vector and BM25 results are merged by reciprocal rank fusion: the score
+    is the sum of 1 / (60 + rank) over both lists.
     """
 
     text_attribute: str | None = None
-    """The attribute that has the texts. Without it, `text`."""
+    """The attribute for the full-text search. Default: `text`."""
 
     analyzer: str | None = None
-    """What makes words of texts, such as `text_de`. Without it, `text_en`."""
+    """The full-text analyzer, such as `text_de`. Default: `text_en`."""
 
     namespace: str | None = None
-    """Where the collection is. Without it, `default`."""
+    """The collection's namespace. Default: `default`."""
 
 
 class VectorMatch(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
-    """An entity that is near."""
+    """A match of a vector search."""
 
     uuid: str
     """Its uuid."""
 
     score: float
-    """How near it is."""
+    """Its similarity score."""
 
     urn: str
     """Its URN."""
 
     doc: dict[str, Any]
-    """The document as AQL has it, without the vector."""
+    """The document as AQL returns it, without the vector."""
 
     key: str | None = None
     """Its name, or its uuid if it has none. Nodes before release 0.4 leave it out."""
@@ -1300,14 +1297,14 @@ class VectorMatch(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True)
 
 
 class VectorMatches(msgspec.Struct, kw_only=True, frozen=True):
-    """What a search has found."""
+    """The result of a vector search."""
 
     results: list[VectorMatch]
     """The nearest first."""
 
 
 class InfluxdbHealth(msgspec.Struct, kw_only=True, frozen=True, gc=False):
-    """What InfluxDB answers to a health check."""
+    """InfluxDB's health check response."""
 
     name: str
     """Always `influxdb`."""
@@ -1320,14 +1317,14 @@ class InfluxdbHealth(msgspec.Struct, kw_only=True, frozen=True, gc=False):
 
 
 class InfluxdbResults(msgspec.Struct, kw_only=True, frozen=True):
-    """What InfluxDB answers to a statement."""
+    """InfluxDB's response to a statement."""
 
     results: list[dict[str, Any]]
     """One result."""
 
 
 class InfluxdbVersion(msgspec.Struct, kw_only=True, frozen=True, gc=False):
-    """What InfluxDB answers to a verbose ping."""
+    """InfluxDB's response to a verbose ping."""
 
     version: str
     """The release of InfluxDB whose write API is served."""
@@ -1337,18 +1334,16 @@ class SeriesToAppend(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_f
     """Points of one series, in columns."""
 
     tags: dict[str, Any] | None = None
-    """The texts by names that tell this series from others. Without them, the one that has none."""
+    """The tags that identify the series. Default: the series without tags."""
 
     time: list[Any]
-    """When each point is."""
+    """The time of each point."""
 
     values: dict[str, Any]
-    """For each field an array with its value at each of the times: numbers, texts or booleans, and null where there
-    is none.
-    """
+    """For each field, an array with one value per time: numbers, strings or booleans, and null for none."""
 
     infinite_fields: list[str] | None = None
-    """The fields in whose values the texts `Infinity` and `-Infinity` stand for those numbers."""
+    """The fields in which the strings `Infinity` and `-Infinity` stand for those numbers."""
 
 
 class PointsToAppend(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
@@ -1361,10 +1356,10 @@ class PointsToAppend(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_f
     """The series with their points."""
 
     unit: TimeUnit | None = None
-    """What a number stands for that is a time. Without it, ms."""
+    """The unit of numeric times. Default: ms."""
 
     namespace: str | None = None
-    """Where the collection is. Without it, `default`."""
+    """The collection's namespace. Default: `default`."""
 
 
 class PointsAppended(msgspec.Struct, kw_only=True, frozen=True, gc=False):
@@ -1375,89 +1370,82 @@ class PointsAppended(msgspec.Struct, kw_only=True, frozen=True, gc=False):
 
 
 class PointsQuery(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
-    """Which series, which time, and what of it."""
+    """The series, time range and aggregates."""
 
     collection: str
     """A collection of model timeseries."""
 
     tags: dict[str, Any] | None = None
-    """What the series must have: by the name of each tag a text, or an array of texts of which it is one. Without
-    it, all.
-    """
+    """The tags that series must have, each with a string or an array of allowed strings. Default: all series."""
 
     from_: Any | None = msgspec.field(name="from", default=None)
-    """The first time: a number, a text as ISO 8601 has it, or one like `-1h`, for an hour ago. Without it, from the
-    first point on.
-    """
+    """The inclusive start: a number, an ISO 8601 string, or a relative time such as `-1h`. Default: the first point."""
 
     to: Any | None = None
-    """The time behind the last, likewise. Without it, up to the last point."""
+    """The exclusive end, in the same forms. By default all later points are included."""
 
     fields: list[str] | None = None
-    """The fields that are wanted. Without it, all."""
+    """The fields to return. Default: all."""
 
     every: str | None = None
-    """How long windows are: `30s`, `5m`, `1h`, `1d`, `1w`, `1mo`, `1y`. Without it, one window for the whole time."""
+    """The window length: `30s`, `5m`, `1h`, `1d`, `1w`, `1mo`, `1y`. Default: one window for the whole range."""
 
     aggregates: list[str] | None = None
-    """What is answered of each field in each window: `avg`, `min`, `max`, `sum`, `count`, `first`, `last`, `stddev`,
-    `rate`, `increase`, `delta`, or a percentile like `p99`. The answer has `usage_avg` of `usage`. Without it,
-    the points as they are.
+    """The aggregates per field and window: `avg`, `min`, `max`, `sum`, `count`, `first`, `last`, `stddev`, `rate`,
+    `increase`, `delta`, or a percentile like `p99`. `usage` becomes `usage_avg`. Default: raw points.
     """
 
     fill: Any | None = None
-    """What windows without points have: `null`, `previous`, `linear` or a number; `previous` and `linear` look
-    beyond `from` and `to`. Without it, they are left out.
+    """The value of empty windows: `null`, `previous`, `linear` or a number; `previous` and `linear` look beyond
+    `from` and `to`. By default empty windows are omitted.
     """
 
     by: list[str] | None = None
-    """The tags by which series are taken together; an empty one makes one series of all. Without it, each stays
-    alone.
-    """
+    """The tags to group series by; an empty array merges all series. Default: no grouping."""
 
     zone: str | None = None
-    """The time zone by whose clock windows begin, such as `Europe/Berlin`. Without it, UTC."""
+    """The time zone that windows align to, such as `Europe/Berlin`. Default: UTC."""
 
     unit: TimeUnit | None = None
-    """What a number stands for that is a time, here and in the answer. Without it, ms."""
+    """The unit of numeric times in request and response. Default: ms."""
 
     namespace: str | None = None
-    """Where the collection is. Without it, `default`."""
+    """The collection's namespace. Default: `default`."""
 
 
 class PointsDownsampling(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
-    """Which points, which windows, and where they go."""
+    """The source, the windows and the target."""
 
     collection: str
     """A collection of model timeseries."""
 
     into: str
-    """Another one, in the same namespace."""
+    """The target collection, a different one in the same namespace."""
 
     every: str
-    """How long windows are: `5m`, `1h`, `1d`."""
+    """The window length: `5m`, `1h`, `1d`."""
 
     aggregates: list[str]
-    """What is kept of each field in each window: `avg`, `min`, `max`, `sum`, `count`, `first`, `last`, `stddev`, or
-    a percentile like `p99`. `usage` becomes `usage_avg`.
+    """The aggregates to store per field and window: `avg`, `min`, `max`, `sum`, `count`, `first`, `last`, `stddev`,
+    or a percentile like `p99`. `usage` becomes `usage_avg`.
     """
 
     from_: Any | None = msgspec.field(name="from", default=None)
-    """A time in the first window: milliseconds, a text as ISO 8601 has it, or one like `-1h`. Without it, from the
-    first point on.
+    """A time in the first window: milliseconds, an ISO 8601 string, or a relative time such as `-1h`. Default: the
+    first point.
     """
 
     to: Any | None = None
-    """A time in the window behind the last, likewise. Without it, up to the last point."""
+    """A time in the window after the last, in the same forms. By default all later points are included."""
 
     by: list[str] | None = None
-    """The tags by which series are taken together. Without it, each stays alone."""
+    """The tags to group series by. Default: no grouping."""
 
     zone: str | None = None
-    """The time zone by whose clock windows begin. Without it, UTC."""
+    """The time zone that windows align to. Default: UTC."""
 
     namespace: str | None = None
-    """Where the collections are. Without it, `default`."""
+    """The namespace of the collections. Default: `default`."""
 
 
 class SeriesFound(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
@@ -1467,24 +1455,24 @@ class SeriesFound(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True)
     """The tags of the series."""
 
     time: list[int]
-    """When each point is, or its window begins; ascending."""
+    """The time of each point, or the start of its window; ascending."""
 
     values: dict[str, Any]
-    """For each field an array with its value at each of the times, null where there is none."""
+    """For each field, an array with one value per time, and null for none."""
 
     time_ns: list[str] | None = None
-    """With the unit `ns`, the exact times. They are too large for the numbers of many JSON parsers, so they are
-    texts, and `time` has milliseconds. The SDK for Python puts them into `time`, as integers.
+    """With the unit `ns`, the exact times as strings, because they overflow many JSON parsers; `time` then has
+    milliseconds. The Python SDK puts them into `time` as integers.
     """
 
     infinite_fields: list[str] | None = None
-    """The numeric fields that have infinite values, which JSON has no numbers for: in `values` they are the texts
-    `Infinity` and `-Infinity`. The SDK for Python turns them into floats.
+    """The numeric fields with infinite values, which `values` holds as the strings `Infinity` and `-Infinity`. The
+    Python SDK converts them to floats.
     """
 
 
 class PointsFound(msgspec.Struct, kw_only=True, frozen=True):
-    """What was found."""
+    """The verification result."""
 
     series: list[SeriesFound]
     """The series that have points, each once."""
@@ -1493,37 +1481,35 @@ class PointsFound(msgspec.Struct, kw_only=True, frozen=True):
 class GraphTraversal(
     msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False
 ):
-    """Where to begin, how far to go, and along which edges."""
+    """The start, depth and edges to follow."""
 
     start: str
     """The entity to begin at: its URN, or its collection and key as in `airports/JFK`."""
 
     max_depth: int | None = None
-    """How many edges away an entity may be. Without it, 3."""
+    """The maximum depth in edges. Default: 3."""
 
     edge_type: str | None = None
-    """The collection of the edges to follow. Without it, all collections of model graph in the namespace."""
+    """The collection of the edges to follow. Default: all collections of model graph in the namespace."""
 
     min_depth: int | None = None
-    """How many edges away it must be. Without it, 1."""
+    """The minimum depth in edges. Default: 1."""
 
     direction: EdgeDirection | None = None
-    """How edges are followed. Without it, outbound."""
+    """How edges are followed. Default: outbound."""
 
     limit: int | None = None
-    """How many entities are answered at most. Without it, all; more than 100,000 are an error."""
+    """The maximum number of entities. Default: all; more than 100,000 is an error."""
 
     ids: bool | None = None
-    """Whether entities are answered by collection and key, as in `airports/JFK`, instead of by URN. Without it,
-    false.
-    """
+    """Whether to return ids such as `airports/JFK` instead of URNs. Default: false."""
 
     namespace: str | None = None
-    """Where collections are looked for, unless `start` is a URN and names another. Without it, `default`."""
+    """The namespace of the collections, unless `start` is a URN in another. Default: `default`."""
 
 
 class GraphNodes(msgspec.Struct, kw_only=True, frozen=True):
-    """What a traversal has met."""
+    """The result of a traversal."""
 
     nodes: list[str]
     """The entities, the nearest first."""
@@ -1532,7 +1518,7 @@ class GraphNodes(msgspec.Struct, kw_only=True, frozen=True):
 class GraphPathSearch(
     msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False
 ):
-    """Two entities, and which paths between them are wanted."""
+    """A path search between two entities."""
 
     start: str
     """Where the paths begin: a URN, or a collection and a key as in `airports/JFK`."""
@@ -1541,21 +1527,21 @@ class GraphPathSearch(
     """Where they end, likewise."""
 
     k: int | None = None
-    """How many paths are answered at most. Without it, 1."""
+    """The maximum number of paths. Default: 1."""
 
     weight: str | None = None
-    """The attribute of edges whose sum is to be least; an edge without it weighs 1. Without it, the fewest edges are
-    best.
+    """The edge attribute whose sum is minimized; an edge without it weighs 1. By default the number of edges is
+    minimized.
     """
 
     edge_type: str | None = None
-    """The collection of the edges to follow. Without it, all collections of model graph in the namespace."""
+    """The collection of the edges to follow. Default: all collections of model graph in the namespace."""
 
     direction: EdgeDirection | None = None
-    """How edges are followed. Without it, outbound."""
+    """How edges are followed. Default: outbound."""
 
     namespace: str | None = None
-    """Where collections are looked for, unless `start` is a URN and names another. Without it, `default`."""
+    """The namespace of the collections, unless `start` is a URN in another. Default: `default`."""
 
 
 class GraphPath(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
@@ -1568,7 +1554,7 @@ class GraphPath(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """The URNs of the edges between them."""
 
     weight: float
-    """What its edges weigh together; without a `weight`, how many there are."""
+    """The total weight of its edges; without a `weight`, their number."""
 
     node_ids: list[str] | None = None
     """The entities by collection and key, as in `airports/JFK`. Nodes before release 0.4 leave it out."""
@@ -1585,127 +1571,127 @@ class GraphPathList(msgspec.Struct, kw_only=True, frozen=True):
 
 
 class QueryOptimizer(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
-    """Which rules the optimiser follows. No rule ever changes a result."""
+    """The optimizer settings. No rule ever changes a result."""
 
     rules: list[str] | None = None
-    """`-name` switches a rule off and `+name` on; `-all` and `+all` all of them. In the order given."""
+    """`-name` disables a rule and `+name` enables it; `-all` and `+all` apply to all. They take effect in order."""
 
 
 class QueryOptions(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
-    """How to carry out a query; what is not named is as the server is configured."""
+    """Query execution options; omitted ones follow the server's configuration."""
 
     full_count: bool | None = None
-    """Whether to say in `stats.full_count` how many rows there would be without the last LIMIT."""
+    """Whether to report in `stats.full_count` the number of rows without the last LIMIT."""
 
     count: bool | None = None
-    """Whether to say in `count` how many rows there are in all, which computes them all first."""
+    """Whether to report the total number of rows in `count`, which computes them all first."""
 
     profile: bool | None = None
     """Whether to measure each step."""
 
     stream: bool | None = None
-    """Whether rows are computed as they are fetched. Without it, they are."""
+    """Whether rows are computed as they are fetched. Default: true."""
 
     max_runtime_ms: int | None = None
-    """After how many milliseconds of work the query is ended."""
+    """The limit on execution time in milliseconds."""
 
     memory_limit: int | None = None
-    """How many bytes of memory it may take."""
+    """The memory limit in bytes."""
 
     fail_on_warning: bool | None = None
-    """Whether a warning ends the query as an error."""
+    """Whether a warning fails the query."""
 
     max_warning_count: int | None = None
-    """How many warnings are answered at most. Without it, 10."""
+    """The maximum number of warnings returned. Default: 10."""
 
     consistency: ReadLevel | None = None
-    """How fresh what it reads must be, as for entities. Without it, strong."""
+    """The read consistency level, as for entities. Default: strong."""
 
     max_lag_ms: int | None = None
-    """With bounded consistency, how far behind a replica may be, in milliseconds. Without it, 5000."""
+    """With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000."""
 
     cache: bool | None = None
-    """Whether what is in memory of earlier questions may be used: whole answers while nothing that they read has
-    changed, and columns. Without it, it may.
+    """Whether the result cache and the column cache may be used. A cached result is used only while its inputs are
+    unchanged. Default: true.
     """
 
     idle_ttl_s: int | None = None
-    """After how many seconds a cursor that nobody asks ends. Without it, 60."""
+    """The cursor's idle timeout in seconds. Default: 60."""
 
     optimizer: QueryOptimizer | None = None
-    """Which rules the optimiser follows."""
+    """The optimizer settings."""
 
 
 class QueryRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
     """A query."""
 
     query: str
-    """The text in AQL."""
+    """The AQL query."""
 
     params: dict[str, Any] | None = None
-    """The values of its parameters, `@name` under `name`; the name of a collection, `@@name`, under `@name`."""
+    """Its bind parameters: the value of `@name` under `name`, and the collection for `@@name` under `@name`."""
 
     namespace: str | None = None
-    """Where collections are looked for. Without it, `default`."""
+    """The namespace of the collections. Default: `default`."""
 
     batch_size: int | None = None
-    """How many rows an answer has at most. Without it, 1000."""
+    """The maximum number of rows per response. Default: 1000."""
 
     query_id: str | None = None
-    """An id for the query, so that it can be stopped before it answers. Without it, the server makes one."""
+    """An id by which the query can be stopped before its first response. By default the server generates one."""
 
     options: QueryOptions | None = None
-    """How to carry it out."""
+    """Its execution options."""
 
 
 class QueryNext(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False):
-    """Which rows of a query are wanted next."""
+    """A request for the next rows of a query."""
 
     after: int | None = None
-    """How many rows the caller has. The last answer is repeated if that is where it began. Without it, the next
-    rows.
+    """How many rows the caller has received. If the last response started there, it is repeated. By default the next
+    rows are returned.
     """
 
     batch_size: int | None = None
-    """How many rows an answer has at most. Without it, as before."""
+    """The maximum number of rows per response. Default: unchanged."""
 
 
 class QueryWarning(msgspec.Struct, kw_only=True, frozen=True, gc=False):
-    """A value that could not be had; it is null in the rows."""
+    """A warning about a value that could not be computed and is null in the rows."""
 
     code: int
     """Its number, as in the public table of AQL."""
 
     message: str
-    """What happened. For people."""
+    """A human-readable message."""
 
 
 class QueryStats(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
-    """What a query took."""
+    """A query's execution statistics."""
 
     writes_executed: int
     """How many documents it wrote."""
 
     writes_ignored: int
-    """How many it could not write and was told to ignore."""
+    """How many writes it skipped, as its options allow."""
 
     documents_scanned: int
-    """How many documents it read by going through collections."""
+    """How many documents it read in scans."""
 
     documents_looked_up: int
     """How many documents it read by their keys."""
 
     full_count: int | None = None
-    """How many rows there would be without the last LIMIT, if that was asked and there is one."""
+    """The number of rows without the last LIMIT, if requested and there is one."""
 
     execution_time_s: float
-    """How many seconds it has worked."""
+    """Its execution time in seconds."""
 
     memory_bytes_max: int
-    """How many bytes of memory it has taken at most beyond those of an idle worker."""
+    """Its peak memory in bytes, beyond that of an idle worker."""
 
     from_cache: bool | None = None
-    """Whether the rows were in memory."""
+    """Whether the rows came from the result cache."""
 
 
 class QueryStep(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
@@ -1718,25 +1704,25 @@ class QueryStep(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, g
     """How deep it is nested."""
 
     operation: str
-    """What it does, in the words of AQL."""
+    """Its AQL operation."""
 
     text: str
-    """What it works with, as AQL."""
+    """Its arguments, as AQL."""
 
     note: str
-    """How it is done; may be empty."""
+    """Its execution strategy; may be empty."""
 
     rows_estimated: int | None = None
-    """How many rows it is expected to give, if that can be told."""
+    """The estimated number of rows, if known."""
 
     rows: int | None = None
-    """How many rows it gave, if it was measured."""
+    """The actual number of rows, if profiled."""
 
     time_s: float | None = None
-    """How many seconds it took, those of the steps below it included, if it was measured."""
+    """Its time in seconds, including the steps below it, if profiled."""
 
     full_scan: bool | None = None
-    """True where it is planned to read a whole collection, by no key and no index; else absent."""
+    """True if the plan scans a whole collection, using no key or index; otherwise absent."""
 
 
 class QueryCollection(msgspec.Struct, kw_only=True, frozen=True, gc=False):
@@ -1746,41 +1732,39 @@ class QueryCollection(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """Its name."""
 
     access: str
-    """What it does with it."""
+    """How the query accesses it."""
 
 
 class QueryPlan(msgspec.Struct, kw_only=True, frozen=True):
-    """How a query is carried out."""
+    """A query's execution plan."""
 
     text: str
-    """The plan for people, a step a line."""
+    """The human-readable plan, one step per line."""
 
     steps: list[QueryStep]
-    """The steps in the order in which rows pass them; those of subqueries stand deeper, before the step that uses
-    them.
-    """
+    """The steps in pipeline order; a subquery's steps are nested deeper, before the step that uses them."""
 
     rules: list[str]
     """The rules that changed the plan."""
 
     collections: list[QueryCollection]
-    """What is read and written."""
+    """The collections read and written."""
 
     warnings: list[QueryWarning]
-    """Warnings that came while it was planned."""
+    """Warnings from planning."""
 
 
 class QueryExtra(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
-    """What is said of a query so far."""
+    """A query's warnings, statistics and profile so far."""
 
     warnings: list[QueryWarning]
-    """The warnings, in the order in which they came."""
+    """The warnings, in order of occurrence."""
 
     stats: QueryStats
-    """What it took."""
+    """Its execution statistics."""
 
     plan: QueryPlan | None = None
-    """The plan, with what each step did, if that was asked."""
+    """The plan with per-step measurements, if profiling was requested."""
 
 
 class QueryResult(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
@@ -1793,17 +1777,17 @@ class QueryResult(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True)
     """The rows, each any JSON value."""
 
     cursor: str | None = None
-    """Where the next rows are fetched; missing with the last ones."""
+    """The cursor for the next rows; missing in the last response."""
 
     count: int | None = None
-    """How many rows there are in all, if that was asked."""
+    """The total number of rows, if requested."""
 
     extra: QueryExtra
-    """What is to be said beside the rows."""
+    """Warnings, statistics and the profile."""
 
 
 class QueryInfo(msgspec.Struct, kw_only=True, frozen=True, gc=False):
-    """A query that runs, or ran."""
+    """A running or finished query."""
 
     query_id: str
     """Its id."""
@@ -1824,10 +1808,10 @@ class QueryInfo(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """How many seconds ago that was, or how long it took."""
 
     state: str
-    """What it does: an idle one waits for somebody to fetch rows."""
+    """Its state; an idle query waits for its rows to be fetched."""
 
     rows: int
-    """How many rows it has answered."""
+    """How many rows it has returned."""
 
 
 class QueryList(msgspec.Struct, kw_only=True, frozen=True):
@@ -1837,17 +1821,17 @@ class QueryList(msgspec.Struct, kw_only=True, frozen=True):
     """The queries."""
 
     missing: list[str]
-    """The nodes that did not answer."""
+    """The nodes that did not respond."""
 
 
 class QueryStopped(msgspec.Struct, kw_only=True, frozen=True, gc=False):
-    """A query that does not run any more."""
+    """The result of stopping a query."""
 
     query_id: str
     """Its id."""
 
     stopped: bool
-    """Whether it ran until now."""
+    """Whether it was still running."""
 
 
 class QueryExample(msgspec.Struct, kw_only=True, frozen=True, gc=False):
@@ -1864,10 +1848,10 @@ class QueryOperation(msgspec.Struct, kw_only=True, frozen=True):
     """An operation."""
 
     word: str
-    """What it begins with."""
+    """Its leading keyword."""
 
     syntax: list[str]
-    """How it is written; there may be several ways."""
+    """Its syntax, in one or more forms."""
 
     summary: str
     """What it does."""
@@ -1886,7 +1870,7 @@ class QueryFunction(msgspec.Struct, kw_only=True, frozen=True):
     """Its other names."""
 
     family: str
-    """What it is listed under."""
+    """Its category."""
 
     parameters: list[str]
     """Its parameters; `name?` may be left out, `name...` stands for any number."""
@@ -1899,13 +1883,13 @@ class QueryFunction(msgspec.Struct, kw_only=True, frozen=True):
 
 
 class QueryLanguage(msgspec.Struct, kw_only=True, frozen=True):
-    """The words of AQL."""
+    """The keywords, operations and functions of AQL."""
 
     keywords: list[str]
     """The reserved words, in upper case."""
 
     operations: list[QueryOperation]
-    """The operations, in the order in which one learns them."""
+    """The operations, in tutorial order."""
 
     functions: list[QueryFunction]
     """The functions, by name."""
@@ -1927,15 +1911,13 @@ class Node(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=Fal
     """The rack it is in."""
 
     state: str
-    """What it is doing. leaving: its replicas move to other nodes."""
+    """Its lifecycle state. leaving: its replicas are moving to other nodes."""
 
     version: str
     """The version of its server."""
 
     health: str | None = None
-    """healthy; degraded: it serves, but something is wrong with it; down: nothing has been heard of it for longer
-    than its lease.
-    """
+    """healthy; degraded: serving, with a problem; down: silent for longer than its lease."""
 
     kind: str | None = None
     """data: it holds replicas that vote; read_replica: it holds copies for bounded and eventual reads, and never
@@ -1982,14 +1964,14 @@ class Topology(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """The shards, in the order of their ids."""
 
     cluster_id: str | None = None
-    """Which database this is; nodes before 0.2 do not say."""
+    """The cluster's id; missing from nodes before 0.2."""
 
     tokens: list[tuple[str, str]]
-    """The token table, sorted by token as unsigned numbers (which is the order of the texts). No token occurs twice."""
+    """The token table, sorted by token as unsigned numbers, which is also their string order. Tokens are unique."""
 
 
 class VersionInfo(msgspec.Struct, kw_only=True, frozen=True):
-    """What the server is and can do."""
+    """The server's version and features."""
 
     server: str
     """The version of the server."""
@@ -1998,17 +1980,17 @@ class VersionInfo(msgspec.Struct, kw_only=True, frozen=True):
     """The version of this API, major.minor."""
 
     features: list[str]
-    """The features it has, in no order that matters."""
+    """Its features, in no particular order."""
 
 
 class Health(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
-    """That all is well."""
+    """A successful health check."""
 
     status: str
     """Always ok; anything else is a Problem."""
 
     cluster_id: str | None = None
-    """Which database the node belongs to, once it knows; nodes before 0.2 do not say."""
+    """The id of the node's cluster, once known; missing from nodes before 0.2."""
 
 
 class TokenRange(msgspec.Struct, kw_only=True, frozen=True, gc=False):
@@ -2046,17 +2028,17 @@ class AdminShard(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """How many entities it has; 0 also where that is not known, see key_count_known."""
 
     key_count_known: bool | None = None
-    """Whether key_count was learned; missing means yes."""
+    """Whether key_count is known; missing means yes."""
 
 
 class UnreachableNode(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
-    """A node that was asked and did not answer."""
+    """A node that did not respond."""
 
     node_id: str
     """Its id."""
 
     since: datetime.datetime | None = None
-    """Since when the answering node has not reached it (RFC 3339); missing if that is not known."""
+    """Since when it has been unreachable from the responding node (RFC 3339); missing if unknown."""
 
 
 class AdminTopology(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
@@ -2073,33 +2055,33 @@ class AdminTopology(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tru
 
 
 class NodeHistory(msgspec.Struct, kw_only=True, frozen=True):
-    """What a node has done."""
+    """A node's metrics history."""
 
     node_id: str
     """The node."""
 
     timestamps: list[int]
-    """When the time of each row ended, in milliseconds since 1970."""
+    """The end of each row's interval, in Unix milliseconds."""
 
     figures: dict[str, Any]
-    """For each figure an array with its value in each row, null where it is not known: `requests_per_s`,
-    `errors_per_s`, `p50_ms`, `p95_ms`, `p99_ms`, `fsync_p99_ms`, `writes_waiting`, `queries`, `connections`,
-    `cpu_cores`, `rss_bytes`, `disk_free_bytes`, `event_loop_lag_p99_ms`, and `lag_entries`: the most entries by
-    which a reachable follower of a shard that the node leads is behind (null if there is no such follower).
+    """For each metric, an array with one value per row, and null if unknown: `requests_per_s`, `errors_per_s`,
+    `p50_ms`, `p95_ms`, `p99_ms`, `fsync_p99_ms`, `writes_waiting`, `queries`, `connections`, `cpu_cores`,
+    `rss_bytes`, `disk_free_bytes`, `event_loop_lag_p99_ms`, and `lag_entries`: the largest lag of a reachable
+    follower of a shard that the node leads (null if there is no such follower).
     """
 
 
 class AdminHistory(msgspec.Struct, kw_only=True, frozen=True):
-    """What all nodes have done in a span of time."""
+    """The metrics history of all nodes."""
 
     step_ms: int
-    """For how long a row stands, in milliseconds."""
+    """The interval of a row in milliseconds."""
 
     nodes: list[NodeHistory]
-    """The nodes that answered."""
+    """The nodes that responded."""
 
     missing: list[str]
-    """Nodes that did not answer."""
+    """Nodes that did not respond."""
 
 
 class Point(msgspec.Struct, kw_only=True, frozen=True, gc=False):
@@ -2113,16 +2095,16 @@ class Point(msgspec.Struct, kw_only=True, frozen=True, gc=False):
 
 
 class OperationFigures(msgspec.Struct, kw_only=True, frozen=True, gc=False):
-    """Figures of one operation."""
+    """Metrics of one operation."""
 
     operation: str
     """The operationId."""
 
     requests: int
-    """Requests answered."""
+    """Requests served."""
 
     errors: int
-    """Answers with a status of 500 or more."""
+    """Responses with a status of 500 or more."""
 
     p50_ms: float
     """The median latency in milliseconds."""
@@ -2135,16 +2117,16 @@ class OperationFigures(msgspec.Struct, kw_only=True, frozen=True, gc=False):
 
 
 class AdminMetrics(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
-    """Figures for a dashboard."""
+    """Metrics for a dashboard."""
 
     node_id: str | None = None
-    """The node whose figures they are."""
+    """The node that they describe."""
 
     timestamp_ms: int
     """When they were taken, in milliseconds since 1970."""
 
     interval_ms: int
-    """The distance of the points of a series in milliseconds."""
+    """The interval between points in milliseconds."""
 
     query_latency_p95: list[Point]
     """The 95th percentile of request latency in milliseconds, the oldest point first."""
@@ -2156,36 +2138,36 @@ class AdminMetrics(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True
     """Totals since the start, by operation, in the order of their names."""
 
     storage: Figures
-    """Of the storage engine."""
+    """Storage engine metrics."""
 
     raft: Figures
-    """Of the Raft groups on this node."""
+    """Metrics of the Raft groups on this node."""
 
     process: Figures
-    """Of the process."""
+    """Process metrics."""
 
     history: AdminHistory | None = None
-    """What `span` or `nodes` have asked for."""
+    """The history requested by `span` or `nodes`."""
 
 
 class HealthCounts(msgspec.Struct, kw_only=True, frozen=True, gc=False):
-    """How many there are, by their health."""
+    """Counts by health."""
 
     total: int
     """All of them."""
 
     healthy: int
-    """Those with which all is well."""
+    """The healthy ones."""
 
     degraded: int
-    """Those that serve although something is wrong."""
+    """Those that serve despite a problem."""
 
     down: int
     """Those that do not serve."""
 
 
 class MetadataStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
-    """Where topology and catalogue are kept, and whether they can be changed."""
+    """Where topology and catalog are stored, and whether they are writable."""
 
     store: str
     """embedded: in a Raft group of the cluster; etcd: in an etcd cluster."""
@@ -2200,7 +2182,7 @@ class MetadataStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tr
     """Embedded: the node that leads its group, null while there is none. etcd: null."""
 
     members: list[Replica]
-    """The members of its group as the topology wants them; empty with etcd."""
+    """The desired members of its group; empty with etcd."""
 
 
 class ClusterStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
@@ -2210,13 +2192,13 @@ class ClusterStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tru
     """Its name."""
 
     node_id: str
-    """The node that answered."""
+    """The responding node."""
 
     epoch: int
     """The epoch of the topology."""
 
     replicas: int
-    """How many voting replicas each shard shall have."""
+    """The desired number of voters per shard."""
 
     coordinator: str | None
     """The node that places replicas and balances leaders, null while there is none."""
@@ -2231,15 +2213,13 @@ class ClusterStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tru
     """The metadata."""
 
     unsettled: list[str]
-    """The shards whose replicas are not yet where the topology wants them, and `metadata` if that is so of its
-    group.
-    """
+    """The shards, including `metadata`, whose replicas do not yet match the desired placement."""
 
     findings: list[str]
-    """What an operator should look at, the gravest first. For people; do not parse it."""
+    """Human-readable problems, most severe first; do not parse them."""
 
     unreachable: list[UnreachableNode] | None = None
-    """The nodes that the answering node does not reach; missing if it reaches all."""
+    """The nodes that the responding node cannot reach; missing if there are none."""
 
 
 class ReplicaCounts(msgspec.Struct, kw_only=True, frozen=True, gc=False):
@@ -2287,7 +2267,7 @@ class ClusterNode(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True)
     """What it is for."""
 
     state: str
-    """What it is doing."""
+    """Its lifecycle state."""
 
     health: str
     """As the cluster sees it, by its registration."""
@@ -2299,10 +2279,10 @@ class ClusterNode(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True)
     """The version of its server."""
 
     reachable: bool
-    """Whether it answered the node that was asked."""
+    """Whether it responded to the node that served this request."""
 
     unreachable_since: datetime.datetime | None = None
-    """Since when it has not been reached (RFC 3339); missing if it is, or if that is not known."""
+    """Since when it has been unreachable (RFC 3339); missing if it is reachable or the time is unknown."""
 
     replicas: ReplicaCounts
     """The replicas that it holds."""
@@ -2347,7 +2327,7 @@ class NodeGroup(msgspec.Struct, kw_only=True, frozen=True, gc=False):
 
 
 class NodeDetails(msgspec.Struct, kw_only=True, frozen=True):
-    """What a node says of itself."""
+    """A node's own report."""
 
     uptime_s: float
     """How long it has been running."""
@@ -2357,7 +2337,7 @@ class NodeDetails(msgspec.Struct, kw_only=True, frozen=True):
 
 
 class ClusterNodeDetail(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
-    """A node, and what it says of itself."""
+    """A node with its own report."""
 
     epoch: int
     """The epoch of the topology."""
@@ -2366,7 +2346,7 @@ class ClusterNodeDetail(msgspec.Struct, kw_only=True, frozen=True, omit_defaults
     """The node."""
 
     details: NodeDetails | None = None
-    """What it says of itself; missing if it did not answer."""
+    """Its own report; missing if it did not respond."""
 
 
 class NodeChanged(msgspec.Struct, kw_only=True, frozen=True, gc=False):
@@ -2379,7 +2359,7 @@ class NodeChanged(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """Its state now."""
 
     epoch: int
-    """The epoch of the topology that says so."""
+    """The epoch of the topology that names this owner."""
 
 
 class NodeRemoved(msgspec.Struct, kw_only=True, frozen=True, gc=False):
@@ -2399,26 +2379,26 @@ class ReplicaStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tru
     """The node it is on."""
 
     role: str
-    """What it is now: voter, learner, or none if it is not a member of the Raft group (any more). As the topology
-    has it where the leader did not answer.
+    """Its current role: voter, learner, or none if it is not a member of the Raft group. Taken from the topology if
+    the leader did not respond.
     """
 
     wanted: str
-    """What the topology wants it to be; none: it is to go."""
+    """Its desired role; none: it is being removed."""
 
     state: str
-    """Its state in Raft; absent: its node answered and has no such replica (yet); unreachable: its node did not
-    answer.
+    """Its Raft state; absent: its node responded and has no such replica (yet); unreachable: its node did not
+    respond.
     """
 
     match: int | None = None
-    """The index up to which the leader knows its log to be the same."""
+    """The highest log index known to match the leader's."""
 
     lag_entries: int | None = None
     """How many entries of the leader's log it does not have yet."""
 
     applied: int | None = None
-    """The index of the last entry it has applied; missing if its node did not answer."""
+    """The index of the last entry it has applied; missing if its node did not respond."""
 
 
 class ClusterShard(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
@@ -2428,7 +2408,7 @@ class ClusterShard(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True
     """Its id."""
 
     health: str
-    """healthy: all replicas are there and answer; degraded: some do not; down: there is no leader."""
+    """healthy: all replicas exist and respond; degraded: some do not; down: there is no leader."""
 
     leader: str | None
     """The node that leads it, null while there is none."""
@@ -2437,13 +2417,13 @@ class ClusterShard(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True
     """The Raft term in which it leads; missing while there is no leader."""
 
     commit: int | None = None
-    """The index of the last committed entry; missing if the leader did not answer."""
+    """The index of the last committed entry; missing if the leader did not respond."""
 
     settled: bool | None = None
-    """Whether its replicas are where the topology wants them; missing if the leader did not answer."""
+    """Whether its replicas match the desired placement; missing if the leader did not respond."""
 
     replicas: list[ReplicaStatus]
-    """Its replicas, those to come and those to go included, in the order of node ids."""
+    """Its replicas, including those being added or removed, ordered by node id."""
 
 
 class ClusterShardList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
@@ -2456,20 +2436,20 @@ class ClusterShardList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=
     """The shards, in the order of their ids."""
 
     unreachable: list[UnreachableNode] | None = None
-    """The nodes that did not answer; missing if all did."""
+    """The nodes that did not respond; missing if all did."""
 
 
 class LeaderTransfer(
     msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False
 ):
-    """Where a leader is to go."""
+    """The target of a leadership transfer."""
 
     target: str | None = None
-    """The node that is to lead. Without it, the voter that is furthest."""
+    """The new leader. Default: the most current voter."""
 
 
 class LeaderTransferred(msgspec.Struct, kw_only=True, frozen=True, gc=False):
-    """Who leads now."""
+    """The result of a leadership transfer."""
 
     shard_id: str
     """The shard."""
@@ -2484,57 +2464,57 @@ class LeaderTransferred(msgspec.Struct, kw_only=True, frozen=True, gc=False):
 class ReplicaReplacement(
     msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False
 ):
-    """Which replica is to go where."""
+    """A replica move."""
 
     source: str
     """The node that holds the replica now."""
 
     target: str | None = None
-    """The node that is to hold it. Without it the cluster chooses."""
+    """The target node. By default the cluster chooses."""
 
     force: bool | None = None
-    """Also where the shard has no leader, which could copy what `source` has; false without it. For a node that is
-    destroyed: what only it has is lost when it is removed.
+    """Proceed even if the shard has no leader to copy the data; false by default. Only for a destroyed node: data
+    that only it has is lost when it is removed.
     """
 
 
 class ShardChanged(msgspec.Struct, kw_only=True, frozen=True):
-    """A shard whose places were changed."""
+    """A shard whose placement was changed."""
 
     shard_id: str
     """The shard."""
 
     epoch: int
-    """The epoch of the topology that says so."""
+    """The epoch of the topology that names this owner."""
 
     replicas: list[Replica]
-    """The places that the topology wants."""
+    """The desired placement."""
 
 
 class ReplicasTarget(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):
-    """How many replicas are wanted."""
+    """The desired replication factor."""
 
     replicas: int
-    """How many voting replicas each shard shall have."""
+    """The desired number of voters per shard."""
 
 
 class ReplicasSet(msgspec.Struct, kw_only=True, frozen=True, gc=False):
-    """How many replicas are wanted now."""
+    """The new replication factor."""
 
     replicas: int
-    """How many voting replicas each shard shall have."""
+    """The desired number of voters per shard."""
 
     epoch: int
-    """The epoch of the topology that says so."""
+    """The epoch of the topology that names this owner."""
 
 
 class JoinTokenCreate(
     msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False
 ):
-    """A join token to make."""
+    """A join token to create."""
 
     ttl_s: int | None = None
-    """For how many seconds it is good. Without it, a day."""
+    """Its lifetime in seconds. Default: one day."""
 
     description: str | None = None
     """What it is for."""
@@ -2550,10 +2530,10 @@ class JoinToken(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """What it is for; may be empty."""
 
     created_at: datetime.datetime
-    """When it was made (RFC 3339)."""
+    """When it was created (RFC 3339)."""
 
     expires_at: datetime.datetime
-    """When it ceases to be good (RFC 3339)."""
+    """When it expires (RFC 3339)."""
 
 
 class JoinTokenCreated(msgspec.Struct, kw_only=True, frozen=True, gc=False):
@@ -2569,10 +2549,10 @@ class JoinTokenCreated(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """What it is for; may be empty."""
 
     created_at: datetime.datetime
-    """When it was made (RFC 3339)."""
+    """When it was created (RFC 3339)."""
 
     expires_at: datetime.datetime
-    """When it ceases to be good (RFC 3339)."""
+    """When it expires (RFC 3339)."""
 
     def __repr__(self) -> str:
         """Describe it without its secret."""
@@ -2580,10 +2560,10 @@ class JoinTokenCreated(msgspec.Struct, kw_only=True, frozen=True, gc=False):
 
 
 class JoinTokenList(msgspec.Struct, kw_only=True, frozen=True):
-    """The join tokens that are good."""
+    """The valid join tokens."""
 
     items: list[JoinToken]
-    """The tokens, in the order in which they were made."""
+    """The tokens, in creation order."""
 
 
 class JoinTokenRevoked(msgspec.Struct, kw_only=True, frozen=True, gc=False):
@@ -2594,7 +2574,7 @@ class JoinTokenRevoked(msgspec.Struct, kw_only=True, frozen=True, gc=False):
 
 
 class Problem(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
-    """Why a request failed (RFC 9457). Members beyond `request_id` are there where they apply."""
+    """Why a request failed (RFC 9457). Members after `request_id` are present where they apply."""
 
     type: str
     """https://themisdb.dev/errors/ followed by the code."""
@@ -2606,16 +2586,16 @@ class Problem(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """The HTTP status."""
 
     detail: str
-    """What happened this time. For people; do not parse it."""
+    """Human-readable details of this occurrence; do not parse them."""
 
     instance: str
     """The path of the request."""
 
     code: str
-    """The stable code, one of docs/reference/errors.md. New ones may come."""
+    """The stable code, listed in docs/reference/errors.md. New codes may be added."""
 
     retryable: bool
-    """Whether the same request may be sent again as it is."""
+    """Whether the request may be retried unchanged."""
 
     request_id: str
     """The id under which the server logged the request."""
@@ -2630,19 +2610,19 @@ class Problem(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """Where in the URN (characters) or in the body (bytes), from 0."""
 
     limit: int | None = None
-    """The limit that was passed; `detail` says of what."""
+    """The limit that was exceeded; `detail` names it."""
 
     version: int | None | msgspec.UnsetType = msgspec.UNSET
     """With precondition_failed, the current version; null if there is no entity."""
 
     owner: str | None | msgspec.UnsetType = msgspec.UNSET
-    """With wrong_shard, the endpoint to ask; null while it is not known."""
+    """With wrong_shard, the endpoint to use; null if unknown."""
 
     epoch: int | None = None
-    """With wrong_shard and stale_epoch, the epoch of the topology that says so."""
+    """With wrong_shard and stale_epoch, the epoch of the newer topology."""
 
     retry_after_s: int | None = None
-    """After how many seconds to try again, as in Retry-After."""
+    """The number of seconds to wait before retrying, as in Retry-After."""
 
     allowed: list[str] | None = None
     """What would have been accepted instead."""
@@ -2651,25 +2631,25 @@ class Problem(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """What was expected there."""
 
     lag_ms: int | None = None
-    """With lag_exceeded, the least lag that a replica could prove, in milliseconds; missing if none could."""
+    """With lag_exceeded, the lowest lag that a replica could confirm, in milliseconds; missing if none could."""
 
     revision: int | None = None
-    """With schema_changed, which revision of the catalogue has the schema in force."""
+    """With schema_changed, the catalog revision of the active schema."""
 
     violations: list[Violation] | None = None
-    """With schema_violation, everything that is wrong with the document."""
+    """With schema_violation, all violations of the document."""
 
     key: str | None = None
-    """With schema_violation, if nothing is wrong but the key: the one that the document has by its primary key."""
+    """With schema_violation, if only the key is wrong: the key that the document's primary key gives."""
 
     error_num: int | None = None
-    """Of a query, the number of the error in the public table of AQL."""
+    """For a query, the AQL error number."""
 
     line: int | None = None
-    """Where in the text of a query, from 1."""
+    """The line in the query, from 1."""
 
     column: int | None = None
-    """Where in that line, in characters, from 1."""
+    """The column in that line, in characters, from 1."""
 
     writes_executed: int | None = None
-    """How many documents a query had written before it broke off."""
+    """How many documents a query had written before it failed."""

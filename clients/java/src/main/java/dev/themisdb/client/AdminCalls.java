@@ -28,7 +28,7 @@ abstract class AdminCalls extends NodeCalls {
   AdminCalls() {}
 
   /**
-   * Reads the shards as an operator sees them.
+   * Lists the shards for administration.
    *
    * @return the shards as an operator sees them
    */
@@ -37,12 +37,11 @@ abstract class AdminCalls extends NodeCalls {
   }
 
   /**
-   * Reads the shards as an operator sees them.
+   * Lists the shards for administration.
    *
-   * <p>For each shard its primary, its replicas, its health, its share of the ring and how many
-   * keys it has. The answer is an object with the list in it, so that members can be added. Nodes
-   * that are down are named in {@code unreachable}; where nobody could count the keys of a shard,
-   * {@code key_count_known} is false.
+   * <p>Returns each shard's primary, replicas, health, token ranges and key count. The list is
+   * wrapped in an object so that members can be added. {@code unreachable} lists the nodes that are
+   * down; {@code key_count_known} is false if a shard's keys could not be counted.
    *
    * @param options the options of this call
    * @return the shards as an operator sees them
@@ -53,54 +52,54 @@ abstract class AdminCalls extends NodeCalls {
   }
 
   /**
-   * Reads the figures of this node for a dashboard.
+   * Gets a node's metrics for a dashboard.
    *
-   * @return figures for a dashboard
+   * @return metrics for a dashboard
    */
   public AdminMetrics adminMetrics() {
     return adminMetrics(CallOptions.DEFAULT);
   }
 
   /**
-   * Reads the figures of this node for a dashboard.
+   * Gets a node's metrics for a dashboard.
    *
    * @param options the options of this call
-   * @return figures for a dashboard
+   * @return metrics for a dashboard
    */
   public AdminMetrics adminMetrics(CallOptions options) {
     return adminMetrics(null, null, null, options);
   }
 
   /**
-   * Reads the figures of this node for a dashboard.
+   * Gets a node's metrics for a dashboard.
    *
-   * @param nodeId the node whose figures are wanted. Without it, the one that answers; may be null
-   * @return figures for a dashboard
+   * @param nodeId the node to report on. Default: the responding node; may be null
+   * @return metrics for a dashboard
    */
   public AdminMetrics adminMetrics(@Nullable String nodeId) {
     return adminMetrics(nodeId, CallOptions.DEFAULT);
   }
 
   /**
-   * Reads the figures of this node for a dashboard.
+   * Gets a node's metrics for a dashboard.
    *
-   * @param nodeId the node whose figures are wanted. Without it, the one that answers; may be null
+   * @param nodeId the node to report on. Default: the responding node; may be null
    * @param options the options of this call
-   * @return figures for a dashboard
+   * @return metrics for a dashboard
    */
   public AdminMetrics adminMetrics(@Nullable String nodeId, CallOptions options) {
     return adminMetrics(nodeId, null, null, options);
   }
 
   /**
-   * Reads the figures of this node for a dashboard.
+   * Gets a node's metrics for a dashboard.
    *
-   * @param nodeId the node whose figures are wanted. Without it, the one that answers; may be null
-   * @param span adds {@code history}, of so many minutes, hours or days ({@code 15m}, {@code 6h},
-   *     {@code 7d}). No more than seven days are kept; may be null
-   * @param nodes with {@code all}, {@code history} is that of all nodes; of 15 minutes, unless
-   *     {@code span} says otherwise; may be null
-   * @return figures for a dashboard
+   * @param nodeId the node to report on. Default: the responding node; may be null
+   * @param span adds {@code history} for this many minutes, hours or days ({@code 15m}, {@code 6h},
+   *     {@code 7d}). At most seven days are retained; may be null
+   * @param nodes with {@code all}, {@code history} covers all nodes, for {@code span} or else 15
+   *     minutes; may be null
+   * @return metrics for a dashboard
    */
   public AdminMetrics adminMetrics(
       @Nullable String nodeId, @Nullable String span, @Nullable String nodes) {
@@ -108,21 +107,20 @@ abstract class AdminCalls extends NodeCalls {
   }
 
   /**
-   * Reads the figures of this node for a dashboard.
+   * Gets a node's metrics for a dashboard.
    *
-   * <p>The last minutes as short series, and totals since the start, of one node: the one that
-   * answers, or the one that {@code node_id} names, which is then asked. For monitoring use
-   * /metrics.
+   * <p>Returns short series for the last minutes and totals since startup, for the responding node
+   * or the one in {@code node_id}. For monitoring use /metrics.
    *
    * <p>Fails with {@link ErrorCode#NODE_NOT_FOUND}, or what any call fails with.
    *
-   * @param nodeId the node whose figures are wanted. Without it, the one that answers; may be null
-   * @param span adds {@code history}, of so many minutes, hours or days ({@code 15m}, {@code 6h},
-   *     {@code 7d}). No more than seven days are kept; may be null
-   * @param nodes with {@code all}, {@code history} is that of all nodes; of 15 minutes, unless
-   *     {@code span} says otherwise; may be null
+   * @param nodeId the node to report on. Default: the responding node; may be null
+   * @param span adds {@code history} for this many minutes, hours or days ({@code 15m}, {@code 6h},
+   *     {@code 7d}). At most seven days are retained; may be null
+   * @param nodes with {@code all}, {@code history} covers all nodes, for {@code span} or else 15
+   *     minutes; may be null
    * @param options the options of this call
-   * @return figures for a dashboard
+   * @return metrics for a dashboard
    */
   public AdminMetrics adminMetrics(
       @Nullable String nodeId, @Nullable String span, @Nullable String nodes, CallOptions options) {
@@ -138,44 +136,44 @@ abstract class AdminCalls extends NodeCalls {
   }
 
   /**
-   * Reads what all nodes have done in the last minutes, hours or days.
+   * Gets the metrics history of all nodes.
    *
-   * @return what all nodes have done in a span of time
+   * @return the metrics history of all nodes
    */
   public AdminHistory adminHistory() {
     return adminHistory(CallOptions.DEFAULT);
   }
 
   /**
-   * Reads what all nodes have done in the last minutes, hours or days.
+   * Gets the metrics history of all nodes.
    *
    * @param options the options of this call
-   * @return what all nodes have done in a span of time
+   * @return the metrics history of all nodes
    */
   public AdminHistory adminHistory(CallOptions options) {
     return adminHistory(AdminHistoryOptions.DEFAULT, options);
   }
 
   /**
-   * Reads what all nodes have done in the last minutes, hours or days.
+   * Gets the metrics history of all nodes.
    *
    * @param more what may be given beside that
-   * @return what all nodes have done in a span of time
+   * @return the metrics history of all nodes
    */
   public AdminHistory adminHistory(AdminHistoryOptions more) {
     return adminHistory(more, CallOptions.DEFAULT);
   }
 
   /**
-   * Reads what all nodes have done in the last minutes, hours or days.
+   * Gets the metrics history of all nodes.
    *
-   * <p>For charts without Prometheus. Each node keeps its own figures, every 5 seconds for 15
-   * minutes, every minute for 6 hours and every 10 minutes for 7 days, also over a restart. The
-   * node that answers collects those of the others; who does not answer soon is in {@code missing}.
+   * <p>For charts without Prometheus. Each node retains its own metrics across restarts: every 5
+   * seconds for 15 minutes, every minute for 6 hours and every 10 minutes for 7 days. The
+   * responding node collects the others'; {@code missing} lists those that do not respond in time.
    *
    * @param more what may be given beside that
    * @param options the options of this call
-   * @return what all nodes have done in a span of time
+   * @return the metrics history of all nodes
    */
   public AdminHistory adminHistory(AdminHistoryOptions more, CallOptions options) {
     Ask ask = new Ask(Operation.ADMIN_HISTORY, options);
@@ -184,7 +182,7 @@ abstract class AdminCalls extends NodeCalls {
   }
 
   /**
-   * Reads how the cluster is.
+   * Gets the cluster status.
    *
    * @return the state of the cluster
    */
@@ -193,11 +191,10 @@ abstract class AdminCalls extends NodeCalls {
   }
 
   /**
-   * Reads how the cluster is.
+   * Gets the cluster status.
    *
-   * <p>One look at everything: how many nodes and shards there are and are well, whether the
-   * metadata can be changed, and in {@code findings} what an operator should look at, the gravest
-   * first. An empty list means that all is well.
+   * <p>A summary of node and shard health and metadata availability. {@code findings} lists
+   * problems, most severe first, and is empty if there are none.
    *
    * @param options the options of this call
    * @return the state of the cluster
@@ -219,9 +216,9 @@ abstract class AdminCalls extends NodeCalls {
   /**
    * Lists the shards with their replicas.
    *
-   * <p>Each shard with its leader, and each of its replicas with how far it is. Only a leader knows
-   * how far the others are: where none answered, {@code match} and {@code lag_entries} are missing,
-   * and the nodes that did not answer are named.
+   * <p>Returns each shard's leader and the progress of its replicas. Only the leader knows that
+   * progress: if it does not respond, {@code match} and {@code lag_entries} are missing.
+   * Unresponsive nodes are listed.
    *
    * @param options the options of this call
    * @return the shards of the cluster
@@ -234,8 +231,7 @@ abstract class AdminCalls extends NodeCalls {
   /**
    * Describes a shard.
    *
-   * @param shardId the id of the shard. {@code metadata} stands for the Raft group that keeps the
-   *     metadata, where it is embedded
+   * @param shardId the id of the shard. {@code metadata} is the Raft group of embedded metadata
    * @return a shard as an operator sees it
    */
   public ClusterShard adminShard(String shardId) {
@@ -245,13 +241,12 @@ abstract class AdminCalls extends NodeCalls {
   /**
    * Describes a shard.
    *
-   * <p>What {@link #adminShards} says of it; only the nodes that hold a replica are asked. After a
-   * change of replicas it is complete when {@code settled} is true.
+   * <p>Returns the shard's {@link #adminShards} entry, querying only the nodes with a replica. A
+   * replica change is complete when {@code settled} is true.
    *
    * <p>Fails with {@link ErrorCode#SHARD_NOT_FOUND}, or what any call fails with.
    *
-   * @param shardId the id of the shard. {@code metadata} stands for the Raft group that keeps the
-   *     metadata, where it is embedded
+   * @param shardId the id of the shard. {@code metadata} is the Raft group of embedded metadata
    * @param options the options of this call
    * @return a shard as an operator sees it
    */
@@ -262,56 +257,52 @@ abstract class AdminCalls extends NodeCalls {
   }
 
   /**
-   * Moves the leader of a shard.
+   * Transfers the leadership of a shard.
    *
-   * @param shardId the id of the shard. {@code metadata} stands for the Raft group that keeps the
-   *     metadata, where it is embedded
-   * @return who leads now
+   * @param shardId the id of the shard. {@code metadata} is the Raft group of embedded metadata
+   * @return the result of a leadership transfer
    */
   public LeaderTransferred adminTransferLeader(String shardId) {
     return adminTransferLeader(shardId, CallOptions.DEFAULT);
   }
 
   /**
-   * Moves the leader of a shard.
+   * Transfers the leadership of a shard.
    *
-   * @param shardId the id of the shard. {@code metadata} stands for the Raft group that keeps the
-   *     metadata, where it is embedded
+   * @param shardId the id of the shard. {@code metadata} is the Raft group of embedded metadata
    * @param options the options of this call
-   * @return who leads now
+   * @return the result of a leadership transfer
    */
   public LeaderTransferred adminTransferLeader(String shardId, CallOptions options) {
     return adminTransferLeader(shardId, null, options);
   }
 
   /**
-   * Moves the leader of a shard.
+   * Transfers the leadership of a shard.
    *
-   * @param shardId the id of the shard. {@code metadata} stands for the Raft group that keeps the
-   *     metadata, where it is embedded
-   * @param target the node that is to lead. Without it, the voter that is furthest; may be null
-   * @return who leads now
+   * @param shardId the id of the shard. {@code metadata} is the Raft group of embedded metadata
+   * @param target the new leader. Default: the most current voter; may be null
+   * @return the result of a leadership transfer
    */
   public LeaderTransferred adminTransferLeader(String shardId, @Nullable String target) {
     return adminTransferLeader(shardId, target, CallOptions.DEFAULT);
   }
 
   /**
-   * Moves the leader of a shard.
+   * Transfers the leadership of a shard.
    *
-   * <p>To the node that {@code target} names, or to the voter that is furthest if it is left out.
-   * The leader brings it up to date, then lets it be elected; writes wait for a moment, none fails.
-   * Answered when the new leader leads. If it leads already, nothing is done. The cluster balances
-   * leaders by itself and may move this one again.
+   * <p>Transfers it to {@code target}, or by default to the most current voter. The leader brings
+   * that node up to date and triggers its election; writes pause briefly and none fails. Returns
+   * once the target leads, at once if it already does. Automatic balancing may move the leader
+   * again.
    *
    * <p>Fails with {@link ErrorCode#NODE_NOT_FOUND}, {@link ErrorCode#SHARD_NOT_FOUND}, {@link
    * ErrorCode#TRANSFER_REFUSED}, or what any call fails with.
    *
-   * @param shardId the id of the shard. {@code metadata} stands for the Raft group that keeps the
-   *     metadata, where it is embedded
-   * @param target the node that is to lead. Without it, the voter that is furthest; may be null
+   * @param shardId the id of the shard. {@code metadata} is the Raft group of embedded metadata
+   * @param target the new leader. Default: the most current voter; may be null
    * @param options the options of this call
-   * @return who leads now
+   * @return the result of a leadership transfer
    */
   public LeaderTransferred adminTransferLeader(
       String shardId, @Nullable String target, CallOptions options) {
@@ -324,10 +315,9 @@ abstract class AdminCalls extends NodeCalls {
   /**
    * Moves a replica of a shard to another node.
    *
-   * @param shardId the id of the shard. {@code metadata} stands for the Raft group that keeps the
-   *     metadata, where it is embedded
+   * @param shardId the id of the shard. {@code metadata} is the Raft group of embedded metadata
    * @param source the node that holds the replica now
-   * @return a shard whose places were changed
+   * @return a shard whose placement was changed
    */
   public ShardChanged adminReplaceReplica(String shardId, String source) {
     return adminReplaceReplica(shardId, source, CallOptions.DEFAULT);
@@ -336,11 +326,10 @@ abstract class AdminCalls extends NodeCalls {
   /**
    * Moves a replica of a shard to another node.
    *
-   * @param shardId the id of the shard. {@code metadata} stands for the Raft group that keeps the
-   *     metadata, where it is embedded
+   * @param shardId the id of the shard. {@code metadata} is the Raft group of embedded metadata
    * @param source the node that holds the replica now
    * @param options the options of this call
-   * @return a shard whose places were changed
+   * @return a shard whose placement was changed
    */
   public ShardChanged adminReplaceReplica(String shardId, String source, CallOptions options) {
     return adminReplaceReplica(shardId, source, null, false, options);
@@ -349,11 +338,10 @@ abstract class AdminCalls extends NodeCalls {
   /**
    * Moves a replica of a shard to another node.
    *
-   * @param shardId the id of the shard. {@code metadata} stands for the Raft group that keeps the
-   *     metadata, where it is embedded
+   * @param shardId the id of the shard. {@code metadata} is the Raft group of embedded metadata
    * @param source the node that holds the replica now
-   * @param target the node that is to hold it. Without it the cluster chooses; may be null
-   * @return a shard whose places were changed
+   * @param target the target node. By default the cluster chooses; may be null
+   * @return a shard whose placement was changed
    */
   public ShardChanged adminReplaceReplica(String shardId, String source, @Nullable String target) {
     return adminReplaceReplica(shardId, source, target, CallOptions.DEFAULT);
@@ -362,12 +350,11 @@ abstract class AdminCalls extends NodeCalls {
   /**
    * Moves a replica of a shard to another node.
    *
-   * @param shardId the id of the shard. {@code metadata} stands for the Raft group that keeps the
-   *     metadata, where it is embedded
+   * @param shardId the id of the shard. {@code metadata} is the Raft group of embedded metadata
    * @param source the node that holds the replica now
-   * @param target the node that is to hold it. Without it the cluster chooses; may be null
+   * @param target the target node. By default the cluster chooses; may be null
    * @param options the options of this call
-   * @return a shard whose places were changed
+   * @return a shard whose placement was changed
    */
   public ShardChanged adminReplaceReplica(
       String shardId, String source, @Nullable String target, CallOptions options) {
@@ -377,13 +364,12 @@ abstract class AdminCalls extends NodeCalls {
   /**
    * Moves a replica of a shard to another node.
    *
-   * @param shardId the id of the shard. {@code metadata} stands for the Raft group that keeps the
-   *     metadata, where it is embedded
+   * @param shardId the id of the shard. {@code metadata} is the Raft group of embedded metadata
    * @param source the node that holds the replica now
-   * @param target the node that is to hold it. Without it the cluster chooses; may be null
-   * @param force also where the shard has no leader, which could copy what {@code source} has;
-   *     false without it. For a node that is destroyed: what only it has is lost when it is removed
-   * @return a shard whose places were changed
+   * @param target the target node. By default the cluster chooses; may be null
+   * @param force proceed even if the shard has no leader to copy the data; false by default. Only
+   *     for a destroyed node: data that only it has is lost when it is removed
+   * @return a shard whose placement was changed
    */
   public ShardChanged adminReplaceReplica(
       String shardId, String source, @Nullable String target, boolean force) {
@@ -393,24 +379,23 @@ abstract class AdminCalls extends NodeCalls {
   /**
    * Moves a replica of a shard to another node.
    *
-   * <p>The topology names the new place at once; then the shard makes it real: a learner catches up
-   * on {@code target}, both change places in one step (joint consensus), and the replica on {@code
-   * source} is removed. Without {@code target} the cluster chooses the place. Complete when {@code
-   * settled} of {@link #adminShard} is true. Where {@code target} has the replica already in place
-   * of {@code source}, nothing is done. Refused while the shard has no leader, unless {@code force}
-   * is true.
+   * <p>The topology records the new placement at once, and the shard then applies it: a learner
+   * catches up on {@code target}, the two swap roles in one step (joint consensus), and the replica
+   * on {@code source} is removed. Without {@code target} the cluster chooses a node. The move is
+   * complete when {@code settled} of {@link #adminShard} is true. It has no effect if {@code
+   * target} has already replaced {@code source}, and is rejected for a leaderless shard unless
+   * {@code force} is true.
    *
    * <p>Fails with {@link ErrorCode#NODE_NOT_FOUND}, {@link ErrorCode#SHARD_NOT_FOUND}, {@link
    * ErrorCode#PLACEMENT_REFUSED}, or what any call fails with.
    *
-   * @param shardId the id of the shard. {@code metadata} stands for the Raft group that keeps the
-   *     metadata, where it is embedded
+   * @param shardId the id of the shard. {@code metadata} is the Raft group of embedded metadata
    * @param source the node that holds the replica now
-   * @param target the node that is to hold it. Without it the cluster chooses; may be null
-   * @param force also where the shard has no leader, which could copy what {@code source} has;
-   *     false without it. For a node that is destroyed: what only it has is lost when it is removed
+   * @param target the target node. By default the cluster chooses; may be null
+   * @param force proceed even if the shard has no leader to copy the data; false by default. Only
+   *     for a destroyed node: data that only it has is lost when it is removed
    * @param options the options of this call
-   * @return a shard whose places were changed
+   * @return a shard whose placement was changed
    */
   public ShardChanged adminReplaceReplica(
       String shardId, String source, @Nullable String target, boolean force, CallOptions options) {
@@ -423,25 +408,25 @@ abstract class AdminCalls extends NodeCalls {
   }
 
   /**
-   * Sets how many replicas each shard shall have.
+   * Sets the replication factor.
    *
-   * @param replicas how many voting replicas each shard shall have
-   * @return how many replicas are wanted now
+   * @param replicas the desired number of voters per shard
+   * @return the new replication factor
    */
   public ReplicasSet adminSetReplicas(int replicas) {
     return adminSetReplicas(replicas, CallOptions.DEFAULT);
   }
 
   /**
-   * Sets how many replicas each shard shall have.
+   * Sets the replication factor.
    *
-   * <p>The cluster adds or removes replicas until each shard has so many that vote, as far as there
-   * are nodes. An odd number is best: four replicas survive no more losses than three. Answered at
-   * once; {@code unsettled} of {@link #adminStatus} names the shards still on their way.
+   * <p>The cluster adds or removes replicas until each shard has this many voters, limited by the
+   * number of nodes. Prefer odd numbers: four replicas tolerate no more failures than three.
+   * Returns at once; {@code unsettled} of {@link #adminStatus} lists the shards still changing.
    *
-   * @param replicas how many voting replicas each shard shall have
+   * @param replicas the desired number of voters per shard
    * @param options the options of this call
-   * @return how many replicas are wanted now
+   * @return the new replication factor
    */
   public ReplicasSet adminSetReplicas(int replicas, CallOptions options) {
     Ask ask = new Ask(Operation.ADMIN_SET_REPLICAS, options);
@@ -452,7 +437,7 @@ abstract class AdminCalls extends NodeCalls {
   /**
    * Lists the join tokens.
    *
-   * @return the tokens, in the order in which they were made
+   * @return the tokens, in creation order
    */
   public List<JoinToken> adminJoinTokens() {
     return adminJoinTokens(CallOptions.DEFAULT);
@@ -461,11 +446,10 @@ abstract class AdminCalls extends NodeCalls {
   /**
    * Lists the join tokens.
    *
-   * <p>Those that have neither expired nor been revoked, by the time they were made. The tokens
-   * themselves are not kept.
+   * <p>Lists the valid tokens by creation time. Their secrets are not stored.
    *
    * @param options the options of this call
-   * @return the tokens, in the order in which they were made
+   * @return the tokens, in creation order
    */
   public List<JoinToken> adminJoinTokens(CallOptions options) {
     Ask ask = new Ask(Operation.ADMIN_JOIN_TOKENS, options);
@@ -473,7 +457,7 @@ abstract class AdminCalls extends NodeCalls {
   }
 
   /**
-   * Makes a join token.
+   * Creates a join token.
    *
    * @return a new join token, with its secret
    */
@@ -482,7 +466,7 @@ abstract class AdminCalls extends NodeCalls {
   }
 
   /**
-   * Makes a join token.
+   * Creates a join token.
    *
    * @param options the options of this call
    * @return a new join token, with its secret
@@ -492,9 +476,9 @@ abstract class AdminCalls extends NodeCalls {
   }
 
   /**
-   * Makes a join token.
+   * Creates a join token.
    *
-   * @param ttl for how many seconds it is good. Without it, a day; may be null
+   * @param ttl its lifetime in seconds. Default: one day; may be null
    * @param description what it is for; may be null
    * @return a new join token, with its secret
    */
@@ -504,13 +488,13 @@ abstract class AdminCalls extends NodeCalls {
   }
 
   /**
-   * Makes a join token.
+   * Creates a join token.
    *
-   * <p>A node that shows it may join the cluster, until it expires or is revoked. The answer is the
-   * only time that the token is seen: the cluster keeps a hash of it. Hand it to {@code
-   * themis-server start --join}, by a file. Repeating it makes another one.
+   * <p>Nodes can join with the token until it expires or is revoked. It is returned only once: the
+   * cluster stores its hash. Pass it to {@code themis-server start --join} in a file. Repeating the
+   * request creates another token.
    *
-   * @param ttl for how many seconds it is good. Without it, a day; may be null
+   * @param ttl its lifetime in seconds. Default: one day; may be null
    * @param description what it is for; may be null
    * @param options the options of this call
    * @return a new join token, with its secret
@@ -536,8 +520,8 @@ abstract class AdminCalls extends NodeCalls {
   /**
    * Revokes a join token.
    *
-   * <p>No node joins with it any more. Nodes that joined with it stay. Repeating it answers
-   * join_token_not_found.
+   * <p>No further node can join with it; existing members are unaffected. Repeating the request
+   * returns join_token_not_found.
    *
    * <p>Fails with {@link ErrorCode#JOIN_TOKEN_NOT_FOUND}, or what any call fails with.
    *

@@ -31,7 +31,7 @@ public final class AdminHistoryOptions {
   }
 
   /**
-   * How far to look back. The rows are the finest that reach so far.
+   * How far to look back. The finest resolution that covers the span is used.
    *
    * @return what was named, null if it was not
    */
@@ -47,7 +47,7 @@ public final class AdminHistoryOptions {
     private Builder() {}
 
     /**
-     * How far to look back. The rows are the finest that reach so far.
+     * How far to look back. The finest resolution that covers the span is used.
      *
      * @param minutes what to take
      * @return this

@@ -33,7 +33,7 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
   /**
    * Lists the namespaces.
    *
-   * <p>In the order of their names, page by page.
+   * <p>Paginated, ordered by name.
    *
    * @param options the options of this call
    * @return the namespaces, in the order of their names
@@ -109,7 +109,7 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
   /**
    * Describes a namespace.
    *
-   * <p>Answers its options and when it was created.
+   * <p>Returns its options and creation time.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, or what any call fails with.
    *
@@ -137,7 +137,7 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
   /**
    * Changes the options of a namespace.
    *
-   * <p>Options that the body does not name stay as they are.
+   * <p>Options omitted from the body are unchanged.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, or what any call fails with.
    *
@@ -169,7 +169,7 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
    * Drops a namespace.
    *
    * <p>Without {@code force=true} only an empty namespace is dropped; with it, all its collections
-   * and their data go too.
+   * and their data are dropped too.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#NAMESPACE_NOT_EMPTY}, or
    * what any call fails with.
@@ -199,7 +199,7 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
   /**
    * Lists the collections of a namespace.
    *
-   * <p>In the order of their names, page by page.
+   * <p>Paginated, ordered by name.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, or what any call fails with.
    *
@@ -253,9 +253,9 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
   /**
    * Creates a collection.
    *
-   * <p>The model is fixed for the life of the collection, and its name is unique in the namespace
-   * across models: a taken name is 409 collection_exists, or collection_model_mismatch if the one
-   * there has another model.
+   * <p>The model is fixed for the life of the collection. Its name is unique in the namespace
+   * across models: an existing name is 409 collection_exists, or collection_model_mismatch if that
+   * collection has another model.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_EXISTS},
    * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or what any call fails with.
@@ -342,7 +342,7 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
   /**
    * Describes a collection.
    *
-   * <p>Answers its model, its options and when it was created.
+   * <p>Returns its model, options and creation time.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
    * what any call fails with.
@@ -372,7 +372,7 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
   /**
    * Changes the options of a collection.
    *
-   * <p>Options that the body does not name stay as they are. The model cannot be changed.
+   * <p>Options omitted from the body are unchanged. The model cannot be changed.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
    * what any call fails with.
@@ -406,8 +406,8 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
   /**
    * Drops a collection with its data.
    *
-   * <p>When it is answered, no read finds an entity of the collection any more; the space is given
-   * back in the background.
+   * <p>After the response no read finds the collection's entities; disk space is reclaimed in the
+   * background.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
    * what any call fails with.
@@ -435,8 +435,7 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
   /**
    * Counts the entities of a collection.
    *
-   * <p>Answers the sum and the count of each shard. The shards are asked at slightly different
-   * moments.
+   * <p>Returns the total and the count per shard. Shards are read at slightly different moments.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
    * what any call fails with.

@@ -29,7 +29,7 @@ abstract class AsyncGraphCalls extends AsyncIndexCalls {
   /**
    * Lists the graphs of a namespace.
    *
-   * <p>In the order of their names, page by page.
+   * <p>Paginated, ordered by name.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, or what any call fails with.
    *
@@ -81,9 +81,8 @@ abstract class AsyncGraphCalls extends AsyncIndexCalls {
   /**
    * Creates a graph.
    *
-   * <p>Says which collections belong together, so that a query can name them as one: {@code GRAPH
-   * "network"}. Those that are missing are created, of edges with model graph, others with model
-   * document.
+   * <p>Groups collections under one name for queries: {@code GRAPH "network"}. Missing edge
+   * collections are created with model graph, and others with model document.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#GRAPH_EXISTS}, {@link
    * ErrorCode#COLLECTION_MODEL_MISMATCH}, or what any call fails with.
@@ -119,7 +118,7 @@ abstract class AsyncGraphCalls extends AsyncIndexCalls {
   /**
    * Describes a graph.
    *
-   * <p>Answers which collections it consists of.
+   * <p>Returns its collections.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#GRAPH_NOT_FOUND}, or what
    * any call fails with.
@@ -147,7 +146,7 @@ abstract class AsyncGraphCalls extends AsyncIndexCalls {
   /**
    * Drops a graph.
    *
-   * <p>Its collections stay, with all that is in them.
+   * <p>Its collections and their data are kept.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#GRAPH_NOT_FOUND}, or what
    * any call fails with.

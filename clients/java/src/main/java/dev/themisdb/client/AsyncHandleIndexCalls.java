@@ -24,7 +24,7 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
   /**
    * Lists the indexes of a collection.
    *
-   * @return the indexes, in the order of their making
+   * @return the indexes, in creation order
    */
   public CompletableFuture<List<Index>> listIndexes() {
     return listIndexes(CallOptions.DEFAULT);
@@ -33,13 +33,13 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
   /**
    * Lists the indexes of a collection.
    *
-   * <p>In the order in which they were made, each with how far it is built.
+   * <p>In creation order, with their build progress.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
    * what any call fails with.
    *
    * @param options the options of this call
-   * @return the indexes, in the order of their making
+   * @return the indexes, in creation order
    */
   public CompletableFuture<List<Index>> listIndexes(CallOptions options) {
     Ask ask = new Ask(Operation.LIST_INDEXES, options.within(namespace()));
@@ -48,9 +48,9 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
   }
 
   /**
-   * Creates an index, by which queries find documents without reading all of them.
+   * Creates a secondary index.
    *
-   * @param fields the attributes by which documents are to be found, the first one first
+   * @param fields the indexed attributes, in order
    * @return an index
    */
   public CompletableFuture<Index> createIndex(List<String> fields) {
@@ -58,9 +58,9 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
   }
 
   /**
-   * Creates an index, by which queries find documents without reading all of them.
+   * Creates a secondary index.
    *
-   * @param fields the attributes by which documents are to be found, the first one first
+   * @param fields the indexed attributes, in order
    * @param options the options of this call
    * @return an index
    */
@@ -69,9 +69,9 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
   }
 
   /**
-   * Creates an index, by which queries find documents without reading all of them.
+   * Creates a secondary index.
    *
-   * @param fields the attributes by which documents are to be found, the first one first
+   * @param fields the indexed attributes, in order
    * @param more what may be given beside that
    * @return an index
    */
@@ -80,20 +80,19 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
   }
 
   /**
-   * Creates an index, by which queries find documents without reading all of them.
+   * Creates a secondary index.
    *
-   * <p>It is built in the background while reads and writes go on, and queries use it as soon as it
-   * is complete. If the same index is there already, that one is answered.
+   * <p>The index is built online, and queries use it once it is complete. If an identical index
+   * exists, it is returned.
    *
-   * <p>The fields are names of attributes. A dot leads into an object, and {@code [*]} to each
-   * member of an array: by an index over {@code tags[*]} documents are found with {@code FILTER
-   * "new" IN doc.tags}. Of several fields the first have to be asked for values, and the one behind
-   * them may be asked for a range.
+   * <p>The fields are attribute paths. A dot descends into an object and {@code [*]} expands an
+   * array: an index on {@code tags[*]} serves {@code FILTER "new" IN doc.tags}. A compound index
+   * serves equality predicates on its leading fields, and a range on the next.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#INDEX_EXISTS}, {@link ErrorCode#INDEX_LIMIT}, or what any call fails with.
    *
-   * @param fields the attributes by which documents are to be found, the first one first
+   * @param fields the indexed attributes, in order
    * @param more what may be given beside that
    * @param options the options of this call
    * @return an index
@@ -125,7 +124,7 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
   /**
    * Describes an index.
    *
-   * <p>Answers its fields, and how far it is built.
+   * <p>Returns its fields and build progress.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#INDEX_NOT_FOUND}, or what any call fails with.
@@ -154,7 +153,7 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
   /**
    * Drops an index.
    *
-   * <p>Queries go on without it. Its space is given back in the background.
+   * <p>Queries continue without it. Its disk space is reclaimed in the background.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#INDEX_NOT_FOUND}, or what any call fails with.
@@ -171,28 +170,28 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
   }
 
   /**
-   * Compares an index with the documents.
+   * Verifys an index against the documents.
    *
    * @param index the name of the index
-   * @return whether an index has what the documents say
+   * @return the result of verifying an index against the documents
    */
   public CompletableFuture<IndexVerified> verifyIndex(String index) {
     return verifyIndex(index, CallOptions.DEFAULT);
   }
 
   /**
-   * Compares an index with the documents.
+   * Verifys an index against the documents.
    *
-   * <p>Every node reads the collection and the index from its own disks, and says what the index
-   * lacks or has too much. Reads and writes go on. It takes some seconds for a million documents:
-   * give the call enough time. An index that is not sound is dropped and made anew.
+   * <p>Every node compares its local collection and index, and reports missing and surplus entries.
+   * Reads and writes continue. It takes some seconds per million documents, so allow enough time.
+   * Drop and recreate an index that is not sound.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#INDEX_NOT_FOUND}, or what any call fails with.
    *
    * @param index the name of the index
    * @param options the options of this call
-   * @return whether an index has what the documents say
+   * @return the result of verifying an index against the documents
    */
   public CompletableFuture<IndexVerified> verifyIndex(String index, CallOptions options) {
     Ask ask = new Ask(Operation.VERIFY_INDEX, options.within(namespace()));
@@ -202,7 +201,7 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
   }
 
   /**
-   * Looks into some documents for the fields that they have.
+   * Samples documents to discover their fields.
    *
    * @return which fields documents have
    */
@@ -211,7 +210,7 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
   }
 
   /**
-   * Looks into some documents for the fields that they have.
+   * Samples documents to discover their fields.
    *
    * @param options the options of this call
    * @return which fields documents have
@@ -221,7 +220,7 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
   }
 
   /**
-   * Looks into some documents for the fields that they have.
+   * Samples documents to discover their fields.
    *
    * @param more what may be given beside that
    * @return which fields documents have
@@ -231,11 +230,11 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
   }
 
   /**
-   * Looks into some documents for the fields that they have.
+   * Samples documents to discover their fields.
    *
-   * <p>Documents of a collection need not be alike. This takes some from all over the collection,
-   * and answers which fields they have and of which types, the most frequent first. Members of
-   * objects have paths ({@code address.city}), and those of arrays a star ({@code tags[*]}).
+   * <p>Samples documents from across the collection and returns their fields and types, most
+   * frequent first. Object members have paths ({@code address.city}), and array elements a star
+   * ({@code tags[*]}).
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
    * what any call fails with.
@@ -255,7 +254,7 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
   /**
    * Describes the schema of a collection.
    *
-   * @return what the documents of a collection have to be like, and whether they are
+   * @return a collection's schema and constraints, and their validation state
    */
   public CompletableFuture<CollectionSchema> getSchema() {
     return getSchema(CallOptions.DEFAULT);
@@ -264,13 +263,13 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
   /**
    * Describes the schema of a collection.
    *
-   * <p>Answers what documents have to be like, and whether those that were there before are so.
+   * <p>Returns the schema, and whether existing documents conform to it.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#SCHEMA_NOT_FOUND}, or what any call fails with.
    *
    * @param options the options of this call
-   * @return what the documents of a collection have to be like, and whether they are
+   * @return a collection's schema and constraints, and their validation state
    */
   public CompletableFuture<CollectionSchema> getSchema(CallOptions options) {
     Ask ask = new Ask(Operation.GET_SCHEMA, options.within(namespace()));
@@ -279,59 +278,58 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
   }
 
   /**
-   * Says what the documents of a collection have to be like.
+   * Sets the schema of a collection.
    *
-   * @param schema a JSON Schema (2020-12). It refers only to its own parts, by pointer, {@code $id}
-   *     or {@code $anchor}. A {@code default} of an attribute is written where that is missing, at
-   *     any depth. Patterns are those of ECMA-262; {@code format} asserts nothing by default
-   * @return what the documents of a collection have to be like, and whether they are
+   * @param schema a JSON Schema (2020-12). References resolve only within it, by pointer, {@code
+   *     $id} or {@code $anchor}. A {@code default} fills a missing attribute at any depth. Patterns
+   *     are ECMA-262; {@code format} is not enforced by default
+   * @return a collection's schema and constraints, and their validation state
    */
   public CompletableFuture<CollectionSchema> setSchema(ObjectNode schema) {
     return setSchema(schema, CallOptions.DEFAULT);
   }
 
   /**
-   * Says what the documents of a collection have to be like.
+   * Sets the schema of a collection.
    *
-   * @param schema a JSON Schema (2020-12). It refers only to its own parts, by pointer, {@code $id}
-   *     or {@code $anchor}. A {@code default} of an attribute is written where that is missing, at
-   *     any depth. Patterns are those of ECMA-262; {@code format} asserts nothing by default
+   * @param schema a JSON Schema (2020-12). References resolve only within it, by pointer, {@code
+   *     $id} or {@code $anchor}. A {@code default} fills a missing attribute at any depth. Patterns
+   *     are ECMA-262; {@code format} is not enforced by default
    * @param options the options of this call
-   * @return what the documents of a collection have to be like, and whether they are
+   * @return a collection's schema and constraints, and their validation state
    */
   public CompletableFuture<CollectionSchema> setSchema(ObjectNode schema, CallOptions options) {
     return setSchema(schema, SetSchemaOptions.DEFAULT, options);
   }
 
   /**
-   * Says what the documents of a collection have to be like.
+   * Sets the schema of a collection.
    *
-   * @param schema a JSON Schema (2020-12). It refers only to its own parts, by pointer, {@code $id}
-   *     or {@code $anchor}. A {@code default} of an attribute is written where that is missing, at
-   *     any depth. Patterns are those of ECMA-262; {@code format} asserts nothing by default
+   * @param schema a JSON Schema (2020-12). References resolve only within it, by pointer, {@code
+   *     $id} or {@code $anchor}. A {@code default} fills a missing attribute at any depth. Patterns
+   *     are ECMA-262; {@code format} is not enforced by default
    * @param more what may be given beside that
-   * @return what the documents of a collection have to be like, and whether they are
+   * @return a collection's schema and constraints, and their validation state
    */
   public CompletableFuture<CollectionSchema> setSchema(ObjectNode schema, SetSchemaOptions more) {
     return setSchema(schema, more, CallOptions.DEFAULT);
   }
 
   /**
-   * Says what the documents of a collection have to be like.
+   * Sets the schema of a collection.
    *
-   * <p>When this is answered, every write is checked, whichever node takes it and whichever way it
-   * comes. What was there before stays, and is looked at in the background. A schema replaces the
-   * one before.
+   * <p>After the response, every write is validated, on every node and route. Existing documents
+   * are kept and validated in the background. The schema replaces any previous one.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or what any call fails with.
    *
-   * @param schema a JSON Schema (2020-12). It refers only to its own parts, by pointer, {@code $id}
-   *     or {@code $anchor}. A {@code default} of an attribute is written where that is missing, at
-   *     any depth. Patterns are those of ECMA-262; {@code format} asserts nothing by default
+   * @param schema a JSON Schema (2020-12). References resolve only within it, by pointer, {@code
+   *     $id} or {@code $anchor}. A {@code default} fills a missing attribute at any depth. Patterns
+   *     are ECMA-262; {@code format} is not enforced by default
    * @param more what may be given beside that
    * @param options the options of this call
-   * @return what the documents of a collection have to be like, and whether they are
+   * @return a collection's schema and constraints, and their validation state
    */
   public CompletableFuture<CollectionSchema> setSchema(
       ObjectNode schema, SetSchemaOptions more, CallOptions options) {
@@ -345,7 +343,7 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
   }
 
   /**
-   * Lets the documents of a collection be as they like.
+   * Drops the schema of a collection.
    *
    * @return the name
    */
@@ -354,7 +352,7 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
   }
 
   /**
-   * Lets the documents of a collection be as they like.
+   * Drops the schema of a collection.
    *
    * <p>Documents stay as they are.
    *

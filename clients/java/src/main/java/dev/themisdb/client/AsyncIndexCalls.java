@@ -27,7 +27,7 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    * Lists the indexes of a collection.
    *
    * @param collection the name of the collection
-   * @return the indexes, in the order of their making
+   * @return the indexes, in creation order
    */
   public CompletableFuture<List<Index>> listIndexes(String collection) {
     return listIndexes(collection, CallOptions.DEFAULT);
@@ -36,14 +36,14 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
   /**
    * Lists the indexes of a collection.
    *
-   * <p>In the order in which they were made, each with how far it is built.
+   * <p>In creation order, with their build progress.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
    * what any call fails with.
    *
    * @param collection the name of the collection
    * @param options the options of this call
-   * @return the indexes, in the order of their making
+   * @return the indexes, in creation order
    */
   public CompletableFuture<List<Index>> listIndexes(String collection, CallOptions options) {
     Ask ask = new Ask(Operation.LIST_INDEXES, options);
@@ -52,10 +52,10 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
   }
 
   /**
-   * Creates an index, by which queries find documents without reading all of them.
+   * Creates a secondary index.
    *
    * @param collection the name of the collection
-   * @param fields the attributes by which documents are to be found, the first one first
+   * @param fields the indexed attributes, in order
    * @return an index
    */
   public CompletableFuture<Index> createIndex(String collection, List<String> fields) {
@@ -63,10 +63,10 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
   }
 
   /**
-   * Creates an index, by which queries find documents without reading all of them.
+   * Creates a secondary index.
    *
    * @param collection the name of the collection
-   * @param fields the attributes by which documents are to be found, the first one first
+   * @param fields the indexed attributes, in order
    * @param options the options of this call
    * @return an index
    */
@@ -76,10 +76,10 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
   }
 
   /**
-   * Creates an index, by which queries find documents without reading all of them.
+   * Creates a secondary index.
    *
    * @param collection the name of the collection
-   * @param fields the attributes by which documents are to be found, the first one first
+   * @param fields the indexed attributes, in order
    * @param more what may be given beside that
    * @return an index
    */
@@ -89,21 +89,20 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
   }
 
   /**
-   * Creates an index, by which queries find documents without reading all of them.
+   * Creates a secondary index.
    *
-   * <p>It is built in the background while reads and writes go on, and queries use it as soon as it
-   * is complete. If the same index is there already, that one is answered.
+   * <p>The index is built online, and queries use it once it is complete. If an identical index
+   * exists, it is returned.
    *
-   * <p>The fields are names of attributes. A dot leads into an object, and {@code [*]} to each
-   * member of an array: by an index over {@code tags[*]} documents are found with {@code FILTER
-   * "new" IN doc.tags}. Of several fields the first have to be asked for values, and the one behind
-   * them may be asked for a range.
+   * <p>The fields are attribute paths. A dot descends into an object and {@code [*]} expands an
+   * array: an index on {@code tags[*]} serves {@code FILTER "new" IN doc.tags}. A compound index
+   * serves equality predicates on its leading fields, and a range on the next.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#INDEX_EXISTS}, {@link ErrorCode#INDEX_LIMIT}, or what any call fails with.
    *
    * @param collection the name of the collection
-   * @param fields the attributes by which documents are to be found, the first one first
+   * @param fields the indexed attributes, in order
    * @param more what may be given beside that
    * @param options the options of this call
    * @return an index
@@ -136,7 +135,7 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
   /**
    * Describes an index.
    *
-   * <p>Answers its fields, and how far it is built.
+   * <p>Returns its fields and build progress.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#INDEX_NOT_FOUND}, or what any call fails with.
@@ -167,7 +166,7 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
   /**
    * Drops an index.
    *
-   * <p>Queries go on without it. Its space is given back in the background.
+   * <p>Queries continue without it. Its disk space is reclaimed in the background.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#INDEX_NOT_FOUND}, or what any call fails with.
@@ -185,22 +184,22 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
   }
 
   /**
-   * Compares an index with the documents.
+   * Verifys an index against the documents.
    *
    * @param collection the name of the collection
    * @param index the name of the index
-   * @return whether an index has what the documents say
+   * @return the result of verifying an index against the documents
    */
   public CompletableFuture<IndexVerified> verifyIndex(String collection, String index) {
     return verifyIndex(collection, index, CallOptions.DEFAULT);
   }
 
   /**
-   * Compares an index with the documents.
+   * Verifys an index against the documents.
    *
-   * <p>Every node reads the collection and the index from its own disks, and says what the index
-   * lacks or has too much. Reads and writes go on. It takes some seconds for a million documents:
-   * give the call enough time. An index that is not sound is dropped and made anew.
+   * <p>Every node compares its local collection and index, and reports missing and surplus entries.
+   * Reads and writes continue. It takes some seconds per million documents, so allow enough time.
+   * Drop and recreate an index that is not sound.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#INDEX_NOT_FOUND}, or what any call fails with.
@@ -208,7 +207,7 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    * @param collection the name of the collection
    * @param index the name of the index
    * @param options the options of this call
-   * @return whether an index has what the documents say
+   * @return the result of verifying an index against the documents
    */
   public CompletableFuture<IndexVerified> verifyIndex(
       String collection, String index, CallOptions options) {
@@ -219,7 +218,7 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
   }
 
   /**
-   * Looks into some documents for the fields that they have.
+   * Samples documents to discover their fields.
    *
    * @param collection the name of the collection
    * @return which fields documents have
@@ -229,7 +228,7 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
   }
 
   /**
-   * Looks into some documents for the fields that they have.
+   * Samples documents to discover their fields.
    *
    * @param collection the name of the collection
    * @param options the options of this call
@@ -240,7 +239,7 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
   }
 
   /**
-   * Looks into some documents for the fields that they have.
+   * Samples documents to discover their fields.
    *
    * @param collection the name of the collection
    * @param more what may be given beside that
@@ -251,11 +250,11 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
   }
 
   /**
-   * Looks into some documents for the fields that they have.
+   * Samples documents to discover their fields.
    *
-   * <p>Documents of a collection need not be alike. This takes some from all over the collection,
-   * and answers which fields they have and of which types, the most frequent first. Members of
-   * objects have paths ({@code address.city}), and those of arrays a star ({@code tags[*]}).
+   * <p>Samples documents from across the collection and returns their fields and types, most
+   * frequent first. Object members have paths ({@code address.city}), and array elements a star
+   * ({@code tags[*]}).
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
    * what any call fails with.
@@ -277,7 +276,7 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    * Describes the schema of a collection.
    *
    * @param collection the name of the collection
-   * @return what the documents of a collection have to be like, and whether they are
+   * @return a collection's schema and constraints, and their validation state
    */
   public CompletableFuture<CollectionSchema> getSchema(String collection) {
     return getSchema(collection, CallOptions.DEFAULT);
@@ -286,14 +285,14 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
   /**
    * Describes the schema of a collection.
    *
-   * <p>Answers what documents have to be like, and whether those that were there before are so.
+   * <p>Returns the schema, and whether existing documents conform to it.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#SCHEMA_NOT_FOUND}, or what any call fails with.
    *
    * @param collection the name of the collection
    * @param options the options of this call
-   * @return what the documents of a collection have to be like, and whether they are
+   * @return a collection's schema and constraints, and their validation state
    */
   public CompletableFuture<CollectionSchema> getSchema(String collection, CallOptions options) {
     Ask ask = new Ask(Operation.GET_SCHEMA, options);
@@ -302,27 +301,27 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
   }
 
   /**
-   * Says what the documents of a collection have to be like.
+   * Sets the schema of a collection.
    *
    * @param collection the name of the collection
-   * @param schema a JSON Schema (2020-12). It refers only to its own parts, by pointer, {@code $id}
-   *     or {@code $anchor}. A {@code default} of an attribute is written where that is missing, at
-   *     any depth. Patterns are those of ECMA-262; {@code format} asserts nothing by default
-   * @return what the documents of a collection have to be like, and whether they are
+   * @param schema a JSON Schema (2020-12). References resolve only within it, by pointer, {@code
+   *     $id} or {@code $anchor}. A {@code default} fills a missing attribute at any depth. Patterns
+   *     are ECMA-262; {@code format} is not enforced by default
+   * @return a collection's schema and constraints, and their validation state
    */
   public CompletableFuture<CollectionSchema> setSchema(String collection, ObjectNode schema) {
     return setSchema(collection, schema, CallOptions.DEFAULT);
   }
 
   /**
-   * Says what the documents of a collection have to be like.
+   * Sets the schema of a collection.
    *
    * @param collection the name of the collection
-   * @param schema a JSON Schema (2020-12). It refers only to its own parts, by pointer, {@code $id}
-   *     or {@code $anchor}. A {@code default} of an attribute is written where that is missing, at
-   *     any depth. Patterns are those of ECMA-262; {@code format} asserts nothing by default
+   * @param schema a JSON Schema (2020-12). References resolve only within it, by pointer, {@code
+   *     $id} or {@code $anchor}. A {@code default} fills a missing attribute at any depth. Patterns
+   *     are ECMA-262; {@code format} is not enforced by default
    * @param options the options of this call
-   * @return what the documents of a collection have to be like, and whether they are
+   * @return a collection's schema and constraints, and their validation state
    */
   public CompletableFuture<CollectionSchema> setSchema(
       String collection, ObjectNode schema, CallOptions options) {
@@ -330,14 +329,14 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
   }
 
   /**
-   * Says what the documents of a collection have to be like.
+   * Sets the schema of a collection.
    *
    * @param collection the name of the collection
-   * @param schema a JSON Schema (2020-12). It refers only to its own parts, by pointer, {@code $id}
-   *     or {@code $anchor}. A {@code default} of an attribute is written where that is missing, at
-   *     any depth. Patterns are those of ECMA-262; {@code format} asserts nothing by default
+   * @param schema a JSON Schema (2020-12). References resolve only within it, by pointer, {@code
+   *     $id} or {@code $anchor}. A {@code default} fills a missing attribute at any depth. Patterns
+   *     are ECMA-262; {@code format} is not enforced by default
    * @param more what may be given beside that
-   * @return what the documents of a collection have to be like, and whether they are
+   * @return a collection's schema and constraints, and their validation state
    */
   public CompletableFuture<CollectionSchema> setSchema(
       String collection, ObjectNode schema, SetSchemaOptions more) {
@@ -345,22 +344,21 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
   }
 
   /**
-   * Says what the documents of a collection have to be like.
+   * Sets the schema of a collection.
    *
-   * <p>When this is answered, every write is checked, whichever node takes it and whichever way it
-   * comes. What was there before stays, and is looked at in the background. A schema replaces the
-   * one before.
+   * <p>After the response, every write is validated, on every node and route. Existing documents
+   * are kept and validated in the background. The schema replaces any previous one.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or what any call fails with.
    *
    * @param collection the name of the collection
-   * @param schema a JSON Schema (2020-12). It refers only to its own parts, by pointer, {@code $id}
-   *     or {@code $anchor}. A {@code default} of an attribute is written where that is missing, at
-   *     any depth. Patterns are those of ECMA-262; {@code format} asserts nothing by default
+   * @param schema a JSON Schema (2020-12). References resolve only within it, by pointer, {@code
+   *     $id} or {@code $anchor}. A {@code default} fills a missing attribute at any depth. Patterns
+   *     are ECMA-262; {@code format} is not enforced by default
    * @param more what may be given beside that
    * @param options the options of this call
-   * @return what the documents of a collection have to be like, and whether they are
+   * @return a collection's schema and constraints, and their validation state
    */
   public CompletableFuture<CollectionSchema> setSchema(
       String collection, ObjectNode schema, SetSchemaOptions more, CallOptions options) {
@@ -374,7 +372,7 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
   }
 
   /**
-   * Lets the documents of a collection be as they like.
+   * Drops the schema of a collection.
    *
    * @param collection the name of the collection
    * @return the name
@@ -384,7 +382,7 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
   }
 
   /**
-   * Lets the documents of a collection be as they like.
+   * Drops the schema of a collection.
    *
    * <p>Documents stay as they are.
    *
@@ -428,7 +426,7 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
   }
 
   /**
-   * Saves a query for later, or change one.
+   * Creates or replace a saved query.
    *
    * @param name the name of the saved query
    * @param query its text
@@ -439,7 +437,7 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
   }
 
   /**
-   * Saves a query for later, or change one.
+   * Creates or replace a saved query.
    *
    * @param name the name of the saved query
    * @param query its text
@@ -451,7 +449,7 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
   }
 
   /**
-   * Saves a query for later, or change one.
+   * Creates or replace a saved query.
    *
    * @param name the name of the saved query
    * @param query its text
@@ -463,9 +461,9 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
   }
 
   /**
-   * Saves a query for later, or change one.
+   * Creates or replace a saved query.
    *
-   * <p>It is there for everybody who may read the namespace. Nothing checks or runs the text.
+   * <p>It is visible to all readers of the namespace. The query is neither validated nor run.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#SAVED_QUERY_LIMIT}, or
    * what any call fails with.

@@ -28,9 +28,9 @@ abstract class AsyncNodeCalls extends AsyncClusterCalls {
   /**
    * Lists the nodes.
    *
-   * <p>Each node with its place, its health as the cluster sees it, how many replicas it holds and
-   * leads, and its disk. All nodes are asked at once; one that does not answer has {@code
-   * reachable: false} and keeps what it last reported.
+   * <p>Returns each node's location, health, replica and leader counts, and disk. All nodes are
+   * queried concurrently; one that does not respond has {@code reachable: false} and its last
+   * reported values.
    *
    * @param options the options of this call
    * @return the nodes of the cluster
@@ -44,7 +44,7 @@ abstract class AsyncNodeCalls extends AsyncClusterCalls {
    * Describes a node.
    *
    * @param nodeId the id of the node
-   * @return a node, and what it says of itself
+   * @return a node with its own report
    */
   public CompletableFuture<ClusterNodeDetail> adminNode(String nodeId) {
     return adminNode(nodeId, CallOptions.DEFAULT);
@@ -53,15 +53,14 @@ abstract class AsyncNodeCalls extends AsyncClusterCalls {
   /**
    * Describes a node.
    *
-   * <p>What {@link #adminNodes} says of the node, and what the node says of itself: its uptime, its
-   * connections to the others and each of its replicas. Of a node that does not answer, only the
-   * former.
+   * <p>Returns the node's {@link #adminNodes} entry and, if it responds, its own report: uptime,
+   * peer connections and replicas.
    *
    * <p>Fails with {@link ErrorCode#NODE_NOT_FOUND}, or what any call fails with.
    *
    * @param nodeId the id of the node
    * @param options the options of this call
-   * @return a node, and what it says of itself
+   * @return a node with its own report
    */
   public CompletableFuture<ClusterNodeDetail> adminNode(String nodeId, CallOptions options) {
     Ask ask = new Ask(Operation.ADMIN_NODE, options);
@@ -104,11 +103,10 @@ abstract class AsyncNodeCalls extends AsyncClusterCalls {
   /**
    * Removes a node from the cluster.
    *
-   * <p>The node is taken out of the topology and refused by all others from then on, for good: to
-   * come back, it must join anew with an empty data directory. Without {@code force=true} only a
-   * drained node is removed. With it, its replicas are given up and made anew elsewhere. Use it for
-   * a node that will never come back. A node that has the only voter of a shard is not removed even
-   * so. Repeating it answers node_not_found.
+   * <p>Removes the node from the topology permanently: the others reject it, and it can rejoin only
+   * with an empty data directory. Without {@code force=true} the node must be drained. With it, its
+   * replicas are abandoned and rebuilt elsewhere; use that for a permanently lost node. A node with
+   * a shard's only voter is never removed. Repeating the request returns node_not_found.
    *
    * <p>Fails with {@link ErrorCode#NODE_NOT_FOUND}, {@link ErrorCode#NODE_IN_USE}, or what any call
    * fails with.
@@ -127,7 +125,7 @@ abstract class AsyncNodeCalls extends AsyncClusterCalls {
   }
 
   /**
-   * Moves everything off a node.
+   * Drains a node.
    *
    * @param nodeId the id of the node
    * @return a node whose state was changed
@@ -137,12 +135,12 @@ abstract class AsyncNodeCalls extends AsyncClusterCalls {
   }
 
   /**
-   * Moves everything off a node.
+   * Drains a node.
    *
-   * <p>The node becomes {@code leaving}: it gives up its leaders, its replicas are made anew on
-   * other nodes, one at a time for each shard, and then taken from it. It serves meanwhile. The
-   * answer comes at once; the node is drained when {@code replicas} of {@link #adminNode} are all
-   * 0. Repeating it does nothing more.
+   * <p>The node becomes {@code leaving}: it transfers its leaderships, and its replicas are rebuilt
+   * on other nodes, one at a time per shard, and then removed. It keeps serving meanwhile. The
+   * request is idempotent and returns at once; the node is drained when all {@code replicas} counts
+   * of {@link #adminNode} are 0.
    *
    * <p>Fails with {@link ErrorCode#NODE_NOT_FOUND}, {@link ErrorCode#NODE_IN_USE}, or what any call
    * fails with.
@@ -158,7 +156,7 @@ abstract class AsyncNodeCalls extends AsyncClusterCalls {
   }
 
   /**
-   * Lets a node that is leaving stay.
+   * Cancels the draining of a node.
    *
    * @param nodeId the id of the node
    * @return a node whose state was changed
@@ -168,10 +166,10 @@ abstract class AsyncNodeCalls extends AsyncClusterCalls {
   }
 
   /**
-   * Lets a node that is leaving stay.
+   * Cancels the draining of a node.
    *
-   * <p>The node is {@code up} again and keeps what it still has; what has moved away comes back as
-   * balance asks for it. Repeating it does nothing more.
+   * <p>The node is {@code up} again and keeps its remaining replicas; rebalancing may move others
+   * back. The request is idempotent.
    *
    * <p>Fails with {@link ErrorCode#NODE_NOT_FOUND}, or what any call fails with.
    *

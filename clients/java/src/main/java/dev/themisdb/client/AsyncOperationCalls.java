@@ -23,7 +23,7 @@ abstract class AsyncOperationCalls extends AsyncSeriesCalls {
   AsyncOperationCalls() {}
 
   /**
-   * Finds what can be reached from an entity.
+   * Finds the entities reachable from an entity.
    *
    * @param start the entity to begin at: its URN, or its collection and key as in {@code
    *     airports/JFK}
@@ -34,7 +34,7 @@ abstract class AsyncOperationCalls extends AsyncSeriesCalls {
   }
 
   /**
-   * Finds what can be reached from an entity.
+   * Finds the entities reachable from an entity.
    *
    * @param start the entity to begin at: its URN, or its collection and key as in {@code
    *     airports/JFK}
@@ -46,7 +46,7 @@ abstract class AsyncOperationCalls extends AsyncSeriesCalls {
   }
 
   /**
-   * Finds what can be reached from an entity.
+   * Finds the entities reachable from an entity.
    *
    * @param start the entity to begin at: its URN, or its collection and key as in {@code
    *     airports/JFK}
@@ -58,11 +58,10 @@ abstract class AsyncOperationCalls extends AsyncSeriesCalls {
   }
 
   /**
-   * Finds what can be reached from an entity.
+   * Finds the entities reachable from an entity.
    *
-   * <p>Follows edges from {@code start} and answers the entities that it meets, the nearest first,
-   * each once and without the start. Edges may lead to entities that do not exist; those are left
-   * out, and what lies behind them is found.
+   * <p>Follows edges from {@code start} and returns each entity reached once, nearest first,
+   * excluding the start. Missing entities are omitted, but the traversal continues through them.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#QUERY_STOPPED}, or what any call fails with.
@@ -127,10 +126,9 @@ abstract class AsyncOperationCalls extends AsyncSeriesCalls {
   /**
    * Finds paths between two entities.
    *
-   * <p>Answers the shortest path from {@code start} to {@code target}, or the {@code k} shortest,
-   * the best first; no path meets an entity twice. With {@code weight} the best is the one whose
-   * edges have the least sum of that attribute. Paths through entities that do not exist are left
-   * out.
+   * <p>Returns the shortest path from {@code start} to {@code target}, or the {@code k} shortest,
+   * best first; no path visits an entity twice. With {@code weight}, paths are ranked by the sum of
+   * that edge attribute. Paths through missing entities are omitted.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#QUERY_STOPPED}, or what any call fails with.
@@ -155,7 +153,7 @@ abstract class AsyncOperationCalls extends AsyncSeriesCalls {
   }
 
   /**
-   * Finds the entities whose vectors are nearest to one.
+   * Finds the nearest neighbors of a vector.
    *
    * @param embedding the vector
    * @return the nearest first
@@ -165,7 +163,7 @@ abstract class AsyncOperationCalls extends AsyncSeriesCalls {
   }
 
   /**
-   * Finds the entities whose vectors are nearest to one.
+   * Finds the nearest neighbors of a vector.
    *
    * @param embedding the vector
    * @param options the options of this call
@@ -177,7 +175,7 @@ abstract class AsyncOperationCalls extends AsyncSeriesCalls {
   }
 
   /**
-   * Finds the entities whose vectors are nearest to one.
+   * Finds the nearest neighbors of a vector.
    *
    * @param embedding the vector
    * @param more what may be given beside that
@@ -189,13 +187,13 @@ abstract class AsyncOperationCalls extends AsyncSeriesCalls {
   }
 
   /**
-   * Finds the entities whose vectors are nearest to one.
+   * Finds the nearest neighbors of a vector.
    *
-   * <p>Compares the vector in an attribute of each document with {@code embedding}, and answers the
-   * nearest that meet {@code filter}, as many as there are up to {@code k}. What was written before
-   * is found; entities without a vector of this length are not. Among very many vectors a few of
-   * the nearest may be missed: see {@code recall}. If there are documents, but none has a vector of
-   * this length in {@code attribute}, the answer is {@code invalid_body}.
+   * <p>Returns up to {@code k} documents that match {@code filter} and whose vectors are nearest to
+   * {@code embedding}. The search sees every earlier write, and skips entities without a vector of
+   * this dimension. In large collections it is approximate: see {@code recall}. If documents exist
+   * but none has a vector of this dimension in {@code attribute}, it fails with {@code
+   * invalid_body}.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#QUERY_STOPPED}, or what any call fails with.
@@ -223,7 +221,7 @@ abstract class AsyncOperationCalls extends AsyncSeriesCalls {
   }
 
   /**
-   * Finds the entities whose vectors are nearest to one.
+   * Finds the nearest neighbors of a vector.
    *
    * @param embedding the vector
    * @return the nearest first
@@ -233,7 +231,7 @@ abstract class AsyncOperationCalls extends AsyncSeriesCalls {
   }
 
   /**
-   * Finds the entities whose vectors are nearest to one.
+   * Finds the nearest neighbors of a vector.
    *
    * @param embedding the vector
    * @param options the options of this call
@@ -244,7 +242,7 @@ abstract class AsyncOperationCalls extends AsyncSeriesCalls {
   }
 
   /**
-   * Finds the entities whose vectors are nearest to one.
+   * Finds the nearest neighbors of a vector.
    *
    * @param embedding the vector
    * @param more what may be given beside that
@@ -256,7 +254,7 @@ abstract class AsyncOperationCalls extends AsyncSeriesCalls {
   }
 
   /**
-   * Finds the entities whose vectors are nearest to one.
+   * Finds the nearest neighbors of a vector.
    *
    * @param embedding the vector
    * @param more what may be given beside that
@@ -269,7 +267,7 @@ abstract class AsyncOperationCalls extends AsyncSeriesCalls {
   }
 
   /**
-   * Finds the entities whose vectors are nearest to one.
+   * Finds the nearest neighbors of a vector.
    *
    * @param embedding the vector
    * @return the nearest first
@@ -279,7 +277,7 @@ abstract class AsyncOperationCalls extends AsyncSeriesCalls {
   }
 
   /**
-   * Finds the entities whose vectors are nearest to one.
+   * Finds the nearest neighbors of a vector.
    *
    * @param embedding the vector
    * @param options the options of this call
@@ -291,7 +289,7 @@ abstract class AsyncOperationCalls extends AsyncSeriesCalls {
   }
 
   /**
-   * Finds the entities whose vectors are nearest to one.
+   * Finds the nearest neighbors of a vector.
    *
    * @param embedding the vector
    * @param more what may be given beside that
@@ -303,7 +301,7 @@ abstract class AsyncOperationCalls extends AsyncSeriesCalls {
   }
 
   /**
-   * Finds the entities whose vectors are nearest to one.
+   * Finds the nearest neighbors of a vector.
    *
    * @param embedding the vector
    * @param more what may be given beside that
@@ -316,7 +314,7 @@ abstract class AsyncOperationCalls extends AsyncSeriesCalls {
   }
 
   /**
-   * Lists the queries that run now.
+   * Lists the running queries.
    *
    * @return queries of several nodes
    */
@@ -325,9 +323,9 @@ abstract class AsyncOperationCalls extends AsyncSeriesCalls {
   }
 
   /**
-   * Lists the queries that run now.
+   * Lists the running queries.
    *
-   * <p>Those of all nodes that answer; {@code missing} names the others.
+   * <p>Covers all responding nodes; {@code missing} lists the others.
    *
    * @param options the options of this call
    * @return queries of several nodes
@@ -341,7 +339,7 @@ abstract class AsyncOperationCalls extends AsyncSeriesCalls {
    * Stops a query.
    *
    * @param queryId the id of the query
-   * @return a query that does not run any more
+   * @return the result of stopping a query
    */
   public CompletableFuture<QueryStopped> stopQuery(String queryId) {
     return stopQuery(queryId, CallOptions.DEFAULT);
@@ -350,13 +348,12 @@ abstract class AsyncOperationCalls extends AsyncSeriesCalls {
   /**
    * Stops a query.
    *
-   * <p>Whoever waits for it is answered query_stopped. {@code stopped} is false if there was no
-   * such query any more. A caller that gave its query an id of its own can stop it before it has
-   * answered.
+   * <p>The query's caller gets query_stopped. {@code stopped} is false if the query was not
+   * running. A caller that supplied its own query id can stop the query before its first response.
    *
    * @param queryId the id of the query
    * @param options the options of this call
-   * @return a query that does not run any more
+   * @return the result of stopping a query
    */
   public CompletableFuture<QueryStopped> stopQuery(String queryId, CallOptions options) {
     Ask ask = new Ask(Operation.QUERY_STOP, options);
@@ -366,7 +363,7 @@ abstract class AsyncOperationCalls extends AsyncSeriesCalls {
   }
 
   /**
-   * Lists the slowest queries of late.
+   * Lists recent slow queries.
    *
    * @return queries of several nodes
    */
@@ -375,11 +372,10 @@ abstract class AsyncOperationCalls extends AsyncSeriesCalls {
   }
 
   /**
-   * Lists the slowest queries of late.
+   * Lists recent slow queries.
    *
-   * <p>Of each node that answers those that took longer than {@code query.slow_s}, the latest
-   * first; {@code missing} names the nodes that did not answer. Each is in the log of its node,
-   * too.
+   * <p>Queries that took longer than {@code query.slow_s}, latest first, from all responding nodes;
+   * {@code missing} lists the others. Each is also in its node's log.
    *
    * @param options the options of this call
    * @return queries of several nodes
@@ -390,21 +386,22 @@ abstract class AsyncOperationCalls extends AsyncSeriesCalls {
   }
 
   /**
-   * Asks for the words of the language.
+   * Describes the query language.
    *
-   * @return the words of AQL
+   * @return the keywords, operations and functions of AQL
    */
   public CompletableFuture<QueryLanguage> queryLanguage() {
     return queryLanguage(CallOptions.DEFAULT);
   }
 
   /**
-   * Asks for the words of the language.
+   * Describes the query language.
    *
-   * <p>What an editor needs to highlight, complete and explain, as this server understands it.
+   * <p>The data that an editor needs for highlighting, completion and help, for this server's
+   * version of AQL.
    *
    * @param options the options of this call
-   * @return the words of AQL
+   * @return the keywords, operations and functions of AQL
    */
   public CompletableFuture<QueryLanguage> queryLanguage(CallOptions options) {
     Ask ask = new Ask(Operation.QUERY_LANGUAGE, options);
@@ -412,25 +409,25 @@ abstract class AsyncOperationCalls extends AsyncSeriesCalls {
   }
 
   /**
-   * Asks what the server is and can do.
+   * Gets the server's version and features.
    *
-   * @return what the server is and can do
+   * @return the server's version and features
    */
   public CompletableFuture<VersionInfo> version() {
     return version(CallOptions.DEFAULT);
   }
 
   /**
-   * Asks what the server is and can do.
+   * Gets the server's version and features.
    *
-   * <p>The version of the server, of this API, and the features it has. An SDK asks for a feature,
-   * never for a version. {@code consistency}: reads other than strong ones are answered by
-   * followers too; {@code sessions}: Themis-Session is answered and kept; {@code cluster}: the
-   * operations on nodes, shards and join tokens are there; {@code query}: so is AQL; {@code names}:
-   * entities may be called by names, which waits until all nodes of a cluster have been upgraded.
+   * <p>Returns the server version, API version and features. SDKs should test for features, never
+   * for versions. {@code consistency}: followers serve bounded and eventual reads; {@code
+   * sessions}: Themis-Session is supported; {@code cluster}: node, shard and join token operations;
+   * {@code query}: AQL; {@code names}: named keys, enabled once all nodes of a cluster are
+   * upgraded.
    *
    * @param options the options of this call
-   * @return what the server is and can do
+   * @return the server's version and features
    */
   public CompletableFuture<VersionInfo> version(CallOptions options) {
     Ask ask = new Ask(Operation.GET_VERSION, options);

@@ -32,7 +32,7 @@ abstract class CollectionCalls extends GraphCalls {
   /**
    * Lists the namespaces.
    *
-   * <p>In the order of their names, page by page.
+   * <p>Paginated, ordered by name.
    *
    * @param options the options of this call
    * @return the namespaces, in the order of their names
@@ -107,7 +107,7 @@ abstract class CollectionCalls extends GraphCalls {
   /**
    * Describes a namespace.
    *
-   * <p>Answers its options and when it was created.
+   * <p>Returns its options and creation time.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, or what any call fails with.
    *
@@ -135,7 +135,7 @@ abstract class CollectionCalls extends GraphCalls {
   /**
    * Changes the options of a namespace.
    *
-   * <p>Options that the body does not name stay as they are.
+   * <p>Options omitted from the body are unchanged.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, or what any call fails with.
    *
@@ -167,7 +167,7 @@ abstract class CollectionCalls extends GraphCalls {
    * Drops a namespace.
    *
    * <p>Without {@code force=true} only an empty namespace is dropped; with it, all its collections
-   * and their data go too.
+   * and their data are dropped too.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#NAMESPACE_NOT_EMPTY}, or
    * what any call fails with.
@@ -196,7 +196,7 @@ abstract class CollectionCalls extends GraphCalls {
   /**
    * Lists the collections of a namespace.
    *
-   * <p>In the order of their names, page by page.
+   * <p>Paginated, ordered by name.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, or what any call fails with.
    *
@@ -248,9 +248,9 @@ abstract class CollectionCalls extends GraphCalls {
   /**
    * Creates a collection.
    *
-   * <p>The model is fixed for the life of the collection, and its name is unique in the namespace
-   * across models: a taken name is 409 collection_exists, or collection_model_mismatch if the one
-   * there has another model.
+   * <p>The model is fixed for the life of the collection. Its name is unique in the namespace
+   * across models: an existing name is 409 collection_exists, or collection_model_mismatch if that
+   * collection has another model.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_EXISTS},
    * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or what any call fails with.
@@ -335,7 +335,7 @@ abstract class CollectionCalls extends GraphCalls {
   /**
    * Describes a collection.
    *
-   * <p>Answers its model, its options and when it was created.
+   * <p>Returns its model, options and creation time.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
    * what any call fails with.
@@ -364,7 +364,7 @@ abstract class CollectionCalls extends GraphCalls {
   /**
    * Changes the options of a collection.
    *
-   * <p>Options that the body does not name stay as they are. The model cannot be changed.
+   * <p>Options omitted from the body are unchanged. The model cannot be changed.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
    * what any call fails with.
@@ -398,8 +398,8 @@ abstract class CollectionCalls extends GraphCalls {
   /**
    * Drops a collection with its data.
    *
-   * <p>When it is answered, no read finds an entity of the collection any more; the space is given
-   * back in the background.
+   * <p>After the response no read finds the collection's entities; disk space is reclaimed in the
+   * background.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
    * what any call fails with.
@@ -427,8 +427,7 @@ abstract class CollectionCalls extends GraphCalls {
   /**
    * Counts the entities of a collection.
    *
-   * <p>Answers the sum and the count of each shard. The shards are asked at slightly different
-   * moments.
+   * <p>Returns the total and the count per shard. Shards are read at slightly different moments.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
    * what any call fails with.

@@ -40,7 +40,7 @@ public final class CollectionSettings {
   }
 
   /**
-   * What it is for. At first empty.
+   * What it is for. Initially empty.
    *
    * @return what was named, null if it was not
    */
@@ -49,7 +49,7 @@ public final class CollectionSettings {
   }
 
   /**
-   * How many seconds a client may keep a document without asking. At first 0.
+   * How many seconds a client may cache a document. Initially 0.
    *
    * @return what was named, null if it was not
    */
@@ -58,7 +58,7 @@ public final class CollectionSettings {
   }
 
   /**
-   * Whether changes are recorded for the change feed. At first true.
+   * Whether changes are recorded for the change feed. Initially true.
    *
    * @return what was named, null if it was not
    */
@@ -67,7 +67,7 @@ public final class CollectionSettings {
   }
 
   /**
-   * After how many days the points of its time series go, in UTC; 0 keeps them. At first 0.
+   * The retention of time-series points in UTC days; 0 keeps them forever. Initially 0.
    *
    * @return what was named, null if it was not
    */
@@ -97,7 +97,7 @@ public final class CollectionSettings {
     private Builder() {}
 
     /**
-     * What it is for. At first empty.
+     * What it is for. Initially empty.
      *
      * @param description what to take
      * @return this
@@ -108,7 +108,7 @@ public final class CollectionSettings {
     }
 
     /**
-     * How many seconds a client may keep a document without asking. At first 0.
+     * How many seconds a client may cache a document. Initially 0.
      *
      * @param cacheMaxAgeSeconds what to take
      * @return this
@@ -119,7 +119,7 @@ public final class CollectionSettings {
     }
 
     /**
-     * Whether changes are recorded for the change feed. At first true.
+     * Whether changes are recorded for the change feed. Initially true.
      *
      * @param changeFeed what to take
      * @return this
@@ -130,7 +130,7 @@ public final class CollectionSettings {
     }
 
     /**
-     * After how many days the points of its time series go, in UTC; 0 keeps them. At first 0.
+     * The retention of time-series points in UTC days; 0 keeps them forever. Initially 0.
      *
      * @param pointsRetentionDays what to take
      * @return this

@@ -52,7 +52,7 @@ public final class CreateExportOptions {
   }
 
   /**
-   * The format of the file. Without it, ndjson.
+   * The format of the file. Default: ndjson.
    *
    * @return what was named, null if it was not
    */
@@ -61,7 +61,7 @@ public final class CreateExportOptions {
   }
 
   /**
-   * What a browser calls the file. Without it, {@code export} and the format.
+   * The download's file name. Default: {@code export}, with the format as extension.
    *
    * @return what was named, null if it was not
    */
@@ -70,8 +70,7 @@ public final class CreateExportOptions {
   }
 
   /**
-   * What stands between the cells of CSV: a comma, a semicolon, a bar or a tab. Without it, a
-   * comma.
+   * The CSV separator: a comma, semicolon, bar or tab. Default: a comma.
    *
    * @return what was named, null if it was not
    */
@@ -80,7 +79,7 @@ public final class CreateExportOptions {
   }
 
   /**
-   * The decimal mark in CSV. Without it, a point.
+   * The decimal mark in CSV. Default: a point.
    *
    * @return what was named, null if it was not
    */
@@ -89,7 +88,7 @@ public final class CreateExportOptions {
   }
 
   /**
-   * How many bytes of memory the query may take.
+   * The query's memory limit in bytes.
    *
    * @return what was named, null if it was not
    */
@@ -121,7 +120,7 @@ public final class CreateExportOptions {
     }
 
     /**
-     * The format of the file. Without it, ndjson.
+     * The format of the file. Default: ndjson.
      *
      * @param format what to take
      * @return this
@@ -132,7 +131,7 @@ public final class CreateExportOptions {
     }
 
     /**
-     * What a browser calls the file. Without it, {@code export} and the format.
+     * The download's file name. Default: {@code export}, with the format as extension.
      *
      * @param fileName what to take
      * @return this
@@ -143,8 +142,7 @@ public final class CreateExportOptions {
     }
 
     /**
-     * What stands between the cells of CSV: a comma, a semicolon, a bar or a tab. Without it, a
-     * comma.
+     * The CSV separator: a comma, semicolon, bar or tab. Default: a comma.
      *
      * @param separator what to take
      * @return this
@@ -155,7 +153,7 @@ public final class CreateExportOptions {
     }
 
     /**
-     * The decimal mark in CSV. Without it, a point.
+     * The decimal mark in CSV. Default: a point.
      *
      * @param decimal what to take
      * @return this
@@ -166,7 +164,7 @@ public final class CreateExportOptions {
     }
 
     /**
-     * How many bytes of memory the query may take.
+     * The query's memory limit in bytes.
      *
      * @param memoryLimit what to take
      * @return this

@@ -46,7 +46,7 @@ public final class CreateIndexOptions {
   }
 
   /**
-   * Its name. By default it is made of the fields.
+   * Its name. By default it is derived from the fields.
    *
    * @return what was named, null if it was not
    */
@@ -64,7 +64,7 @@ public final class CreateIndexOptions {
   }
 
   /**
-   * Whether documents are left out in which a field is null or missing. By default they are not.
+   * Whether to omit documents with a null or missing field. Default: false.
    *
    * @return what was named, null if it was not
    */
@@ -73,9 +73,8 @@ public final class CreateIndexOptions {
   }
 
   /**
-   * Whether no two documents may have the same values. Only false is accepted by now: such an index
-   * would need writes that are atomic over shards. Keys are unique; a value that must be, can be
-   * part of the key.
+   * Whether values must be unique. Only false is accepted, because a unique index needs multi-shard
+   * transactions. Keys are unique, so make such a value part of the key.
    *
    * @return what was named, null if it was not
    */
@@ -84,8 +83,8 @@ public final class CreateIndexOptions {
   }
 
   /**
-   * For type {@code ttl}: how many seconds after the moment in its one field a document is deleted.
-   * The moment is a number of seconds since 1970, or a date as text (ISO 8601). By default 0.
+   * For type {@code ttl}: how many seconds after the timestamp in its single field a document is
+   * deleted. The timestamp is Unix seconds or an ISO 8601 string. Default: 0.
    *
    * @return what was named, null if it was not
    */
@@ -94,7 +93,7 @@ public final class CreateIndexOptions {
   }
 
   /**
-   * Further attributes that the entries carry, so that a query which needs no others reads no
+   * Additional attributes stored in the entries, so that queries which the index covers read no
    * documents.
    *
    * @return what was named, null if it was not
@@ -127,7 +126,7 @@ public final class CreateIndexOptions {
     private Builder() {}
 
     /**
-     * Its name. By default it is made of the fields.
+     * Its name. By default it is derived from the fields.
      *
      * @param name what to take
      * @return this
@@ -149,7 +148,7 @@ public final class CreateIndexOptions {
     }
 
     /**
-     * Whether documents are left out in which a field is null or missing. By default they are not.
+     * Whether to omit documents with a null or missing field. Default: false.
      *
      * @param sparse what to take
      * @return this
@@ -160,9 +159,8 @@ public final class CreateIndexOptions {
     }
 
     /**
-     * Whether no two documents may have the same values. Only false is accepted by now: such an
-     * index would need writes that are atomic over shards. Keys are unique; a value that must be,
-     * can be part of the key.
+     * Whether values must be unique. Only false is accepted, because a unique index needs
+     * multi-shard transactions. Keys are unique, so make such a value part of the key.
      *
      * @param unique what to take
      * @return this
@@ -173,9 +171,8 @@ public final class CreateIndexOptions {
     }
 
     /**
-     * For type {@code ttl}: how many seconds after the moment in its one field a document is
-     * deleted. The moment is a number of seconds since 1970, or a date as text (ISO 8601). By
-     * default 0.
+     * For type {@code ttl}: how many seconds after the timestamp in its single field a document is
+     * deleted. The timestamp is Unix seconds or an ISO 8601 string. Default: 0.
      *
      * @param expireAfter what to take
      * @return this
@@ -186,7 +183,7 @@ public final class CreateIndexOptions {
     }
 
     /**
-     * Further attributes that the entries carry, so that a query which needs no others reads no
+     * Additional attributes stored in the entries, so that queries which the index covers read no
      * documents.
      *
      * @param stored what to take

@@ -38,8 +38,8 @@ public final class DownsamplePointsOptions {
   }
 
   /**
-   * A time in the first window: milliseconds, a text as ISO 8601 has it, or one like {@code -1h}.
-   * Without it, from the first point on.
+   * A time in the first window: milliseconds, an ISO 8601 string, or a relative time such as {@code
+   * -1h}. Default: the first point.
    *
    * @return what was named, null if it was not
    */
@@ -48,7 +48,8 @@ public final class DownsamplePointsOptions {
   }
 
   /**
-   * A time in the window behind the last, likewise. Without it, up to the last point.
+   * A time in the window after the last, in the same forms. By default all later points are
+   * included.
    *
    * @return what was named, null if it was not
    */
@@ -57,7 +58,7 @@ public final class DownsamplePointsOptions {
   }
 
   /**
-   * The tags by which series are taken together. Without it, each stays alone.
+   * The tags to group series by. Default: no grouping.
    *
    * @return what was named, null if it was not
    */
@@ -66,7 +67,7 @@ public final class DownsamplePointsOptions {
   }
 
   /**
-   * The time zone by whose clock windows begin. Without it, UTC.
+   * The time zone that windows align to. Default: UTC.
    *
    * @return what was named, null if it was not
    */
@@ -85,8 +86,8 @@ public final class DownsamplePointsOptions {
     private Builder() {}
 
     /**
-     * A time in the first window: milliseconds, a text as ISO 8601 has it, or one like {@code -1h}.
-     * Without it, from the first point on.
+     * A time in the first window: milliseconds, an ISO 8601 string, or a relative time such as
+     * {@code -1h}. Default: the first point.
      *
      * @param from what to take
      * @return this
@@ -97,7 +98,8 @@ public final class DownsamplePointsOptions {
     }
 
     /**
-     * A time in the window behind the last, likewise. Without it, up to the last point.
+     * A time in the window after the last, in the same forms. By default all later points are
+     * included.
      *
      * @param to what to take
      * @return this
@@ -108,7 +110,7 @@ public final class DownsamplePointsOptions {
     }
 
     /**
-     * The tags by which series are taken together. Without it, each stays alone.
+     * The tags to group series by. Default: no grouping.
      *
      * @param by what to take
      * @return this
@@ -119,7 +121,7 @@ public final class DownsamplePointsOptions {
     }
 
     /**
-     * The time zone by whose clock windows begin. Without it, UTC.
+     * The time zone that windows align to. Default: UTC.
      *
      * @param zone what to take
      * @return this

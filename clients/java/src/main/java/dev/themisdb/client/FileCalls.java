@@ -17,51 +17,51 @@ abstract class FileCalls extends CollectionCalls {
   FileCalls() {}
 
   /**
-   * Gets an address at which the rows of a query are a file.
+   * Creates a download URL for a query's rows.
    *
-   * @param query the text in AQL
-   * @return where the rows of a query can be downloaded, once
+   * @param query the AQL query
+   * @return a single-use download of a query's rows
    */
   public FileExport createExport(String query) {
     return createExport(query, CallOptions.DEFAULT);
   }
 
   /**
-   * Gets an address at which the rows of a query are a file.
+   * Creates a download URL for a query's rows.
    *
-   * @param query the text in AQL
+   * @param query the AQL query
    * @param options the options of this call
-   * @return where the rows of a query can be downloaded, once
+   * @return a single-use download of a query's rows
    */
   public FileExport createExport(String query, CallOptions options) {
     return createExport(query, CreateExportOptions.DEFAULT, options);
   }
 
   /**
-   * Gets an address at which the rows of a query are a file.
+   * Creates a download URL for a query's rows.
    *
-   * @param query the text in AQL
+   * @param query the AQL query
    * @param more what may be given beside that
-   * @return where the rows of a query can be downloaded, once
+   * @return a single-use download of a query's rows
    */
   public FileExport createExport(String query, CreateExportOptions more) {
     return createExport(query, more, CallOptions.DEFAULT);
   }
 
   /**
-   * Gets an address at which the rows of a query are a file.
+   * Creates a download URL for a query's rows.
    *
-   * <p>The query begins at once, and what is wrong with it up to its first rows is answered here.
-   * One that writes is refused. The address is good for one download from the node that answered,
-   * which has to begin within a minute.
+   * <p>The query starts at once, and errors before its first rows are returned here. Queries that
+   * write are rejected. The URL is valid for one download from the responding node, which must
+   * start within a minute.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#QUERY_STOPPED}, or what any call fails with.
    *
-   * @param query the text in AQL
+   * @param query the AQL query
    * @param more what may be given beside that
    * @param options the options of this call
-   * @return where the rows of a query can be downloaded, once
+   * @return a single-use download of a query's rows
    */
   public FileExport createExport(String query, CreateExportOptions more, CallOptions options) {
     Ask ask = new Ask(Operation.CREATE_EXPORT, options);
@@ -79,27 +79,27 @@ abstract class FileCalls extends CollectionCalls {
   }
 
   /**
-   * Announces a file that is to be imported.
+   * Creates a file import.
    *
-   * @param fileName what the file is called
-   * @param size how many bytes it has. An empty file is refused
-   * @return a file on its way into a collection
+   * @param fileName the file's name
+   * @param size its size in bytes. An empty file is rejected
+   * @return a file import
    */
   public FileImport createImport(String fileName, long size) {
     return createImport(fileName, size, CallOptions.DEFAULT);
   }
 
   /**
-   * Announces a file that is to be imported.
+   * Creates a file import.
    *
-   * <p>The answer says in which parts to send it.
+   * <p>The response gives the size and number of the parts to upload.
    *
    * <p>Fails with {@link ErrorCode#IMPORT_LIMIT}, or what any call fails with.
    *
-   * @param fileName what the file is called
-   * @param size how many bytes it has. An empty file is refused
+   * @param fileName the file's name
+   * @param size its size in bytes. An empty file is rejected
    * @param options the options of this call
-   * @return a file on its way into a collection
+   * @return a file import
    */
   public FileImport createImport(String fileName, long size, CallOptions options) {
     Ask ask = new Ask(Operation.CREATE_IMPORT, options);
@@ -109,48 +109,48 @@ abstract class FileCalls extends CollectionCalls {
   }
 
   /**
-   * Tells how far an import is.
+   * Gets the status of an import.
    *
    * @param importId the id of the import, as received
-   * @return a file on its way into a collection
+   * @return a file import
    */
   public FileImport getImport(String importId) {
     return getImport(importId, CallOptions.DEFAULT);
   }
 
   /**
-   * Tells how far an import is.
+   * Gets the status of an import.
    *
    * @param importId the id of the import, as received
    * @param options the options of this call
-   * @return a file on its way into a collection
+   * @return a file import
    */
   public FileImport getImport(String importId, CallOptions options) {
     return getImport(importId, GetImportOptions.DEFAULT, options);
   }
 
   /**
-   * Tells how far an import is.
+   * Gets the status of an import.
    *
    * @param importId the id of the import, as received
    * @param more what may be given beside that
-   * @return a file on its way into a collection
+   * @return a file import
    */
   public FileImport getImport(String importId, GetImportOptions more) {
     return getImport(importId, more, CallOptions.DEFAULT);
   }
 
   /**
-   * Tells how far an import is.
+   * Gets the status of an import.
    *
-   * <p>With its preview, its questions or what became of its rows, as its state has them.
+   * <p>Includes its preview, questions or progress, depending on its state.
    *
    * <p>Fails with {@link ErrorCode#IMPORT_NOT_FOUND}, or what any call fails with.
    *
    * @param importId the id of the import, as received
    * @param more what may be given beside that
    * @param options the options of this call
-   * @return a file on its way into a collection
+   * @return a file import
    */
   public FileImport getImport(String importId, GetImportOptions more, CallOptions options) {
     Ask ask = new Ask(Operation.GET_IMPORT, options);
@@ -167,7 +167,7 @@ abstract class FileCalls extends CollectionCalls {
    * Deletes an import and its file.
    *
    * @param importId the id of the import, as received
-   * @return a file on its way into a collection
+   * @return a file import
    */
   public FileImport deleteImport(String importId) {
     return deleteImport(importId, CallOptions.DEFAULT);
@@ -176,13 +176,13 @@ abstract class FileCalls extends CollectionCalls {
   /**
    * Deletes an import and its file.
    *
-   * <p>What it does is cancelled. Rows that are stored stay.
+   * <p>Cancels any work in progress. Stored rows are kept.
    *
    * <p>Fails with {@link ErrorCode#IMPORT_NOT_FOUND}, or what any call fails with.
    *
    * @param importId the id of the import, as received
    * @param options the options of this call
-   * @return a file on its way into a collection
+   * @return a file import
    */
   public FileImport deleteImport(String importId, CallOptions options) {
     Ask ask = new Ask(Operation.DELETE_IMPORT, options);
@@ -195,31 +195,31 @@ abstract class FileCalls extends CollectionCalls {
   }
 
   /**
-   * Sends a part of the file of an import.
+   * Uploads a part of an import's file.
    *
    * @param importId the id of the import, as received
    * @param part which part it is, from 0
-   * @param data its bytes in base64: as many as the import says, in the last part the rest
-   * @return a file on its way into a collection
+   * @param data its bytes in base64: the import's part size, or the remainder for the last part
+   * @return a file import
    */
   public FileImport sendImportPart(String importId, int part, String data) {
     return sendImportPart(importId, part, data, CallOptions.DEFAULT);
   }
 
   /**
-   * Sends a part of the file of an import.
+   * Uploads a part of an import's file.
    *
-   * <p>Parts may be sent in any order, at the same time, and again. Once all are there, the file
-   * does not change any more.
+   * <p>Parts may be sent in any order, concurrently and repeatedly. Once complete, the file is
+   * immutable.
    *
    * <p>Fails with {@link ErrorCode#IMPORT_NOT_FOUND}, {@link ErrorCode#IMPORT_CONFLICT}, {@link
    * ErrorCode#IMPORT_LIMIT}, or what any call fails with.
    *
    * @param importId the id of the import, as received
    * @param part which part it is, from 0
-   * @param data its bytes in base64: as many as the import says, in the last part the rest
+   * @param data its bytes in base64: the import's part size, or the remainder for the last part
    * @param options the options of this call
-   * @return a file on its way into a collection
+   * @return a file import
    */
   public FileImport sendImportPart(String importId, int part, String data, CallOptions options) {
     Ask ask = new Ask(Operation.SEND_IMPORT_PART, options);
@@ -234,43 +234,43 @@ abstract class FileCalls extends CollectionCalls {
   }
 
   /**
-   * Begins to find out what the file of an import becomes.
+   * Starts previewing an import.
    *
    * @param importId the id of the import, as received
-   * @return a file on its way into a collection
+   * @return a file import
    */
   public FileImport previewImport(String importId) {
     return previewImport(importId, CallOptions.DEFAULT);
   }
 
   /**
-   * Begins to find out what the file of an import becomes.
+   * Starts previewing an import.
    *
    * @param importId the id of the import, as received
    * @param options the options of this call
-   * @return a file on its way into a collection
+   * @return a file import
    */
   public FileImport previewImport(String importId, CallOptions options) {
     return previewImport(importId, PreviewImportOptions.DEFAULT, options);
   }
 
   /**
-   * Begins to find out what the file of an import becomes.
+   * Starts previewing an import.
    *
    * @param importId the id of the import, as received
    * @param more what may be given beside that
-   * @return a file on its way into a collection
+   * @return a file import
    */
   public FileImport previewImport(String importId, PreviewImportOptions more) {
     return previewImport(importId, more, CallOptions.DEFAULT);
   }
 
   /**
-   * Begins to find out what the file of an import becomes.
+   * Starts previewing an import.
    *
-   * <p>All of the file is read, and nothing is written. The import is {@code reading}, and then
-   * {@code previewed}, {@code unclear} or {@code failed}. A preview with other options takes the
-   * place of one that is under way.
+   * <p>Reads the whole file and writes nothing. The import is {@code reading}, then {@code
+   * previewed}, {@code unclear} or {@code failed}. A preview with different options replaces one in
+   * progress.
    *
    * <p>Fails with {@link ErrorCode#IMPORT_NOT_FOUND}, {@link ErrorCode#IMPORT_CONFLICT}, or what
    * any call fails with.
@@ -278,7 +278,7 @@ abstract class FileCalls extends CollectionCalls {
    * @param importId the id of the import, as received
    * @param more what may be given beside that
    * @param options the options of this call
-   * @return a file on its way into a collection
+   * @return a file import
    */
   public FileImport previewImport(String importId, PreviewImportOptions more, CallOptions options) {
     Ask ask = new Ask(Operation.PREVIEW_IMPORT, options);
@@ -311,55 +311,55 @@ abstract class FileCalls extends CollectionCalls {
   }
 
   /**
-   * Begins to store the rows of the file of an import.
+   * Starts loading the rows of an import.
    *
    * @param importId the id of the import, as received
-   * @param collection where to; it is made if there is none
-   * @return a file on its way into a collection
+   * @param collection the target collection; it is created if missing
+   * @return a file import
    */
   public FileImport startImport(String importId, String collection) {
     return startImport(importId, collection, CallOptions.DEFAULT);
   }
 
   /**
-   * Begins to store the rows of the file of an import.
+   * Starts loading the rows of an import.
    *
    * @param importId the id of the import, as received
-   * @param collection where to; it is made if there is none
+   * @param collection the target collection; it is created if missing
    * @param options the options of this call
-   * @return a file on its way into a collection
+   * @return a file import
    */
   public FileImport startImport(String importId, String collection, CallOptions options) {
     return startImport(importId, collection, StartImportOptions.DEFAULT, options);
   }
 
   /**
-   * Begins to store the rows of the file of an import.
+   * Starts loading the rows of an import.
    *
    * @param importId the id of the import, as received
-   * @param collection where to; it is made if there is none
+   * @param collection the target collection; it is created if missing
    * @param more what may be given beside that
-   * @return a file on its way into a collection
+   * @return a file import
    */
   public FileImport startImport(String importId, String collection, StartImportOptions more) {
     return startImport(importId, collection, more, CallOptions.DEFAULT);
   }
 
   /**
-   * Begins to store the rows of the file of an import.
+   * Starts loading the rows of an import.
    *
-   * <p>The import is {@code loading}, and then {@code done}, {@code unclear} (nothing was written)
-   * or {@code failed}. It is no transaction. The same request again changes nothing while it is
-   * {@code loading} or {@code done}; after a failure it stores what is missing.
+   * <p>The import is {@code loading}, then {@code done}, {@code unclear} (nothing was written) or
+   * {@code failed}. It is not a transaction. Repeating the request has no effect while it is {@code
+   * loading} or {@code done}; after a failure it stores the missing rows.
    *
    * <p>Fails with {@link ErrorCode#IMPORT_NOT_FOUND}, {@link ErrorCode#IMPORT_CONFLICT}, or what
    * any call fails with.
    *
    * @param importId the id of the import, as received
-   * @param collection where to; it is made if there is none
+   * @param collection the target collection; it is created if missing
    * @param more what may be given beside that
    * @param options the options of this call
-   * @return a file on its way into a collection
+   * @return a file import
    */
   public FileImport startImport(
       String importId, String collection, StartImportOptions more, CallOptions options) {
@@ -395,26 +395,26 @@ abstract class FileCalls extends CollectionCalls {
   }
 
   /**
-   * Stops what an import does.
+   * Cancels an import's work in progress.
    *
    * @param importId the id of the import, as received
-   * @return a file on its way into a collection
+   * @return a file import
    */
   public FileImport cancelImport(String importId) {
     return cancelImport(importId, CallOptions.DEFAULT);
   }
 
   /**
-   * Stops what an import does.
+   * Cancels an import's work in progress.
    *
-   * <p>Rows that are stored stay, which may be a few thousand more than are counted. The file
-   * stays, too.
+   * <p>The file and the stored rows are kept; there may be a few thousand more rows than were
+   * counted.
    *
    * <p>Fails with {@link ErrorCode#IMPORT_NOT_FOUND}, or what any call fails with.
    *
    * @param importId the id of the import, as received
    * @param options the options of this call
-   * @return a file on its way into a collection
+   * @return a file import
    */
   public FileImport cancelImport(String importId, CallOptions options) {
     Ask ask = new Ask(Operation.CANCEL_IMPORT, options);
@@ -427,7 +427,7 @@ abstract class FileCalls extends CollectionCalls {
   }
 
   /**
-   * Lists the rows that an import has not stored.
+   * Lists the rejected rows of an import.
    *
    * @param importId the id of the import, as received
    * @return the rows, in the order of the file
@@ -437,10 +437,10 @@ abstract class FileCalls extends CollectionCalls {
   }
 
   /**
-   * Lists the rows that an import has not stored.
+   * Lists the rejected rows of an import.
    *
-   * <p>Those of its latest start or, after a preview, the faulty ones; the first 100,000, or 32 MiB
-   * of them.
+   * <p>The rows rejected by the latest load, or found invalid by a preview; at most 100,000 rows or
+   * 32 MiB.
    *
    * <p>Fails with {@link ErrorCode#IMPORT_NOT_FOUND}, or what any call fails with.
    *

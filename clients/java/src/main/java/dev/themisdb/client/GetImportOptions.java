@@ -32,8 +32,7 @@ public final class GetImportOptions {
   }
 
   /**
-   * While it is {@code reading} or {@code loading}, how many milliseconds to wait for the end of
-   * that before answering.
+   * How many milliseconds to wait for a {@code reading} or {@code loading} import to finish.
    *
    * @return what was named, null if it was not
    */
@@ -49,8 +48,7 @@ public final class GetImportOptions {
     private Builder() {}
 
     /**
-     * While it is {@code reading} or {@code loading}, how many milliseconds to wait for the end of
-     * that before answering.
+     * How many milliseconds to wait for a {@code reading} or {@code loading} import to finish.
      *
      * @param maxWait what to take
      * @return this

@@ -38,7 +38,7 @@ public final class GraphPathsOptions {
   }
 
   /**
-   * How many paths are answered at most. Without it, 1.
+   * The maximum number of paths. Default: 1.
    *
    * @return what was named, null if it was not
    */
@@ -47,8 +47,8 @@ public final class GraphPathsOptions {
   }
 
   /**
-   * The attribute of edges whose sum is to be least; an edge without it weighs 1. Without it, the
-   * fewest edges are best.
+   * The edge attribute whose sum is minimized; an edge without it weighs 1. By default the number
+   * of edges is minimized.
    *
    * @return what was named, null if it was not
    */
@@ -57,7 +57,7 @@ public final class GraphPathsOptions {
   }
 
   /**
-   * The collection of the edges to follow. Without it, all collections of model graph in the
+   * The collection of the edges to follow. Default: all collections of model graph in the
    * namespace.
    *
    * @return what was named, null if it was not
@@ -67,7 +67,7 @@ public final class GraphPathsOptions {
   }
 
   /**
-   * How edges are followed. Without it, outbound.
+   * How edges are followed. Default: outbound.
    *
    * @return what was named, null if it was not
    */
@@ -86,7 +86,7 @@ public final class GraphPathsOptions {
     private Builder() {}
 
     /**
-     * How many paths are answered at most. Without it, 1.
+     * The maximum number of paths. Default: 1.
      *
      * @param k what to take
      * @return this
@@ -97,8 +97,8 @@ public final class GraphPathsOptions {
     }
 
     /**
-     * The attribute of edges whose sum is to be least; an edge without it weighs 1. Without it, the
-     * fewest edges are best.
+     * The edge attribute whose sum is minimized; an edge without it weighs 1. By default the number
+     * of edges is minimized.
      *
      * @param weight what to take
      * @return this
@@ -109,7 +109,7 @@ public final class GraphPathsOptions {
     }
 
     /**
-     * The collection of the edges to follow. Without it, all collections of model graph in the
+     * The collection of the edges to follow. Default: all collections of model graph in the
      * namespace.
      *
      * @param edgeType what to take
@@ -121,7 +121,7 @@ public final class GraphPathsOptions {
     }
 
     /**
-     * How edges are followed. Without it, outbound.
+     * How edges are followed. Default: outbound.
      *
      * @param direction what to take
      * @return this

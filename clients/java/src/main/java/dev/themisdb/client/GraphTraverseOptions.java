@@ -42,7 +42,7 @@ public final class GraphTraverseOptions {
   }
 
   /**
-   * How many edges away an entity may be. Without it, 3.
+   * The maximum depth in edges. Default: 3.
    *
    * @return what was named, null if it was not
    */
@@ -51,7 +51,7 @@ public final class GraphTraverseOptions {
   }
 
   /**
-   * The collection of the edges to follow. Without it, all collections of model graph in the
+   * The collection of the edges to follow. Default: all collections of model graph in the
    * namespace.
    *
    * @return what was named, null if it was not
@@ -61,7 +61,7 @@ public final class GraphTraverseOptions {
   }
 
   /**
-   * How many edges away it must be. Without it, 1.
+   * The minimum depth in edges. Default: 1.
    *
    * @return what was named, null if it was not
    */
@@ -70,7 +70,7 @@ public final class GraphTraverseOptions {
   }
 
   /**
-   * How edges are followed. Without it, outbound.
+   * How edges are followed. Default: outbound.
    *
    * @return what was named, null if it was not
    */
@@ -79,7 +79,7 @@ public final class GraphTraverseOptions {
   }
 
   /**
-   * How many entities are answered at most. Without it, all; more than 100,000 are an error.
+   * The maximum number of entities. Default: all; more than 100,000 is an error.
    *
    * @return what was named, null if it was not
    */
@@ -88,8 +88,7 @@ public final class GraphTraverseOptions {
   }
 
   /**
-   * Whether entities are answered by collection and key, as in {@code airports/JFK}, instead of by
-   * URN. Without it, false.
+   * Whether to return ids such as {@code airports/JFK} instead of URNs. Default: false.
    *
    * @return what was named, null if it was not
    */
@@ -110,7 +109,7 @@ public final class GraphTraverseOptions {
     private Builder() {}
 
     /**
-     * How many edges away an entity may be. Without it, 3.
+     * The maximum depth in edges. Default: 3.
      *
      * @param maxDepth what to take
      * @return this
@@ -121,7 +120,7 @@ public final class GraphTraverseOptions {
     }
 
     /**
-     * The collection of the edges to follow. Without it, all collections of model graph in the
+     * The collection of the edges to follow. Default: all collections of model graph in the
      * namespace.
      *
      * @param edgeType what to take
@@ -133,7 +132,7 @@ public final class GraphTraverseOptions {
     }
 
     /**
-     * How many edges away it must be. Without it, 1.
+     * The minimum depth in edges. Default: 1.
      *
      * @param minDepth what to take
      * @return this
@@ -144,7 +143,7 @@ public final class GraphTraverseOptions {
     }
 
     /**
-     * How edges are followed. Without it, outbound.
+     * How edges are followed. Default: outbound.
      *
      * @param direction what to take
      * @return this
@@ -155,7 +154,7 @@ public final class GraphTraverseOptions {
     }
 
     /**
-     * How many entities are answered at most. Without it, all; more than 100,000 are an error.
+     * The maximum number of entities. Default: all; more than 100,000 is an error.
      *
      * @param limit what to take
      * @return this
@@ -166,8 +165,7 @@ public final class GraphTraverseOptions {
     }
 
     /**
-     * Whether entities are answered by collection and key, as in {@code airports/JFK}, instead of
-     * by URN. Without it, false.
+     * Whether to return ids such as {@code airports/JFK} instead of URNs. Default: false.
      *
      * @param ids what to take
      * @return this

@@ -50,9 +50,9 @@ abstract class HandleCollectionCalls extends HandleIndexCalls {
   /**
    * Creates a collection.
    *
-   * <p>The model is fixed for the life of the collection, and its name is unique in the namespace
-   * across models: a taken name is 409 collection_exists, or collection_model_mismatch if the one
-   * there has another model.
+   * <p>The model is fixed for the life of the collection. Its name is unique in the namespace
+   * across models: an existing name is 409 collection_exists, or collection_model_mismatch if that
+   * collection has another model.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_EXISTS},
    * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or what any call fails with.
@@ -129,7 +129,7 @@ abstract class HandleCollectionCalls extends HandleIndexCalls {
   /**
    * Describes a collection.
    *
-   * <p>Answers its model, its options and when it was created.
+   * <p>Returns its model, options and creation time.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
    * what any call fails with.
@@ -156,7 +156,7 @@ abstract class HandleCollectionCalls extends HandleIndexCalls {
   /**
    * Changes the options of a collection.
    *
-   * <p>Options that the body does not name stay as they are. The model cannot be changed.
+   * <p>Options omitted from the body are unchanged. The model cannot be changed.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
    * what any call fails with.
@@ -187,8 +187,8 @@ abstract class HandleCollectionCalls extends HandleIndexCalls {
   /**
    * Drops a collection with its data.
    *
-   * <p>When it is answered, no read finds an entity of the collection any more; the space is given
-   * back in the background.
+   * <p>After the response no read finds the collection's entities; disk space is reclaimed in the
+   * background.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
    * what any call fails with.

@@ -13,43 +13,43 @@ abstract class HandleFileCalls extends HandleCollectionCalls {
   HandleFileCalls() {}
 
   /**
-   * Begins to store the rows of the file of an import.
+   * Starts loading the rows of an import.
    *
    * @param importId the id of the import, as received
-   * @return a file on its way into a collection
+   * @return a file import
    */
   public FileImport startImport(String importId) {
     return startImport(importId, CallOptions.DEFAULT);
   }
 
   /**
-   * Begins to store the rows of the file of an import.
+   * Starts loading the rows of an import.
    *
    * @param importId the id of the import, as received
    * @param options the options of this call
-   * @return a file on its way into a collection
+   * @return a file import
    */
   public FileImport startImport(String importId, CallOptions options) {
     return startImport(importId, StartImportOptions.DEFAULT, options);
   }
 
   /**
-   * Begins to store the rows of the file of an import.
+   * Starts loading the rows of an import.
    *
    * @param importId the id of the import, as received
    * @param more what may be given beside that
-   * @return a file on its way into a collection
+   * @return a file import
    */
   public FileImport startImport(String importId, StartImportOptions more) {
     return startImport(importId, more, CallOptions.DEFAULT);
   }
 
   /**
-   * Begins to store the rows of the file of an import.
+   * Starts loading the rows of an import.
    *
-   * <p>The import is {@code loading}, and then {@code done}, {@code unclear} (nothing was written)
-   * or {@code failed}. It is no transaction. The same request again changes nothing while it is
-   * {@code loading} or {@code done}; after a failure it stores what is missing.
+   * <p>The import is {@code loading}, then {@code done}, {@code unclear} (nothing was written) or
+   * {@code failed}. It is not a transaction. Repeating the request has no effect while it is {@code
+   * loading} or {@code done}; after a failure it stores the missing rows.
    *
    * <p>Fails with {@link ErrorCode#IMPORT_NOT_FOUND}, {@link ErrorCode#IMPORT_CONFLICT}, or what
    * any call fails with.
@@ -57,7 +57,7 @@ abstract class HandleFileCalls extends HandleCollectionCalls {
    * @param importId the id of the import, as received
    * @param more what may be given beside that
    * @param options the options of this call
-   * @return a file on its way into a collection
+   * @return a file import
    */
   public FileImport startImport(String importId, StartImportOptions more, CallOptions options) {
     Ask ask = new Ask(Operation.START_IMPORT, options.within(namespace()));

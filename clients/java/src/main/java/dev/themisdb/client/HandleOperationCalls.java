@@ -18,7 +18,7 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
   HandleOperationCalls() {}
 
   /**
-   * Finds what can be reached from an entity.
+   * Finds the entities reachable from an entity.
    *
    * @param start the entity to begin at: its URN, or its collection and key as in {@code
    *     airports/JFK}
@@ -29,7 +29,7 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
   }
 
   /**
-   * Finds what can be reached from an entity.
+   * Finds the entities reachable from an entity.
    *
    * @param start the entity to begin at: its URN, or its collection and key as in {@code
    *     airports/JFK}
@@ -41,7 +41,7 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
   }
 
   /**
-   * Finds what can be reached from an entity.
+   * Finds the entities reachable from an entity.
    *
    * @param start the entity to begin at: its URN, or its collection and key as in {@code
    *     airports/JFK}
@@ -53,11 +53,10 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
   }
 
   /**
-   * Finds what can be reached from an entity.
+   * Finds the entities reachable from an entity.
    *
-   * <p>Follows edges from {@code start} and answers the entities that it meets, the nearest first,
-   * each once and without the start. Edges may lead to entities that do not exist; those are left
-   * out, and what lies behind them is found.
+   * <p>Follows edges from {@code start} and returns each entity reached once, nearest first,
+   * excluding the start. Missing entities are omitted, but the traversal continues through them.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#QUERY_STOPPED}, or what any call fails with.
@@ -119,10 +118,9 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
   /**
    * Finds paths between two entities.
    *
-   * <p>Answers the shortest path from {@code start} to {@code target}, or the {@code k} shortest,
-   * the best first; no path meets an entity twice. With {@code weight} the best is the one whose
-   * edges have the least sum of that attribute. Paths through entities that do not exist are left
-   * out.
+   * <p>Returns the shortest path from {@code start} to {@code target}, or the {@code k} shortest,
+   * best first; no path visits an entity twice. With {@code weight}, paths are ranked by the sum of
+   * that edge attribute. Paths through missing entities are omitted.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#QUERY_STOPPED}, or what any call fails with.
@@ -147,7 +145,7 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
   }
 
   /**
-   * Finds the entities whose vectors are nearest to one.
+   * Finds the nearest neighbors of a vector.
    *
    * @param embedding the vector
    * @return the nearest first
@@ -157,7 +155,7 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
   }
 
   /**
-   * Finds the entities whose vectors are nearest to one.
+   * Finds the nearest neighbors of a vector.
    *
    * @param embedding the vector
    * @param options the options of this call
@@ -168,7 +166,7 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
   }
 
   /**
-   * Finds the entities whose vectors are nearest to one.
+   * Finds the nearest neighbors of a vector.
    *
    * @param embedding the vector
    * @param more what may be given beside that
@@ -179,13 +177,13 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
   }
 
   /**
-   * Finds the entities whose vectors are nearest to one.
+   * Finds the nearest neighbors of a vector.
    *
-   * <p>Compares the vector in an attribute of each document with {@code embedding}, and answers the
-   * nearest that meet {@code filter}, as many as there are up to {@code k}. What was written before
-   * is found; entities without a vector of this length are not. Among very many vectors a few of
-   * the nearest may be missed: see {@code recall}. If there are documents, but none has a vector of
-   * this length in {@code attribute}, the answer is {@code invalid_body}.
+   * <p>Returns up to {@code k} documents that match {@code filter} and whose vectors are nearest to
+   * {@code embedding}. The search sees every earlier write, and skips entities without a vector of
+   * this dimension. In large collections it is approximate: see {@code recall}. If documents exist
+   * but none has a vector of this dimension in {@code attribute}, it fails with {@code
+   * invalid_body}.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#QUERY_STOPPED}, or what any call fails with.
@@ -213,7 +211,7 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
   }
 
   /**
-   * Finds the entities whose vectors are nearest to one.
+   * Finds the nearest neighbors of a vector.
    *
    * @param embedding the vector
    * @return the nearest first
@@ -223,7 +221,7 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
   }
 
   /**
-   * Finds the entities whose vectors are nearest to one.
+   * Finds the nearest neighbors of a vector.
    *
    * @param embedding the vector
    * @param options the options of this call
@@ -234,7 +232,7 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
   }
 
   /**
-   * Finds the entities whose vectors are nearest to one.
+   * Finds the nearest neighbors of a vector.
    *
    * @param embedding the vector
    * @param more what may be given beside that
@@ -245,7 +243,7 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
   }
 
   /**
-   * Finds the entities whose vectors are nearest to one.
+   * Finds the nearest neighbors of a vector.
    *
    * @param embedding the vector
    * @param more what may be given beside that
@@ -258,7 +256,7 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
   }
 
   /**
-   * Finds the entities whose vectors are nearest to one.
+   * Finds the nearest neighbors of a vector.
    *
    * @param embedding the vector
    * @return the nearest first
@@ -268,7 +266,7 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
   }
 
   /**
-   * Finds the entities whose vectors are nearest to one.
+   * Finds the nearest neighbors of a vector.
    *
    * @param embedding the vector
    * @param options the options of this call
@@ -279,7 +277,7 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
   }
 
   /**
-   * Finds the entities whose vectors are nearest to one.
+   * Finds the nearest neighbors of a vector.
    *
    * @param embedding the vector
    * @param more what may be given beside that
@@ -290,7 +288,7 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
   }
 
   /**
-   * Finds the entities whose vectors are nearest to one.
+   * Finds the nearest neighbors of a vector.
    *
    * @param embedding the vector
    * @param more what may be given beside that

@@ -31,8 +31,7 @@ public final class NamespaceSettings {
   }
 
   /**
-   * Whether the first write into an unknown collection creates it. At first as the server is
-   * configured.
+   * Whether the first write into an unknown collection creates it. Initially the server's setting.
    *
    * @return what was named, null if it was not
    */
@@ -48,8 +47,8 @@ public final class NamespaceSettings {
     private Builder() {}
 
     /**
-     * Whether the first write into an unknown collection creates it. At first as the server is
-     * configured.
+     * Whether the first write into an unknown collection creates it. Initially the server's
+     * setting.
      *
      * @param autoCreateCollections what to take
      * @return this

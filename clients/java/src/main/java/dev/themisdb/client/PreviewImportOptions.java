@@ -69,8 +69,8 @@ public final class PreviewImportOptions {
   }
 
   /**
-   * The columns that name each document. Without them its {@code _key} or {@code _id} does, else a
-   * uuid made from the row.
+   * The columns that form each document's key. Default: its {@code _key} or {@code _id}, or else a
+   * uuid derived from the row.
    *
    * @return what was named, null if it was not
    */
@@ -79,8 +79,8 @@ public final class PreviewImportOptions {
   }
 
   /**
-   * To make edges, the column with their beginnings; {@code airports/origin} says that it has keys
-   * of airports.
+   * To create edges, the source column; {@code airports/origin} means that it holds keys of
+   * airports.
    *
    * @return what was named, null if it was not
    */
@@ -89,7 +89,7 @@ public final class PreviewImportOptions {
   }
 
   /**
-   * The column with the ends of edges, likewise. The two go together.
+   * The target column of edges, in the same form. Both must be given.
    *
    * @return what was named, null if it was not
    */
@@ -98,7 +98,7 @@ public final class PreviewImportOptions {
   }
 
   /**
-   * What happens if another document has the key. Without it, the row is rejected.
+   * How to handle an existing key. By default the row is rejected.
    *
    * @return what was named, null if it was not
    */
@@ -107,7 +107,7 @@ public final class PreviewImportOptions {
   }
 
   /**
-   * Whether a new collection takes only rows with these columns, and of their types.
+   * Whether a new collection gets a schema with these columns and types.
    *
    * @return what was named, null if it was not
    */
@@ -116,8 +116,8 @@ public final class PreviewImportOptions {
   }
 
   /**
-   * The model of a new collection. Without it, graph for edges, timeseries for points, relational
-   * for a table, else document.
+   * The model of a new collection. Default: graph for edges, timeseries for points, relational for
+   * a table, else document.
    *
    * @return what was named, null if it was not
    */
@@ -126,7 +126,7 @@ public final class PreviewImportOptions {
   }
 
   /**
-   * Whether rows that do not fit the table are rejected without a question.
+   * Whether to reject malformed rows without asking.
    *
    * @return what was named, null if it was not
    */
@@ -135,7 +135,7 @@ public final class PreviewImportOptions {
   }
 
   /**
-   * What the file is, if neither name nor content tell.
+   * The file format, if name and content are ambiguous.
    *
    * @return what was named, null if it was not
    */
@@ -144,7 +144,7 @@ public final class PreviewImportOptions {
   }
 
   /**
-   * How its text is written, such as cp1250 or shift_jis.
+   * The text encoding, such as cp1250 or shift_jis.
    *
    * @return what was named, null if it was not
    */
@@ -153,7 +153,7 @@ public final class PreviewImportOptions {
   }
 
   /**
-   * What stands between cells; the word tab for a tab.
+   * The cell separator; the word tab for a tab.
    *
    * @return what was named, null if it was not
    */
@@ -162,7 +162,7 @@ public final class PreviewImportOptions {
   }
 
   /**
-   * The row with the names of the columns, from 1; 0 if there is none.
+   * The header row, from 1; 0 if there is none.
    *
    * @return what was named, null if it was not
    */
@@ -171,7 +171,7 @@ public final class PreviewImportOptions {
   }
 
   /**
-   * The row below which all is left out.
+   * The last row to import.
    *
    * @return what was named, null if it was not
    */
@@ -189,7 +189,8 @@ public final class PreviewImportOptions {
   }
 
   /**
-   * How 1/2/2024 is meant: {@code day-first}, {@code month-first} or {@code year-first}.
+   * The order in dates such as 1/2/2024: {@code day-first}, {@code month-first} or {@code
+   * year-first}.
    *
    * @return what was named, null if it was not
    */
@@ -198,7 +199,7 @@ public final class PreviewImportOptions {
   }
 
   /**
-   * What columns are, by their names: text, number, fraction, boolean, date or json.
+   * Column types by name: text, number, fraction, boolean, date or json.
    *
    * @return what was named, null if it was not
    */
@@ -207,7 +208,7 @@ public final class PreviewImportOptions {
   }
 
   /**
-   * What stands for no value, beside empty cells.
+   * Null markers, besides empty cells.
    *
    * @return what was named, null if it was not
    */
@@ -258,8 +259,8 @@ public final class PreviewImportOptions {
     private Builder() {}
 
     /**
-     * The columns that name each document. Without them its {@code _key} or {@code _id} does, else
-     * a uuid made from the row.
+     * The columns that form each document's key. Default: its {@code _key} or {@code _id}, or else
+     * a uuid derived from the row.
      *
      * @param key what to take
      * @return this
@@ -270,8 +271,8 @@ public final class PreviewImportOptions {
     }
 
     /**
-     * To make edges, the column with their beginnings; {@code airports/origin} says that it has
-     * keys of airports.
+     * To create edges, the source column; {@code airports/origin} means that it holds keys of
+     * airports.
      *
      * @param edgeFrom what to take
      * @return this
@@ -282,7 +283,7 @@ public final class PreviewImportOptions {
     }
 
     /**
-     * The column with the ends of edges, likewise. The two go together.
+     * The target column of edges, in the same form. Both must be given.
      *
      * @param edgeTo what to take
      * @return this
@@ -293,7 +294,7 @@ public final class PreviewImportOptions {
     }
 
     /**
-     * What happens if another document has the key. Without it, the row is rejected.
+     * How to handle an existing key. By default the row is rejected.
      *
      * @param onDuplicate what to take
      * @return this
@@ -304,7 +305,7 @@ public final class PreviewImportOptions {
     }
 
     /**
-     * Whether a new collection takes only rows with these columns, and of their types.
+     * Whether a new collection gets a schema with these columns and types.
      *
      * @param table what to take
      * @return this
@@ -315,7 +316,7 @@ public final class PreviewImportOptions {
     }
 
     /**
-     * The model of a new collection. Without it, graph for edges, timeseries for points, relational
+     * The model of a new collection. Default: graph for edges, timeseries for points, relational
      * for a table, else document.
      *
      * @param model what to take
@@ -327,7 +328,7 @@ public final class PreviewImportOptions {
     }
 
     /**
-     * Whether rows that do not fit the table are rejected without a question.
+     * Whether to reject malformed rows without asking.
      *
      * @param rejectFaulty what to take
      * @return this
@@ -338,7 +339,7 @@ public final class PreviewImportOptions {
     }
 
     /**
-     * What the file is, if neither name nor content tell.
+     * The file format, if name and content are ambiguous.
      *
      * @param format what to take
      * @return this
@@ -349,7 +350,7 @@ public final class PreviewImportOptions {
     }
 
     /**
-     * How its text is written, such as cp1250 or shift_jis.
+     * The text encoding, such as cp1250 or shift_jis.
      *
      * @param encoding what to take
      * @return this
@@ -360,7 +361,7 @@ public final class PreviewImportOptions {
     }
 
     /**
-     * What stands between cells; the word tab for a tab.
+     * The cell separator; the word tab for a tab.
      *
      * @param separator what to take
      * @return this
@@ -371,7 +372,7 @@ public final class PreviewImportOptions {
     }
 
     /**
-     * The row with the names of the columns, from 1; 0 if there is none.
+     * The header row, from 1; 0 if there is none.
      *
      * @param header what to take
      * @return this
@@ -382,7 +383,7 @@ public final class PreviewImportOptions {
     }
 
     /**
-     * The row below which all is left out.
+     * The last row to import.
      *
      * @param lastRow what to take
      * @return this
@@ -404,7 +405,8 @@ public final class PreviewImportOptions {
     }
 
     /**
-     * How 1/2/2024 is meant: {@code day-first}, {@code month-first} or {@code year-first}.
+     * The order in dates such as 1/2/2024: {@code day-first}, {@code month-first} or {@code
+     * year-first}.
      *
      * @param dates what to take
      * @return this
@@ -415,7 +417,7 @@ public final class PreviewImportOptions {
     }
 
     /**
-     * What columns are, by their names: text, number, fraction, boolean, date or json.
+     * Column types by name: text, number, fraction, boolean, date or json.
      *
      * @param types what to take
      * @return this
@@ -426,7 +428,7 @@ public final class PreviewImportOptions {
     }
 
     /**
-     * What stands for no value, beside empty cells.
+     * Null markers, besides empty cells.
      *
      * @param nulls what to take
      * @return this

@@ -76,7 +76,7 @@ public final class QueryOptions {
   }
 
   /**
-   * Where collections are looked for. Without it, {@code default}.
+   * The namespace of the collections. Default: {@code default}.
    *
    * @return what was named, null if it was not
    */
@@ -85,7 +85,7 @@ public final class QueryOptions {
   }
 
   /**
-   * How many rows an answer has at most. Without it, 1000.
+   * The maximum number of rows per response. Default: 1000.
    *
    * @return what was named, null if it was not
    */
@@ -94,8 +94,8 @@ public final class QueryOptions {
   }
 
   /**
-   * An id for the query, so that it can be stopped before it answers. Without it, the server makes
-   * one.
+   * An id by which the query can be stopped before its first response. By default the server
+   * generates one.
    *
    * @return what was named, null if it was not
    */
@@ -104,7 +104,7 @@ public final class QueryOptions {
   }
 
   /**
-   * Whether to say in {@code stats.full_count} how many rows there would be without the last LIMIT.
+   * Whether to report in {@code stats.full_count} the number of rows without the last LIMIT.
    *
    * @return what was named, null if it was not
    */
@@ -113,7 +113,7 @@ public final class QueryOptions {
   }
 
   /**
-   * Whether to say in {@code count} how many rows there are in all, which computes them all first.
+   * Whether to report the total number of rows in {@code count}, which computes them all first.
    *
    * @return what was named, null if it was not
    */
@@ -131,7 +131,7 @@ public final class QueryOptions {
   }
 
   /**
-   * Whether rows are computed as they are fetched. Without it, they are.
+   * Whether rows are computed as they are fetched. Default: true.
    *
    * @return what was named, null if it was not
    */
@@ -140,7 +140,7 @@ public final class QueryOptions {
   }
 
   /**
-   * After how many milliseconds of work the query is ended.
+   * The limit on execution time in milliseconds.
    *
    * @return what was named, null if it was not
    */
@@ -149,7 +149,7 @@ public final class QueryOptions {
   }
 
   /**
-   * How many bytes of memory it may take.
+   * The memory limit in bytes.
    *
    * @return what was named, null if it was not
    */
@@ -158,7 +158,7 @@ public final class QueryOptions {
   }
 
   /**
-   * Whether a warning ends the query as an error.
+   * Whether a warning fails the query.
    *
    * @return what was named, null if it was not
    */
@@ -167,7 +167,7 @@ public final class QueryOptions {
   }
 
   /**
-   * How many warnings are answered at most. Without it, 10.
+   * The maximum number of warnings returned. Default: 10.
    *
    * @return what was named, null if it was not
    */
@@ -176,7 +176,7 @@ public final class QueryOptions {
   }
 
   /**
-   * How fresh what it reads must be, as for entities. Without it, strong.
+   * The read consistency level, as for entities. Default: strong.
    *
    * @return what was named, null if it was not
    */
@@ -185,7 +185,7 @@ public final class QueryOptions {
   }
 
   /**
-   * With bounded consistency, how far behind a replica may be, in milliseconds. Without it, 5000.
+   * With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000.
    *
    * @return what was named, null if it was not
    */
@@ -194,8 +194,8 @@ public final class QueryOptions {
   }
 
   /**
-   * Whether what is in memory of earlier questions may be used: whole answers while nothing that
-   * they read has changed, and columns. Without it, it may.
+   * Whether the result cache and the column cache may be used. A cached result is used only while
+   * its inputs are unchanged. Default: true.
    *
    * @return what was named, null if it was not
    */
@@ -204,7 +204,7 @@ public final class QueryOptions {
   }
 
   /**
-   * After how many seconds a cursor that nobody asks ends. Without it, 60.
+   * The cursor's idle timeout in seconds. Default: 60.
    *
    * @return what was named, null if it was not
    */
@@ -213,8 +213,8 @@ public final class QueryOptions {
   }
 
   /**
-   * {@code -name} switches a rule off and {@code +name} on; {@code -all} and {@code +all} all of
-   * them. In the order given.
+   * {@code -name} disables a rule and {@code +name} enables it; {@code -all} and {@code +all} apply
+   * to all. They take effect in order.
    *
    * @return what was named, null if it was not
    */
@@ -267,7 +267,7 @@ public final class QueryOptions {
     }
 
     /**
-     * Where collections are looked for. Without it, {@code default}.
+     * The namespace of the collections. Default: {@code default}.
      *
      * @param namespace what to take
      * @return this
@@ -278,7 +278,7 @@ public final class QueryOptions {
     }
 
     /**
-     * How many rows an answer has at most. Without it, 1000.
+     * The maximum number of rows per response. Default: 1000.
      *
      * @param batchSize what to take
      * @return this
@@ -289,8 +289,8 @@ public final class QueryOptions {
     }
 
     /**
-     * An id for the query, so that it can be stopped before it answers. Without it, the server
-     * makes one.
+     * An id by which the query can be stopped before its first response. By default the server
+     * generates one.
      *
      * @param queryId what to take
      * @return this
@@ -301,8 +301,7 @@ public final class QueryOptions {
     }
 
     /**
-     * Whether to say in {@code stats.full_count} how many rows there would be without the last
-     * LIMIT.
+     * Whether to report in {@code stats.full_count} the number of rows without the last LIMIT.
      *
      * @param fullCount what to take
      * @return this
@@ -313,8 +312,7 @@ public final class QueryOptions {
     }
 
     /**
-     * Whether to say in {@code count} how many rows there are in all, which computes them all
-     * first.
+     * Whether to report the total number of rows in {@code count}, which computes them all first.
      *
      * @param count what to take
      * @return this
@@ -336,7 +334,7 @@ public final class QueryOptions {
     }
 
     /**
-     * Whether rows are computed as they are fetched. Without it, they are.
+     * Whether rows are computed as they are fetched. Default: true.
      *
      * @param stream what to take
      * @return this
@@ -347,7 +345,7 @@ public final class QueryOptions {
     }
 
     /**
-     * After how many milliseconds of work the query is ended.
+     * The limit on execution time in milliseconds.
      *
      * @param maxRuntime what to take
      * @return this
@@ -358,7 +356,7 @@ public final class QueryOptions {
     }
 
     /**
-     * How many bytes of memory it may take.
+     * The memory limit in bytes.
      *
      * @param memoryLimit what to take
      * @return this
@@ -369,7 +367,7 @@ public final class QueryOptions {
     }
 
     /**
-     * Whether a warning ends the query as an error.
+     * Whether a warning fails the query.
      *
      * @param failOnWarning what to take
      * @return this
@@ -380,7 +378,7 @@ public final class QueryOptions {
     }
 
     /**
-     * How many warnings are answered at most. Without it, 10.
+     * The maximum number of warnings returned. Default: 10.
      *
      * @param maxWarningCount what to take
      * @return this
@@ -391,7 +389,7 @@ public final class QueryOptions {
     }
 
     /**
-     * How fresh what it reads must be, as for entities. Without it, strong.
+     * The read consistency level, as for entities. Default: strong.
      *
      * @param consistency what to take
      * @return this
@@ -402,7 +400,7 @@ public final class QueryOptions {
     }
 
     /**
-     * With bounded consistency, how far behind a replica may be, in milliseconds. Without it, 5000.
+     * With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000.
      *
      * @param maxLag what to take
      * @return this
@@ -413,8 +411,8 @@ public final class QueryOptions {
     }
 
     /**
-     * Whether what is in memory of earlier questions may be used: whole answers while nothing that
-     * they read has changed, and columns. Without it, it may.
+     * Whether the result cache and the column cache may be used. A cached result is used only while
+     * its inputs are unchanged. Default: true.
      *
      * @param cache what to take
      * @return this
@@ -425,7 +423,7 @@ public final class QueryOptions {
     }
 
     /**
-     * After how many seconds a cursor that nobody asks ends. Without it, 60.
+     * The cursor's idle timeout in seconds. Default: 60.
      *
      * @param idleTtl what to take
      * @return this
@@ -436,8 +434,8 @@ public final class QueryOptions {
     }
 
     /**
-     * {@code -name} switches a rule off and {@code +name} on; {@code -all} and {@code +all} all of
-     * them. In the order given.
+     * {@code -name} disables a rule and {@code +name} enables it; {@code -all} and {@code +all}
+     * apply to all. They take effect in order.
      *
      * @param rules what to take
      * @return this

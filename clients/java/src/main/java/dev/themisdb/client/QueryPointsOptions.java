@@ -52,8 +52,8 @@ public final class QueryPointsOptions {
   }
 
   /**
-   * What the series must have: by the name of each tag a text, or an array of texts of which it is
-   * one. Without it, all.
+   * The tags that series must have, each with a string or an array of allowed strings. Default: all
+   * series.
    *
    * @return what was named, null if it was not
    */
@@ -62,8 +62,8 @@ public final class QueryPointsOptions {
   }
 
   /**
-   * The first time: a number, a text as ISO 8601 has it, or one like {@code -1h}, for an hour ago.
-   * Without it, from the first point on.
+   * The inclusive start: a number, an ISO 8601 string, or a relative time such as {@code -1h}.
+   * Default: the first point.
    *
    * @return what was named, null if it was not
    */
@@ -72,7 +72,7 @@ public final class QueryPointsOptions {
   }
 
   /**
-   * The time behind the last, likewise. Without it, up to the last point.
+   * The exclusive end, in the same forms. By default all later points are included.
    *
    * @return what was named, null if it was not
    */
@@ -81,7 +81,7 @@ public final class QueryPointsOptions {
   }
 
   /**
-   * The fields that are wanted. Without it, all.
+   * The fields to return. Default: all.
    *
    * @return what was named, null if it was not
    */
@@ -90,8 +90,8 @@ public final class QueryPointsOptions {
   }
 
   /**
-   * How long windows are: {@code 30s}, {@code 5m}, {@code 1h}, {@code 1d}, {@code 1w}, {@code 1mo},
-   * {@code 1y}. Without it, one window for the whole time.
+   * The window length: {@code 30s}, {@code 5m}, {@code 1h}, {@code 1d}, {@code 1w}, {@code 1mo},
+   * {@code 1y}. Default: one window for the whole range.
    *
    * @return what was named, null if it was not
    */
@@ -100,10 +100,10 @@ public final class QueryPointsOptions {
   }
 
   /**
-   * What is answered of each field in each window: {@code avg}, {@code min}, {@code max}, {@code
-   * sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, {@code rate}, {@code
-   * increase}, {@code delta}, or a percentile like {@code p99}. The answer has {@code usage_avg} of
-   * {@code usage}. Without it, the points as they are.
+   * The aggregates per field and window: {@code avg}, {@code min}, {@code max}, {@code sum}, {@code
+   * count}, {@code first}, {@code last}, {@code stddev}, {@code rate}, {@code increase}, {@code
+   * delta}, or a percentile like {@code p99}. {@code usage} becomes {@code usage_avg}. Default: raw
+   * points.
    *
    * @return what was named, null if it was not
    */
@@ -112,9 +112,9 @@ public final class QueryPointsOptions {
   }
 
   /**
-   * What windows without points have: {@code null}, {@code previous}, {@code linear} or a number;
-   * {@code previous} and {@code linear} look beyond {@code from} and {@code to}. Without it, they
-   * are left out.
+   * The value of empty windows: {@code null}, {@code previous}, {@code linear} or a number; {@code
+   * previous} and {@code linear} look beyond {@code from} and {@code to}. By default empty windows
+   * are omitted.
    *
    * @return what was named, null if it was not
    */
@@ -123,8 +123,7 @@ public final class QueryPointsOptions {
   }
 
   /**
-   * The tags by which series are taken together; an empty one makes one series of all. Without it,
-   * each stays alone.
+   * The tags to group series by; an empty array merges all series. Default: no grouping.
    *
    * @return what was named, null if it was not
    */
@@ -133,7 +132,7 @@ public final class QueryPointsOptions {
   }
 
   /**
-   * The time zone by whose clock windows begin, such as {@code Europe/Berlin}. Without it, UTC.
+   * The time zone that windows align to, such as {@code Europe/Berlin}. Default: UTC.
    *
    * @return what was named, null if it was not
    */
@@ -142,7 +141,7 @@ public final class QueryPointsOptions {
   }
 
   /**
-   * What a number stands for that is a time, here and in the answer. Without it, ms.
+   * The unit of numeric times in request and response. Default: ms.
    *
    * @return what was named, null if it was not
    */
@@ -167,8 +166,8 @@ public final class QueryPointsOptions {
     private Builder() {}
 
     /**
-     * What the series must have: by the name of each tag a text, or an array of texts of which it
-     * is one. Without it, all.
+     * The tags that series must have, each with a string or an array of allowed strings. Default:
+     * all series.
      *
      * @param tags what to take
      * @return this
@@ -179,8 +178,8 @@ public final class QueryPointsOptions {
     }
 
     /**
-     * The first time: a number, a text as ISO 8601 has it, or one like {@code -1h}, for an hour
-     * ago. Without it, from the first point on.
+     * The inclusive start: a number, an ISO 8601 string, or a relative time such as {@code -1h}.
+     * Default: the first point.
      *
      * @param from what to take
      * @return this
@@ -191,7 +190,7 @@ public final class QueryPointsOptions {
     }
 
     /**
-     * The time behind the last, likewise. Without it, up to the last point.
+     * The exclusive end, in the same forms. By default all later points are included.
      *
      * @param to what to take
      * @return this
@@ -202,7 +201,7 @@ public final class QueryPointsOptions {
     }
 
     /**
-     * The fields that are wanted. Without it, all.
+     * The fields to return. Default: all.
      *
      * @param fields what to take
      * @return this
@@ -213,8 +212,8 @@ public final class QueryPointsOptions {
     }
 
     /**
-     * How long windows are: {@code 30s}, {@code 5m}, {@code 1h}, {@code 1d}, {@code 1w}, {@code
-     * 1mo}, {@code 1y}. Without it, one window for the whole time.
+     * The window length: {@code 30s}, {@code 5m}, {@code 1h}, {@code 1d}, {@code 1w}, {@code 1mo},
+     * {@code 1y}. Default: one window for the whole range.
      *
      * @param every what to take
      * @return this
@@ -225,10 +224,10 @@ public final class QueryPointsOptions {
     }
 
     /**
-     * What is answered of each field in each window: {@code avg}, {@code min}, {@code max}, {@code
-     * sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, {@code rate}, {@code
-     * increase}, {@code delta}, or a percentile like {@code p99}. The answer has {@code usage_avg}
-     * of {@code usage}. Without it, the points as they are.
+     * The aggregates per field and window: {@code avg}, {@code min}, {@code max}, {@code sum},
+     * {@code count}, {@code first}, {@code last}, {@code stddev}, {@code rate}, {@code increase},
+     * {@code delta}, or a percentile like {@code p99}. {@code usage} becomes {@code usage_avg}.
+     * Default: raw points.
      *
      * @param aggregates what to take
      * @return this
@@ -239,9 +238,9 @@ public final class QueryPointsOptions {
     }
 
     /**
-     * What windows without points have: {@code null}, {@code previous}, {@code linear} or a number;
-     * {@code previous} and {@code linear} look beyond {@code from} and {@code to}. Without it, they
-     * are left out.
+     * The value of empty windows: {@code null}, {@code previous}, {@code linear} or a number;
+     * {@code previous} and {@code linear} look beyond {@code from} and {@code to}. By default empty
+     * windows are omitted.
      *
      * @param fill what to take
      * @return this
@@ -252,8 +251,7 @@ public final class QueryPointsOptions {
     }
 
     /**
-     * The tags by which series are taken together; an empty one makes one series of all. Without
-     * it, each stays alone.
+     * The tags to group series by; an empty array merges all series. Default: no grouping.
      *
      * @param by what to take
      * @return this
@@ -264,7 +262,7 @@ public final class QueryPointsOptions {
     }
 
     /**
-     * The time zone by whose clock windows begin, such as {@code Europe/Berlin}. Without it, UTC.
+     * The time zone that windows align to, such as {@code Europe/Berlin}. Default: UTC.
      *
      * @param zone what to take
      * @return this
@@ -275,7 +273,7 @@ public final class QueryPointsOptions {
     }
 
     /**
-     * What a number stands for that is a time, here and in the answer. Without it, ms.
+     * The unit of numeric times in request and response. Default: ms.
      *
      * @param unit what to take
      * @return this

@@ -31,7 +31,7 @@ public final class SampleFieldsOptions {
   }
 
   /**
-   * How many documents to look into, at most.
+   * The maximum number of documents to sample.
    *
    * @return what was named, null if it was not
    */
@@ -47,7 +47,7 @@ public final class SampleFieldsOptions {
     private Builder() {}
 
     /**
-     * How many documents to look into, at most.
+     * The maximum number of documents to sample.
      *
      * @param sample what to take
      * @return this

@@ -37,7 +37,7 @@ public final class SaveQueryOptions {
   }
 
   /**
-   * What people call it. Without it, its name.
+   * Its display title. Default: its name.
    *
    * @return what was named, null if it was not
    */
@@ -46,7 +46,7 @@ public final class SaveQueryOptions {
   }
 
   /**
-   * The values that its parameters begin with.
+   * The initial values of its bind parameters.
    *
    * @return what was named, null if it was not
    */
@@ -55,7 +55,7 @@ public final class SaveQueryOptions {
   }
 
   /**
-   * How its rows are shown. Without it, as a table.
+   * Its preferred view. Default: a table.
    *
    * @return what was named, null if it was not
    */
@@ -73,7 +73,7 @@ public final class SaveQueryOptions {
     private Builder() {}
 
     /**
-     * What people call it. Without it, its name.
+     * Its display title. Default: its name.
      *
      * @param title what to take
      * @return this
@@ -84,7 +84,7 @@ public final class SaveQueryOptions {
     }
 
     /**
-     * The values that its parameters begin with.
+     * The initial values of its bind parameters.
      *
      * @param params what to take
      * @return this
@@ -95,7 +95,7 @@ public final class SaveQueryOptions {
     }
 
     /**
-     * How its rows are shown. Without it, as a table.
+     * Its preferred view. Default: a table.
      *
      * @param view what to take
      * @return this

@@ -16,13 +16,13 @@ abstract class SeriesCalls extends FileCalls {
   SeriesCalls() {}
 
   /**
-   * Keeps what points come to by windows of time, in another collection.
+   * Downsamples points into another collection.
    *
    * @param collection a collection of model timeseries
-   * @param into another one, in the same namespace
-   * @param every how long windows are: {@code 5m}, {@code 1h}, {@code 1d}
-   * @param aggregates what is kept of each field in each window: {@code avg}, {@code min}, {@code
-   *     max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
+   * @param into the target collection, a different one in the same namespace
+   * @param every the window length: {@code 5m}, {@code 1h}, {@code 1d}
+   * @param aggregates the aggregates to store per field and window: {@code avg}, {@code min},
+   *     {@code max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
    *     percentile like {@code p99}. {@code usage} becomes {@code usage_avg}
    * @return how many points
    */
@@ -32,13 +32,13 @@ abstract class SeriesCalls extends FileCalls {
   }
 
   /**
-   * Keeps what points come to by windows of time, in another collection.
+   * Downsamples points into another collection.
    *
    * @param collection a collection of model timeseries
-   * @param into another one, in the same namespace
-   * @param every how long windows are: {@code 5m}, {@code 1h}, {@code 1d}
-   * @param aggregates what is kept of each field in each window: {@code avg}, {@code min}, {@code
-   *     max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
+   * @param into the target collection, a different one in the same namespace
+   * @param every the window length: {@code 5m}, {@code 1h}, {@code 1d}
+   * @param aggregates the aggregates to store per field and window: {@code avg}, {@code min},
+   *     {@code max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
    *     percentile like {@code p99}. {@code usage} becomes {@code usage_avg}
    * @param options the options of this call
    * @return how many points
@@ -50,13 +50,13 @@ abstract class SeriesCalls extends FileCalls {
   }
 
   /**
-   * Keeps what points come to by windows of time, in another collection.
+   * Downsamples points into another collection.
    *
    * @param collection a collection of model timeseries
-   * @param into another one, in the same namespace
-   * @param every how long windows are: {@code 5m}, {@code 1h}, {@code 1d}
-   * @param aggregates what is kept of each field in each window: {@code avg}, {@code min}, {@code
-   *     max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
+   * @param into the target collection, a different one in the same namespace
+   * @param every the window length: {@code 5m}, {@code 1h}, {@code 1d}
+   * @param aggregates the aggregates to store per field and window: {@code avg}, {@code min},
+   *     {@code max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
    *     percentile like {@code p99}. {@code usage} becomes {@code usage_avg}
    * @param more what may be given beside that
    * @return how many points
@@ -71,21 +71,22 @@ abstract class SeriesCalls extends FileCalls {
   }
 
   /**
-   * Keeps what points come to by windows of time, in another collection.
+   * Downsamples points into another collection.
    *
-   * <p>Appends one point for each series and window to {@code into}, which is made where it may be.
-   * Only whole windows are taken, so repeating it changes nothing but the windows that have got
-   * more points since. If it fails, some of the points may be written. A window that begins before
-   * the retention of {@code collection} does not replace what {@code into} has of it.
+   * <p>Appends one point per series and window to {@code into}, which is created if automatic
+   * creation is enabled. Only whole windows are computed, so repeating the request changes only
+   * windows that have gained points. After a failure, some points may have been written. A window
+   * that starts before the retention of {@code collection} does not overwrite a value in {@code
+   * into}.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or what any call fails with.
    *
    * @param collection a collection of model timeseries
-   * @param into another one, in the same namespace
-   * @param every how long windows are: {@code 5m}, {@code 1h}, {@code 1d}
-   * @param aggregates what is kept of each field in each window: {@code avg}, {@code min}, {@code
-   *     max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
+   * @param into the target collection, a different one in the same namespace
+   * @param every the window length: {@code 5m}, {@code 1h}, {@code 1d}
+   * @param aggregates the aggregates to store per field and window: {@code avg}, {@code min},
+   *     {@code max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
    *     percentile like {@code p99}. {@code usage} becomes {@code usage_avg}
    * @param more what may be given beside that
    * @param options the options of this call
@@ -112,7 +113,7 @@ abstract class SeriesCalls extends FileCalls {
   }
 
   /**
-   * Reads points of time series, or what they come to by windows of time.
+   * Reads raw or aggregated time-series points.
    *
    * @param collection a collection of model timeseries
    * @return the series that have points, each once
@@ -122,7 +123,7 @@ abstract class SeriesCalls extends FileCalls {
   }
 
   /**
-   * Reads points of time series, or what they come to by windows of time.
+   * Reads raw or aggregated time-series points.
    *
    * @param collection a collection of model timeseries
    * @param options the options of this call
@@ -133,7 +134,7 @@ abstract class SeriesCalls extends FileCalls {
   }
 
   /**
-   * Reads points of time series, or what they come to by windows of time.
+   * Reads raw or aggregated time-series points.
    *
    * @param collection a collection of model timeseries
    * @param more what may be given beside that
@@ -144,10 +145,10 @@ abstract class SeriesCalls extends FileCalls {
   }
 
   /**
-   * Reads points of time series, or what they come to by windows of time.
+   * Reads raw or aggregated time-series points.
    *
-   * <p>Answers the points of all series that have {@code tags}, as they are, or with {@code
-   * aggregates} one point for each window of {@code every}. What was written before is found.
+   * <p>Returns the points of all series that match {@code tags}, raw or with {@code aggregates} per
+   * window of {@code every}. The query sees every earlier write.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or what any call fails with.

@@ -37,7 +37,7 @@ public final class SetSchemaOptions {
   }
 
   /**
-   * The attributes that the key of a document is made of, so that none is there twice.
+   * The attributes that form a document's key, and are therefore unique together.
    *
    * @return what was named, null if it was not
    */
@@ -46,8 +46,8 @@ public final class SetSchemaOptions {
   }
 
   /**
-   * Conditions in AQL by their names, in which NEW is the document: {@code {"positive": "NEW.price
-   * > 0"}}.
+   * Named AQL check constraints, in which NEW is the document: {@code {"positive": "NEW.price >
+   * 0"}}.
    *
    * @return what was named, null if it was not
    */
@@ -56,8 +56,8 @@ public final class SetSchemaOptions {
   }
 
   /**
-   * What is made for attributes that are missing: {@code now}, the moment as text, or {@code uuid},
-   * a new uuid.
+   * Generators for missing attributes: {@code now} for a timestamp string, or {@code uuid} for a
+   * new uuid.
    *
    * @return what was named, null if it was not
    */
@@ -75,7 +75,7 @@ public final class SetSchemaOptions {
     private Builder() {}
 
     /**
-     * The attributes that the key of a document is made of, so that none is there twice.
+     * The attributes that form a document's key, and are therefore unique together.
      *
      * @param primaryKey what to take
      * @return this
@@ -86,8 +86,8 @@ public final class SetSchemaOptions {
     }
 
     /**
-     * Conditions in AQL by their names, in which NEW is the document: {@code {"positive":
-     * "NEW.price > 0"}}.
+     * Named AQL check constraints, in which NEW is the document: {@code {"positive": "NEW.price >
+     * 0"}}.
      *
      * @param checks what to take
      * @return this
@@ -98,8 +98,8 @@ public final class SetSchemaOptions {
     }
 
     /**
-     * What is made for attributes that are missing: {@code now}, the moment as text, or {@code
-     * uuid}, a new uuid.
+     * Generators for missing attributes: {@code now} for a timestamp string, or {@code uuid} for a
+     * new uuid.
      *
      * @param generated what to take
      * @return this

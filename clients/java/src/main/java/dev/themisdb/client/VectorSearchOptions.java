@@ -49,7 +49,7 @@ public final class VectorSearchOptions {
   }
 
   /**
-   * How many are answered at most. Without it, 10.
+   * The maximum number of results. Default: 10.
    *
    * @return what was named, null if it was not
    */
@@ -58,11 +58,11 @@ public final class VectorSearchOptions {
   }
 
   /**
-   * What the documents must have: values by names or paths ({@code address.city}), or objects of
-   * comparisons: {@code {"year": {"$gte": 2020}}} with {@code $eq}, {@code $ne}, {@code $gt},
-   * {@code $gte}, {@code $lt}, {@code $lte}, {@code $in} and {@code $nin}. Ranges match only values
-   * of the bound's type. {@code $and} and {@code $or} join arrays of filters, {@code $not} negates
-   * a filter or comparisons. At most 256 comparisons, nested 16 deep.
+   * A metadata filter: values by name or path ({@code address.city}), or comparisons such as {@code
+   * {"year": {"$gte": 2020}}} with {@code $eq}, {@code $ne}, {@code $gt}, {@code $gte}, {@code
+   * $lt}, {@code $lte}, {@code $in} and {@code $nin}. Ranges match only values of the bound's type.
+   * {@code $and} and {@code $or} combine arrays of filters; {@code $not} negates a filter or
+   * comparisons. At most 256 comparisons, nested 16 deep.
    *
    * @return what was named, null if it was not
    */
@@ -71,7 +71,7 @@ public final class VectorSearchOptions {
   }
 
   /**
-   * Where to look. Without it, in all collections of model vector.
+   * The collection to search. Default: all collections of model vector.
    *
    * @return what was named, null if it was not
    */
@@ -80,7 +80,7 @@ public final class VectorSearchOptions {
   }
 
   /**
-   * The attribute that has the vectors. Without it, {@code embedding}.
+   * The attribute that has the vectors. Default: {@code embedding}.
    *
    * @return what was named, null if it was not
    */
@@ -89,7 +89,7 @@ public final class VectorSearchOptions {
   }
 
   /**
-   * How two vectors are compared. Without it, cosine.
+   * The similarity metric. Default: cosine.
    *
    * @return what was named, null if it was not
    */
@@ -98,8 +98,8 @@ public final class VectorSearchOptions {
   }
 
   /**
-   * Which part of the nearest has to be found on average: with 1 all of them. Without it, 0.95. Up
-   * to some ten thousand vectors all are found in any case.
+   * The target mean recall; 1 is exact. Default: 0.95. Up to some tens of thousands of vectors, the
+   * search is always exact.
    *
    * @return what was named, null if it was not
    */
@@ -108,8 +108,8 @@ public final class VectorSearchOptions {
   }
 
   /**
-   * Words to look for as well. The nearest and the best by BM25 are then merged by their ranks: the
-   * score is the sum of 1 / (60 + rank) over both lists.
+   * A full-text query for hybrid search. Vector and BM25 results are merged by reciprocal rank
+   * fusion: the score is the sum of 1 / (60 + rank) over both lists.
    *
    * @return what was named, null if it was not
    */
@@ -118,7 +118,7 @@ public final class VectorSearchOptions {
   }
 
   /**
-   * The attribute that has the texts. Without it, {@code text}.
+   * The attribute for the full-text search. Default: {@code text}.
    *
    * @return what was named, null if it was not
    */
@@ -127,7 +127,7 @@ public final class VectorSearchOptions {
   }
 
   /**
-   * What makes words of texts, such as {@code text_de}. Without it, {@code text_en}.
+   * The full-text analyzer, such as {@code text_de}. Default: {@code text_en}.
    *
    * @return what was named, null if it was not
    */
@@ -151,7 +151,7 @@ public final class VectorSearchOptions {
     private Builder() {}
 
     /**
-     * How many are answered at most. Without it, 10.
+     * The maximum number of results. Default: 10.
      *
      * @param k what to take
      * @return this
@@ -162,11 +162,11 @@ public final class VectorSearchOptions {
     }
 
     /**
-     * What the documents must have: values by names or paths ({@code address.city}), or objects of
-     * comparisons: {@code {"year": {"$gte": 2020}}} with {@code $eq}, {@code $ne}, {@code $gt},
-     * {@code $gte}, {@code $lt}, {@code $lte}, {@code $in} and {@code $nin}. Ranges match only
-     * values of the bound's type. {@code $and} and {@code $or} join arrays of filters, {@code $not}
-     * negates a filter or comparisons. At most 256 comparisons, nested 16 deep.
+     * A metadata filter: values by name or path ({@code address.city}), or comparisons such as
+     * {@code {"year": {"$gte": 2020}}} with {@code $eq}, {@code $ne}, {@code $gt}, {@code $gte},
+     * {@code $lt}, {@code $lte}, {@code $in} and {@code $nin}. Ranges match only values of the
+     * bound's type. {@code $and} and {@code $or} combine arrays of filters; {@code $not} negates a
+     * filter or comparisons. At most 256 comparisons, nested 16 deep.
      *
      * @param filter what to take
      * @return this
@@ -177,7 +177,7 @@ public final class VectorSearchOptions {
     }
 
     /**
-     * Where to look. Without it, in all collections of model vector.
+     * The collection to search. Default: all collections of model vector.
      *
      * @param collection what to take
      * @return this
@@ -188,7 +188,7 @@ public final class VectorSearchOptions {
     }
 
     /**
-     * The attribute that has the vectors. Without it, {@code embedding}.
+     * The attribute that has the vectors. Default: {@code embedding}.
      *
      * @param attribute what to take
      * @return this
@@ -199,7 +199,7 @@ public final class VectorSearchOptions {
     }
 
     /**
-     * How two vectors are compared. Without it, cosine.
+     * The similarity metric. Default: cosine.
      *
      * @param metric what to take
      * @return this
@@ -210,8 +210,8 @@ public final class VectorSearchOptions {
     }
 
     /**
-     * Which part of the nearest has to be found on average: with 1 all of them. Without it, 0.95.
-     * Up to some ten thousand vectors all are found in any case.
+     * The target mean recall; 1 is exact. Default: 0.95. Up to some tens of thousands of vectors,
+     * the search is always exact.
      *
      * @param recall what to take
      * @return this
@@ -222,8 +222,8 @@ public final class VectorSearchOptions {
     }
 
     /**
-     * Words to look for as well. The nearest and the best by BM25 are then merged by their ranks:
-     * the score is the sum of 1 / (60 + rank) over both lists.
+     * A full-text query for hybrid search. Vector and BM25 results are merged by reciprocal rank
+     * fusion: the score is the sum of 1 / (60 + rank) over both lists.
      *
      * @param text what to take
      * @return this
@@ -234,7 +234,7 @@ public final class VectorSearchOptions {
     }
 
     /**
-     * The attribute that has the texts. Without it, {@code text}.
+     * The attribute for the full-text search. Default: {@code text}.
      *
      * @param textAttribute what to take
      * @return this
@@ -245,7 +245,7 @@ public final class VectorSearchOptions {
     }
 
     /**
-     * What makes words of texts, such as {@code text_de}. Without it, {@code text_en}.
+     * The full-text analyzer, such as {@code text_de}. Default: {@code text_en}.
      *
      * @param analyzer what to take
      * @return this

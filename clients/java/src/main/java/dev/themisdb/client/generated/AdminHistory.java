@@ -7,11 +7,11 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
 /**
- * What all nodes have done in a span of time.
+ * The metrics history of all nodes.
  *
- * @param stepMs for how long a row stands, in milliseconds
- * @param nodes the nodes that answered
- * @param missing nodes that did not answer
+ * @param stepMs the interval of a row in milliseconds
+ * @param nodes the nodes that responded
+ * @param missing nodes that did not respond
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record AdminHistory(
@@ -21,9 +21,9 @@ public record AdminHistory(
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param stepMs for how long a row stands, in milliseconds
-   * @param nodes the nodes that answered
-   * @param missing nodes that did not answer
+   * @param stepMs the interval of a row in milliseconds
+   * @param nodes the nodes that responded
+   * @param missing nodes that did not respond
    */
   public AdminHistory {
     nodes = List.copyOf(nodes);

@@ -11,19 +11,19 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Figures for a dashboard.
+ * Metrics for a dashboard.
  *
- * @param nodeId the node whose figures they are; null if absent
+ * @param nodeId the node that they describe; null if absent
  * @param timestampMs when they were taken, in milliseconds since 1970
- * @param intervalMs the distance of the points of a series in milliseconds
+ * @param intervalMs the interval between points in milliseconds
  * @param queryLatencyP95 the 95th percentile of request latency in milliseconds, the oldest point
  *     first
  * @param throughput requests per second, the oldest point first
  * @param operations totals since the start, by operation, in the order of their names
- * @param storage of the storage engine
- * @param raft of the Raft groups on this node
- * @param process of the process
- * @param history what {@code span} or {@code nodes} have asked for; null if absent
+ * @param storage storage engine metrics
+ * @param raft metrics of the Raft groups on this node
+ * @param process process metrics
+ * @param history the history requested by {@code span} or {@code nodes}; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -41,17 +41,17 @@ public record AdminMetrics(
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param nodeId the node whose figures they are; null if absent
+   * @param nodeId the node that they describe; null if absent
    * @param timestampMs when they were taken, in milliseconds since 1970
-   * @param intervalMs the distance of the points of a series in milliseconds
+   * @param intervalMs the interval between points in milliseconds
    * @param queryLatencyP95 the 95th percentile of request latency in milliseconds, the oldest point
    *     first
    * @param throughput requests per second, the oldest point first
    * @param operations totals since the start, by operation, in the order of their names
-   * @param storage of the storage engine
-   * @param raft of the Raft groups on this node
-   * @param process of the process
-   * @param history what {@code span} or {@code nodes} have asked for; null if absent
+   * @param storage storage engine metrics
+   * @param raft metrics of the Raft groups on this node
+   * @param process process metrics
+   * @param history the history requested by {@code span} or {@code nodes}; null if absent
    */
   public AdminMetrics {
     queryLatencyP95 = List.copyOf(queryLatencyP95);
@@ -65,16 +65,16 @@ public record AdminMetrics(
   /**
    * Makes one without the members that came later.
    *
-   * @param nodeId the node whose figures they are; null if absent
+   * @param nodeId the node that they describe; null if absent
    * @param timestampMs when they were taken, in milliseconds since 1970
-   * @param intervalMs the distance of the points of a series in milliseconds
+   * @param intervalMs the interval between points in milliseconds
    * @param queryLatencyP95 the 95th percentile of request latency in milliseconds, the oldest point
    *     first
    * @param throughput requests per second, the oldest point first
    * @param operations totals since the start, by operation, in the order of their names
-   * @param storage of the storage engine
-   * @param raft of the Raft groups on this node
-   * @param process of the process
+   * @param storage storage engine metrics
+   * @param raft metrics of the Raft groups on this node
+   * @param process process metrics
    */
   public AdminMetrics(
       @Nullable String nodeId,

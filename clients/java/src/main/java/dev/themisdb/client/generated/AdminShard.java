@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param datacenter the datacenter of its leader
  * @param tokenRanges which hashes it owns, as ranges that do not touch, sorted
  * @param keyCount how many entities it has; 0 also where that is not known, see key_count_known
- * @param keyCountKnown whether key_count was learned; missing means yes; null if absent
+ * @param keyCountKnown whether key_count is known; missing means yes; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -42,7 +42,7 @@ public record AdminShard(
    * @param datacenter the datacenter of its leader
    * @param tokenRanges which hashes it owns, as ranges that do not touch, sorted
    * @param keyCount how many entities it has; 0 also where that is not known, see key_count_known
-   * @param keyCountKnown whether key_count was learned; missing means yes; null if absent
+   * @param keyCountKnown whether key_count is known; missing means yes; null if absent
    */
   public AdminShard {
     Objects.requireNonNull(shardId, "shard_id");

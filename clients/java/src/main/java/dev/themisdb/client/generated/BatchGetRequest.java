@@ -7,13 +7,13 @@ import java.util.List;
 /**
  * What to read.
  *
- * @param urns the entities to read. A URN may occur twice; it is then answered twice
+ * @param urns the entities to read. A repeated URN is returned repeatedly
  */
 public record BatchGetRequest(List<String> urns) {
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param urns the entities to read. A URN may occur twice; it is then answered twice
+   * @param urns the entities to read. A repeated URN is returned repeatedly
    */
   public BatchGetRequest {
     urns = List.copyOf(urns);

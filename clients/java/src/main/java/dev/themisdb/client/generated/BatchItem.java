@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The outcome of one item; it has either {@code version} (and {@code doc}, if it was read) or
  * {@code error}.
  *
- * @param urn the URN, normalised; as it was sent if it is not a URN
+ * @param urn the URN, normalized; as it was sent if it is not a URN
  * @param version the version that was read or written; null if absent
  * @param doc the document that was read; null if absent
  * @param name the name of the entity that was read, if it has one; null if absent
@@ -30,7 +30,7 @@ public record BatchItem(
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param urn the URN, normalised; as it was sent if it is not a URN
+   * @param urn the URN, normalized; as it was sent if it is not a URN
    * @param version the version that was read or written; null if absent
    * @param doc the document that was read; null if absent
    * @param name the name of the entity that was read, if it has one; null if absent
@@ -46,7 +46,7 @@ public record BatchItem(
   /**
    * Makes one without the members that came later.
    *
-   * @param urn the URN, normalised; as it was sent if it is not a URN
+   * @param urn the URN, normalized; as it was sent if it is not a URN
    * @param version the version that was read or written; null if absent
    * @param doc the document that was read; null if absent
    * @param error why this item failed; null if absent

@@ -7,16 +7,16 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
 /**
- * The answer to a batch, one item for each of the request.
+ * The response to a batch, with one item per request item.
  *
- * @param items the outcomes, in the order asked
+ * @param items the outcomes, in request order
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record BatchResponse(@JsonProperty(value = "items", required = true) List<BatchItem> items) {
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param items the outcomes, in the order asked
+   * @param items the outcomes, in request order
    */
   public BatchResponse {
     items = List.copyOf(items);

@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  * @param datacenter the datacenter it is in
  * @param rack the rack it is in
  * @param kind what it is for
- * @param state what it is doing
+ * @param state its lifecycle state
  * @param health as the cluster sees it, by its registration
  * @param reasons why it is not healthy
  * @param version the version of its server
- * @param reachable whether it answered the node that was asked
- * @param unreachableSince since when it has not been reached (RFC 3339); missing if it is, or if
- *     that is not known; null if absent
+ * @param reachable whether it responded to the node that served this request
+ * @param unreachableSince since when it has been unreachable (RFC 3339); missing if it is reachable
+ *     or the time is unknown; null if absent
  * @param replicas the replicas that it holds
  * @param disk its disk; missing if it has never reported; null if absent
  */
@@ -61,13 +61,13 @@ public record ClusterNode(
    * @param datacenter the datacenter it is in
    * @param rack the rack it is in
    * @param kind what it is for
-   * @param state what it is doing
+   * @param state its lifecycle state
    * @param health as the cluster sees it, by its registration
    * @param reasons why it is not healthy
    * @param version the version of its server
-   * @param reachable whether it answered the node that was asked
-   * @param unreachableSince since when it has not been reached (RFC 3339); missing if it is, or if
-   *     that is not known; null if absent
+   * @param reachable whether it responded to the node that served this request
+   * @param unreachableSince since when it has been unreachable (RFC 3339); missing if it is
+   *     reachable or the time is unknown; null if absent
    * @param replicas the replicas that it holds
    * @param disk its disk; missing if it has never reported; null if absent
    */

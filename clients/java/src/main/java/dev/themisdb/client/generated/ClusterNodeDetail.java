@@ -9,11 +9,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node, and what it says of itself.
+ * A node with its own report.
  *
  * @param epoch the epoch of the topology
  * @param node the node
- * @param details what it says of itself; missing if it did not answer; null if absent
+ * @param details its own report; missing if it did not respond; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -26,7 +26,7 @@ public record ClusterNodeDetail(
    *
    * @param epoch the epoch of the topology
    * @param node the node
-   * @param details what it says of itself; missing if it did not answer; null if absent
+   * @param details its own report; missing if it did not respond; null if absent
    */
   public ClusterNodeDetail {
     Objects.requireNonNull(node, "node");

@@ -13,16 +13,16 @@ import org.jspecify.annotations.Nullable;
  * A shard as an operator sees it.
  *
  * @param shardId its id
- * @param health healthy: all replicas are there and answer; degraded: some do not; down: there is
- *     no leader
+ * @param health healthy: all replicas exist and respond; degraded: some do not; down: there is no
+ *     leader
  * @param leader the node that leads it, null while there is none; may be null
  * @param leaderTerm the Raft term in which it leads; missing while there is no leader; null if
  *     absent
- * @param commit the index of the last committed entry; missing if the leader did not answer; null
+ * @param commit the index of the last committed entry; missing if the leader did not respond; null
  *     if absent
- * @param settled whether its replicas are where the topology wants them; missing if the leader did
- *     not answer; null if absent
- * @param replicas its replicas, those to come and those to go included, in the order of node ids
+ * @param settled whether its replicas match the desired placement; missing if the leader did not
+ *     respond; null if absent
+ * @param replicas its replicas, including those being added or removed, ordered by node id
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -38,16 +38,16 @@ public record ClusterShard(
    * Checks what must be there, and copies the lists.
    *
    * @param shardId its id
-   * @param health healthy: all replicas are there and answer; degraded: some do not; down: there is
-   *     no leader
+   * @param health healthy: all replicas exist and respond; degraded: some do not; down: there is no
+   *     leader
    * @param leader the node that leads it, null while there is none; may be null
    * @param leaderTerm the Raft term in which it leads; missing while there is no leader; null if
    *     absent
-   * @param commit the index of the last committed entry; missing if the leader did not answer; null
-   *     if absent
-   * @param settled whether its replicas are where the topology wants them; missing if the leader
-   *     did not answer; null if absent
-   * @param replicas its replicas, those to come and those to go included, in the order of node ids
+   * @param commit the index of the last committed entry; missing if the leader did not respond;
+   *     null if absent
+   * @param settled whether its replicas match the desired placement; missing if the leader did not
+   *     respond; null if absent
+   * @param replicas its replicas, including those being added or removed, ordered by node id
    */
   public ClusterShard {
     Objects.requireNonNull(shardId, "shard_id");

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param epoch the epoch of the topology
  * @param items the shards, in the order of their ids
- * @param unreachable the nodes that did not answer; missing if all did; null if absent
+ * @param unreachable the nodes that did not respond; missing if all did; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -26,7 +26,7 @@ public record ClusterShardList(
    *
    * @param epoch the epoch of the topology
    * @param items the shards, in the order of their ids
-   * @param unreachable the nodes that did not answer; missing if all did; null if absent
+   * @param unreachable the nodes that did not respond; missing if all did; null if absent
    */
   public ClusterShardList {
     items = List.copyOf(items);

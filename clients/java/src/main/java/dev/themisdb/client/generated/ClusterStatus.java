@@ -13,18 +13,18 @@ import org.jspecify.annotations.Nullable;
  * The state of the cluster.
  *
  * @param cluster its name
- * @param nodeId the node that answered
+ * @param nodeId the responding node
  * @param epoch the epoch of the topology
- * @param replicas how many voting replicas each shard shall have
+ * @param replicas the desired number of voters per shard
  * @param coordinator the node that places replicas and balances leaders, null while there is none;
  *     may be null
  * @param nodes the nodes
  * @param shards the shards. degraded: a replica is missing or down; down: there is no leader
  * @param metadata the metadata
- * @param unsettled the shards whose replicas are not yet where the topology wants them, and {@code
- *     metadata} if that is so of its group
- * @param findings what an operator should look at, the gravest first. For people; do not parse it
- * @param unreachable the nodes that the answering node does not reach; missing if it reaches all;
+ * @param unsettled the shards, including {@code metadata}, whose replicas do not yet match the
+ *     desired placement
+ * @param findings human-readable problems, most severe first; do not parse them
+ * @param unreachable the nodes that the responding node cannot reach; missing if there are none;
  *     null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -45,18 +45,18 @@ public record ClusterStatus(
    * Checks what must be there, and copies the lists.
    *
    * @param cluster its name
-   * @param nodeId the node that answered
+   * @param nodeId the responding node
    * @param epoch the epoch of the topology
-   * @param replicas how many voting replicas each shard shall have
+   * @param replicas the desired number of voters per shard
    * @param coordinator the node that places replicas and balances leaders, null while there is
    *     none; may be null
    * @param nodes the nodes
    * @param shards the shards. degraded: a replica is missing or down; down: there is no leader
    * @param metadata the metadata
-   * @param unsettled the shards whose replicas are not yet where the topology wants them, and
-   *     {@code metadata} if that is so of its group
-   * @param findings what an operator should look at, the gravest first. For people; do not parse it
-   * @param unreachable the nodes that the answering node does not reach; missing if it reaches all;
+   * @param unsettled the shards, including {@code metadata}, whose replicas do not yet match the
+   *     desired placement
+   * @param findings human-readable problems, most severe first; do not parse them
+   * @param unreachable the nodes that the responding node cannot reach; missing if there are none;
    *     null if absent
    */
   public ClusterStatus {

@@ -16,7 +16,7 @@ import java.util.Objects;
  * @param name its name
  * @param namespace the namespace it is in
  * @param model its model, fixed when it was created
- * @param id a number that no other collection of the cluster ever has, a dropped one included
+ * @param id a number that is unique in the cluster and never reused
  * @param options its options
  * @param createdAt when it was created (RFC 3339)
  */
@@ -37,7 +37,7 @@ public record Collection(
    * @param name its name
    * @param namespace the namespace it is in
    * @param model its model, fixed when it was created
-   * @param id a number that no other collection of the cluster ever has, a dropped one included
+   * @param id a number that is unique in the cluster and never reused
    * @param options its options
    * @param createdAt when it was created (RFC 3339)
    */

@@ -5,7 +5,7 @@ package dev.themisdb.client.generated;
 import java.util.Objects;
 
 /**
- * What to change of a collection.
+ * Changes to a collection.
  *
  * @param options the options to change
  */

@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Where a collection can be downloaded, once.
+ * A single-use download of a collection.
  *
- * @param path the address on the node that answered
- * @param url the same with the endpoint of that node before it
- * @param fileName what a browser calls the file
- * @param expiresAt until when the download has to begin
- * @param notes what an import of the file does not bring back
+ * @param path the URL path on the responding node
+ * @param url the full URL, with that node's endpoint
+ * @param fileName the download's file name
+ * @param expiresAt the deadline for starting the download
+ * @param notes what an import of the file would not restore
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record CollectionExport(
@@ -33,11 +33,11 @@ public record CollectionExport(
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param path the address on the node that answered
-   * @param url the same with the endpoint of that node before it
-   * @param fileName what a browser calls the file
-   * @param expiresAt until when the download has to begin
-   * @param notes what an import of the file does not bring back
+   * @param path the URL path on the responding node
+   * @param url the full URL, with that node's endpoint
+   * @param fileName the download's file name
+   * @param expiresAt the deadline for starting the download
+   * @param notes what an import of the file would not restore
    */
   public CollectionExport {
     Objects.requireNonNull(path, "path");

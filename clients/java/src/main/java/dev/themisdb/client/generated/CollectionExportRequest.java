@@ -7,14 +7,14 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a collection is wanted as a file.
+ * The options of a collection export.
  *
- * @param format the format of the file. Without it, ndjson; null if absent
- * @param fileName what a browser calls the file. Without it, the collection and the format; null if
+ * @param format the format of the file. Default: ndjson; null if absent
+ * @param fileName the download's file name. Default: the collection's name, with the format as
+ *     extension; null if absent
+ * @param separator the CSV separator: a comma, semicolon, bar or tab. Default: a comma; null if
  *     absent
- * @param separator what stands between the cells of CSV: a comma, a semicolon, a bar or a tab.
- *     Without it, a comma; null if absent
- * @param decimal the decimal mark in CSV. Without it, a point; null if absent
+ * @param decimal the decimal mark in CSV. Default: a point; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record CollectionExportRequest(

@@ -12,11 +12,10 @@ import org.jspecify.annotations.Nullable;
  * The options of a collection.
  *
  * @param description what it is for
- * @param cacheMaxAgeS how many seconds a client may keep a document without asking; 0 means that it
- *     asks each time
+ * @param cacheMaxAgeS how many seconds a client may cache a document; 0 means always revalidate
  * @param changeFeed whether changes are recorded for the change feed
- * @param pointsRetentionDays after how many days the points of its time series go. Without it, they
- *     stay; null if absent
+ * @param pointsRetentionDays the retention of time-series points in days. If missing, they never
+ *     expire; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -29,11 +28,10 @@ public record CollectionOptions(
    * Checks what must be there, and copies the lists.
    *
    * @param description what it is for
-   * @param cacheMaxAgeS how many seconds a client may keep a document without asking; 0 means that
-   *     it asks each time
+   * @param cacheMaxAgeS how many seconds a client may cache a document; 0 means always revalidate
    * @param changeFeed whether changes are recorded for the change feed
-   * @param pointsRetentionDays after how many days the points of its time series go. Without it,
-   *     they stay; null if absent
+   * @param pointsRetentionDays the retention of time-series points in days. If missing, they never
+   *     expire; null if absent
    */
   public CollectionOptions {
     Objects.requireNonNull(description, "description");
@@ -43,8 +41,7 @@ public record CollectionOptions(
    * Makes one without the members that came later.
    *
    * @param description what it is for
-   * @param cacheMaxAgeS how many seconds a client may keep a document without asking; 0 means that
-   *     it asks each time
+   * @param cacheMaxAgeS how many seconds a client may cache a document; 0 means always revalidate
    * @param changeFeed whether changes are recorded for the change feed
    */
   public CollectionOptions(String description, int cacheMaxAgeS, boolean changeFeed) {

@@ -7,14 +7,14 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options to set; those not named stay as they are, or as by default in a new collection.
+ * The options to set; omitted ones are unchanged, or have their defaults in a new collection.
  *
- * @param description what it is for. At first empty; null if absent
- * @param cacheMaxAgeS how many seconds a client may keep a document without asking. At first 0;
- *     null if absent
- * @param changeFeed whether changes are recorded for the change feed. At first true; null if absent
- * @param pointsRetentionDays after how many days the points of its time series go, in UTC; 0 keeps
- *     them. At first 0; null if absent
+ * @param description what it is for. Initially empty; null if absent
+ * @param cacheMaxAgeS how many seconds a client may cache a document. Initially 0; null if absent
+ * @param changeFeed whether changes are recorded for the change feed. Initially true; null if
+ *     absent
+ * @param pointsRetentionDays the retention of time-series points in UTC days; 0 keeps them forever.
+ *     Initially 0; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record CollectionOptionsChange(
@@ -25,10 +25,9 @@ public record CollectionOptionsChange(
   /**
    * Makes one without the members that came later.
    *
-   * @param description what it is for. At first empty; null if absent
-   * @param cacheMaxAgeS how many seconds a client may keep a document without asking. At first 0;
-   *     null if absent
-   * @param changeFeed whether changes are recorded for the change feed. At first true; null if
+   * @param description what it is for. Initially empty; null if absent
+   * @param cacheMaxAgeS how many seconds a client may cache a document. Initially 0; null if absent
+   * @param changeFeed whether changes are recorded for the change feed. Initially true; null if
    *     absent
    */
   public CollectionOptionsChange(

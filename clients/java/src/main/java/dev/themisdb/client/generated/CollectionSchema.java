@@ -13,15 +13,15 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * What the documents of a collection have to be like, and whether they are.
+ * A collection's schema and constraints, and their validation state.
  *
  * @param schema the JSON Schema
- * @param primaryKey the attributes that keys are made of
- * @param checks conditions in AQL by their names
- * @param generated what is made for attributes that are missing
- * @param state {@code beginning}: some shards do not go by it yet. {@code checking}: new documents
- *     conform, and old ones are being looked at. {@code valid}: all documents conform. {@code
- *     violated}: some old ones do not
+ * @param primaryKey the attributes that form the key
+ * @param checks named AQL check constraints
+ * @param generated generators for missing attributes
+ * @param state {@code beginning}: some shards do not enforce it yet. {@code checking}: new writes
+ *     conform, and existing documents are being validated. {@code valid}: all documents conform.
+ *     {@code violated}: some existing ones do not
  * @param violations how many documents are known not to conform
  * @param violating the first 100 of them
  * @param createdAt when the schema was set (RFC 3339)
@@ -43,12 +43,12 @@ public record CollectionSchema(
    * Checks what must be there, and copies the lists.
    *
    * @param schema the JSON Schema
-   * @param primaryKey the attributes that keys are made of
-   * @param checks conditions in AQL by their names
-   * @param generated what is made for attributes that are missing
-   * @param state {@code beginning}: some shards do not go by it yet. {@code checking}: new
-   *     documents conform, and old ones are being looked at. {@code valid}: all documents conform.
-   *     {@code violated}: some old ones do not
+   * @param primaryKey the attributes that form the key
+   * @param checks named AQL check constraints
+   * @param generated generators for missing attributes
+   * @param state {@code beginning}: some shards do not enforce it yet. {@code checking}: new writes
+   *     conform, and existing documents are being validated. {@code valid}: all documents conform.
+   *     {@code violated}: some existing ones do not
    * @param violations how many documents are known not to conform
    * @param violating the first 100 of them
    * @param createdAt when the schema was set (RFC 3339)

@@ -10,17 +10,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the documents of a collection have to be like.
+ * A collection's schema and constraints.
  *
- * @param schema a JSON Schema (2020-12). It refers only to its own parts, by pointer, {@code $id}
- *     or {@code $anchor}. A {@code default} of an attribute is written where that is missing, at
- *     any depth. Patterns are those of ECMA-262; {@code format} asserts nothing by default
- * @param primaryKey the attributes that the key of a document is made of, so that none is there
- *     twice; null if absent
- * @param checks conditions in AQL by their names, in which NEW is the document: {@code {"positive":
+ * @param schema a JSON Schema (2020-12). References resolve only within it, by pointer, {@code $id}
+ *     or {@code $anchor}. A {@code default} fills a missing attribute at any depth. Patterns are
+ *     ECMA-262; {@code format} is not enforced by default
+ * @param primaryKey the attributes that form a document's key, and are therefore unique together;
+ *     null if absent
+ * @param checks named AQL check constraints, in which NEW is the document: {@code {"positive":
  *     "NEW.price > 0"}}; null if absent
- * @param generated what is made for attributes that are missing: {@code now}, the moment as text,
- *     or {@code uuid}, a new uuid; null if absent
+ * @param generated generators for missing attributes: {@code now} for a timestamp string, or {@code
+ *     uuid} for a new uuid; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record CollectionSchemaChange(
@@ -31,15 +31,15 @@ public record CollectionSchemaChange(
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param schema a JSON Schema (2020-12). It refers only to its own parts, by pointer, {@code $id}
-   *     or {@code $anchor}. A {@code default} of an attribute is written where that is missing, at
-   *     any depth. Patterns are those of ECMA-262; {@code format} asserts nothing by default
-   * @param primaryKey the attributes that the key of a document is made of, so that none is there
-   *     twice; null if absent
-   * @param checks conditions in AQL by their names, in which NEW is the document: {@code
-   *     {"positive": "NEW.price > 0"}}; null if absent
-   * @param generated what is made for attributes that are missing: {@code now}, the moment as text,
-   *     or {@code uuid}, a new uuid; null if absent
+   * @param schema a JSON Schema (2020-12). References resolve only within it, by pointer, {@code
+   *     $id} or {@code $anchor}. A {@code default} fills a missing attribute at any depth. Patterns
+   *     are ECMA-262; {@code format} is not enforced by default
+   * @param primaryKey the attributes that form a document's key, and are therefore unique together;
+   *     null if absent
+   * @param checks named AQL check constraints, in which NEW is the document: {@code {"positive":
+   *     "NEW.price > 0"}}; null if absent
+   * @param generated generators for missing attributes: {@code now} for a timestamp string, or
+   *     {@code uuid} for a new uuid; null if absent
    */
   public CollectionSchemaChange {
     Objects.requireNonNull(schema, "schema");

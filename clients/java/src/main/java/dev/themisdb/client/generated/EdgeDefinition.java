@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A collection of edges for a graph, and what they lead from and to.
+ * An edge collection of a graph, with its source and target collections.
  *
  * @param collection its name
  * @param from the collections of the entities at which its edges begin

@@ -5,7 +5,7 @@ package dev.themisdb.client.generated;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
-/** One JSON array, a JSON value a line, or a table as {@code themis export} writes it. */
+/** A JSON array, JSON Lines, or a table as {@code themis export} writes it. */
 public enum ExportFormat {
   /** {@code json}. */
   JSON("json"),

@@ -9,18 +9,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A query whose rows are wanted as a file.
+ * A query to export.
  *
- * @param query the text in AQL
+ * @param query the AQL query
  * @param params the values of its parameters; null if absent
- * @param namespace where collections are looked for. Without it, {@code default}; null if absent
- * @param format the format of the file. Without it, ndjson; null if absent
- * @param fileName what a browser calls the file. Without it, {@code export} and the format; null if
+ * @param namespace the namespace of the collections. Default: {@code default}; null if absent
+ * @param format the format of the file. Default: ndjson; null if absent
+ * @param fileName the download's file name. Default: {@code export}, with the format as extension;
+ *     null if absent
+ * @param separator the CSV separator: a comma, semicolon, bar or tab. Default: a comma; null if
  *     absent
- * @param separator what stands between the cells of CSV: a comma, a semicolon, a bar or a tab.
- *     Without it, a comma; null if absent
- * @param decimal the decimal mark in CSV. Without it, a point; null if absent
- * @param memoryLimit how many bytes of memory the query may take; null if absent
+ * @param decimal the decimal mark in CSV. Default: a point; null if absent
+ * @param memoryLimit the query's memory limit in bytes; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ExportRequest(
@@ -35,16 +35,16 @@ public record ExportRequest(
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param query the text in AQL
+   * @param query the AQL query
    * @param params the values of its parameters; null if absent
-   * @param namespace where collections are looked for. Without it, {@code default}; null if absent
-   * @param format the format of the file. Without it, ndjson; null if absent
-   * @param fileName what a browser calls the file. Without it, {@code export} and the format; null
-   *     if absent
-   * @param separator what stands between the cells of CSV: a comma, a semicolon, a bar or a tab.
-   *     Without it, a comma; null if absent
-   * @param decimal the decimal mark in CSV. Without it, a point; null if absent
-   * @param memoryLimit how many bytes of memory the query may take; null if absent
+   * @param namespace the namespace of the collections. Default: {@code default}; null if absent
+   * @param format the format of the file. Default: ndjson; null if absent
+   * @param fileName the download's file name. Default: {@code export}, with the format as
+   *     extension; null if absent
+   * @param separator the CSV separator: a comma, semicolon, bar or tab. Default: a comma; null if
+   *     absent
+   * @param decimal the decimal mark in CSV. Default: a point; null if absent
+   * @param memoryLimit the query's memory limit in bytes; null if absent
    */
   public ExportRequest {
     Objects.requireNonNull(query, "query");

@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * Which fields documents have.
  *
- * @param sampled how many documents were looked into
+ * @param sampled how many documents were sampled
  * @param fields the fields, the most frequent first; 500 at most
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -19,7 +19,7 @@ public record FieldSample(
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param sampled how many documents were looked into
+   * @param sampled how many documents were sampled
    * @param fields the fields, the most frequent first; 500 at most
    */
   public FieldSample {

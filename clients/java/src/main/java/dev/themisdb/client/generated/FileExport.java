@@ -11,13 +11,13 @@ import java.time.Instant;
 import java.util.Objects;
 
 /**
- * Where the rows of a query can be downloaded, once.
+ * A single-use download of a query's rows.
  *
- * @param path the address on the node that answered
- * @param url the same with the endpoint of that node before it
- * @param fileName what a browser calls the file
+ * @param path the URL path on the responding node
+ * @param url the full URL, with that node's endpoint
+ * @param fileName the download's file name
  * @param queryId the id of the query, by which it is listed and stopped
- * @param expiresAt until when the download has to begin
+ * @param expiresAt the deadline for starting the download
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record FileExport(
@@ -32,11 +32,11 @@ public record FileExport(
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param path the address on the node that answered
-   * @param url the same with the endpoint of that node before it
-   * @param fileName what a browser calls the file
+   * @param path the URL path on the responding node
+   * @param url the full URL, with that node's endpoint
+   * @param fileName the download's file name
    * @param queryId the id of the query, by which it is listed and stopped
-   * @param expiresAt until when the download has to begin
+   * @param expiresAt the deadline for starting the download
    */
   public FileExport {
     Objects.requireNonNull(path, "path");

@@ -10,20 +10,20 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file on its way into a collection.
+ * A file import.
  *
  * @param importId its id
- * @param fileName what the file is called
+ * @param fileName the file's name
  * @param size how many bytes it has
  * @param partBytes how many bytes each part but the last has
  * @param parts how many parts there are
- * @param partsReceived how many of them are here
- * @param state how far it is
- * @param questions what has to be said if it is {@code unclear}. Answers may lead to further
+ * @param partsReceived how many parts were received
+ * @param state its state
+ * @param questions the ambiguities to resolve if it is {@code unclear}. Answers may raise further
  *     questions
- * @param preview what the file becomes, when a preview has ended well; null if absent
- * @param progress what became of the rows, from the first that were stored on; null if absent
- * @param error why it has {@code failed}. For people; null if absent
+ * @param preview the result of a successful preview; null if absent
+ * @param progress row counts, once loading has begun; null if absent
+ * @param error a human-readable reason if it has {@code failed}; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -43,17 +43,17 @@ public record FileImport(
    * Checks what must be there, and copies the lists.
    *
    * @param importId its id
-   * @param fileName what the file is called
+   * @param fileName the file's name
    * @param size how many bytes it has
    * @param partBytes how many bytes each part but the last has
    * @param parts how many parts there are
-   * @param partsReceived how many of them are here
-   * @param state how far it is
-   * @param questions what has to be said if it is {@code unclear}. Answers may lead to further
+   * @param partsReceived how many parts were received
+   * @param state its state
+   * @param questions the ambiguities to resolve if it is {@code unclear}. Answers may raise further
    *     questions
-   * @param preview what the file becomes, when a preview has ended well; null if absent
-   * @param progress what became of the rows, from the first that were stored on; null if absent
-   * @param error why it has {@code failed}. For people; null if absent
+   * @param preview the result of a successful preview; null if absent
+   * @param progress row counts, once loading has begun; null if absent
+   * @param error a human-readable reason if it has {@code failed}; null if absent
    */
   public FileImport {
     Objects.requireNonNull(importId, "import_id");

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
 /**
- * What a traversal has met.
+ * The result of a traversal.
  *
  * @param nodes the entities, the nearest first
  */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nodes the URNs of the entities, from the start to the target
  * @param edges the URNs of the edges between them
- * @param weight what its edges weigh together; without a {@code weight}, how many there are
+ * @param weight the total weight of its edges; without a {@code weight}, their number
  * @param nodeIds the entities by collection and key, as in {@code airports/JFK}. Nodes before
  *     release 0.4 leave it out; null if absent
  * @param edgeIds the edges by collection and key, likewise; null if absent
@@ -31,7 +31,7 @@ public record GraphPath(
    *
    * @param nodes the URNs of the entities, from the start to the target
    * @param edges the URNs of the edges between them
-   * @param weight what its edges weigh together; without a {@code weight}, how many there are
+   * @param weight the total weight of its edges; without a {@code weight}, their number
    * @param nodeIds the entities by collection and key, as in {@code airports/JFK}. Nodes before
    *     release 0.4 leave it out; null if absent
    * @param edgeIds the edges by collection and key, likewise; null if absent
@@ -48,7 +48,7 @@ public record GraphPath(
    *
    * @param nodes the URNs of the entities, from the start to the target
    * @param edges the URNs of the edges between them
-   * @param weight what its edges weigh together; without a {@code weight}, how many there are
+   * @param weight the total weight of its edges; without a {@code weight}, their number
    */
   public GraphPath(List<String> nodes, List<String> edges, double weight) {
     this(nodes, edges, weight, null, null);

@@ -8,18 +8,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Two entities, and which paths between them are wanted.
+ * A path search between two entities.
  *
  * @param start where the paths begin: a URN, or a collection and a key as in {@code airports/JFK}
  * @param target where they end, likewise
- * @param k how many paths are answered at most. Without it, 1; null if absent
- * @param weight the attribute of edges whose sum is to be least; an edge without it weighs 1.
- *     Without it, the fewest edges are best; null if absent
- * @param edgeType the collection of the edges to follow. Without it, all collections of model graph
- *     in the namespace; null if absent
- * @param direction how edges are followed. Without it, outbound; null if absent
- * @param namespace where collections are looked for, unless {@code start} is a URN and names
- *     another. Without it, {@code default}; null if absent
+ * @param k the maximum number of paths. Default: 1; null if absent
+ * @param weight the edge attribute whose sum is minimized; an edge without it weighs 1. By default
+ *     the number of edges is minimized; null if absent
+ * @param edgeType the collection of the edges to follow. Default: all collections of model graph in
+ *     the namespace; null if absent
+ * @param direction how edges are followed. Default: outbound; null if absent
+ * @param namespace the namespace of the collections, unless {@code start} is a URN in another.
+ *     Default: {@code default}; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record GraphPathSearch(
@@ -35,14 +35,14 @@ public record GraphPathSearch(
    *
    * @param start where the paths begin: a URN, or a collection and a key as in {@code airports/JFK}
    * @param target where they end, likewise
-   * @param k how many paths are answered at most. Without it, 1; null if absent
-   * @param weight the attribute of edges whose sum is to be least; an edge without it weighs 1.
-   *     Without it, the fewest edges are best; null if absent
-   * @param edgeType the collection of the edges to follow. Without it, all collections of model
-   *     graph in the namespace; null if absent
-   * @param direction how edges are followed. Without it, outbound; null if absent
-   * @param namespace where collections are looked for, unless {@code start} is a URN and names
-   *     another. Without it, {@code default}; null if absent
+   * @param k the maximum number of paths. Default: 1; null if absent
+   * @param weight the edge attribute whose sum is minimized; an edge without it weighs 1. By
+   *     default the number of edges is minimized; null if absent
+   * @param edgeType the collection of the edges to follow. Default: all collections of model graph
+   *     in the namespace; null if absent
+   * @param direction how edges are followed. Default: outbound; null if absent
+   * @param namespace the namespace of the collections, unless {@code start} is a URN in another.
+   *     Default: {@code default}; null if absent
    */
   public GraphPathSearch {
     Objects.requireNonNull(start, "start");

@@ -8,21 +8,21 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where to begin, how far to go, and along which edges.
+ * The start, depth and edges to follow.
  *
  * @param start the entity to begin at: its URN, or its collection and key as in {@code
  *     airports/JFK}
- * @param maxDepth how many edges away an entity may be. Without it, 3; null if absent
- * @param edgeType the collection of the edges to follow. Without it, all collections of model graph
- *     in the namespace; null if absent
- * @param minDepth how many edges away it must be. Without it, 1; null if absent
- * @param direction how edges are followed. Without it, outbound; null if absent
- * @param limit how many entities are answered at most. Without it, all; more than 100,000 are an
- *     error; null if absent
- * @param ids whether entities are answered by collection and key, as in {@code airports/JFK},
- *     instead of by URN. Without it, false; null if absent
- * @param namespace where collections are looked for, unless {@code start} is a URN and names
- *     another. Without it, {@code default}; null if absent
+ * @param maxDepth the maximum depth in edges. Default: 3; null if absent
+ * @param edgeType the collection of the edges to follow. Default: all collections of model graph in
+ *     the namespace; null if absent
+ * @param minDepth the minimum depth in edges. Default: 1; null if absent
+ * @param direction how edges are followed. Default: outbound; null if absent
+ * @param limit the maximum number of entities. Default: all; more than 100,000 is an error; null if
+ *     absent
+ * @param ids whether to return ids such as {@code airports/JFK} instead of URNs. Default: false;
+ *     null if absent
+ * @param namespace the namespace of the collections, unless {@code start} is a URN in another.
+ *     Default: {@code default}; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record GraphTraversal(
@@ -39,17 +39,17 @@ public record GraphTraversal(
    *
    * @param start the entity to begin at: its URN, or its collection and key as in {@code
    *     airports/JFK}
-   * @param maxDepth how many edges away an entity may be. Without it, 3; null if absent
-   * @param edgeType the collection of the edges to follow. Without it, all collections of model
-   *     graph in the namespace; null if absent
-   * @param minDepth how many edges away it must be. Without it, 1; null if absent
-   * @param direction how edges are followed. Without it, outbound; null if absent
-   * @param limit how many entities are answered at most. Without it, all; more than 100,000 are an
-   *     error; null if absent
-   * @param ids whether entities are answered by collection and key, as in {@code airports/JFK},
-   *     instead of by URN. Without it, false; null if absent
-   * @param namespace where collections are looked for, unless {@code start} is a URN and names
-   *     another. Without it, {@code default}; null if absent
+   * @param maxDepth the maximum depth in edges. Default: 3; null if absent
+   * @param edgeType the collection of the edges to follow. Default: all collections of model graph
+   *     in the namespace; null if absent
+   * @param minDepth the minimum depth in edges. Default: 1; null if absent
+   * @param direction how edges are followed. Default: outbound; null if absent
+   * @param limit the maximum number of entities. Default: all; more than 100,000 is an error; null
+   *     if absent
+   * @param ids whether to return ids such as {@code airports/JFK} instead of URNs. Default: false;
+   *     null if absent
+   * @param namespace the namespace of the collections, unless {@code start} is a URN in another.
+   *     Default: {@code default}; null if absent
    */
   public GraphTraversal {
     Objects.requireNonNull(start, "start");
@@ -60,15 +60,15 @@ public record GraphTraversal(
    *
    * @param start the entity to begin at: its URN, or its collection and key as in {@code
    *     airports/JFK}
-   * @param maxDepth how many edges away an entity may be. Without it, 3; null if absent
-   * @param edgeType the collection of the edges to follow. Without it, all collections of model
-   *     graph in the namespace; null if absent
-   * @param minDepth how many edges away it must be. Without it, 1; null if absent
-   * @param direction how edges are followed. Without it, outbound; null if absent
-   * @param limit how many entities are answered at most. Without it, all; more than 100,000 are an
-   *     error; null if absent
-   * @param namespace where collections are looked for, unless {@code start} is a URN and names
-   *     another. Without it, {@code default}; null if absent
+   * @param maxDepth the maximum depth in edges. Default: 3; null if absent
+   * @param edgeType the collection of the edges to follow. Default: all collections of model graph
+   *     in the namespace; null if absent
+   * @param minDepth the minimum depth in edges. Default: 1; null if absent
+   * @param direction how edges are followed. Default: outbound; null if absent
+   * @param limit the maximum number of entities. Default: all; more than 100,000 is an error; null
+   *     if absent
+   * @param namespace the namespace of the collections, unless {@code start} is a URN in another.
+   *     Default: {@code default}; null if absent
    */
   public GraphTraversal(
       String start,

@@ -9,11 +9,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * That all is well.
+ * A successful health check.
  *
  * @param status always ok; anything else is a Problem
- * @param clusterId which database the node belongs to, once it knows; nodes before 0.2 do not say;
- *     null if absent
+ * @param clusterId the id of the node's cluster, once known; missing from nodes before 0.2; null if
+ *     absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -24,8 +24,8 @@ public record Health(
    * Checks what must be there, and copies the lists.
    *
    * @param status always ok; anything else is a Problem
-   * @param clusterId which database the node belongs to, once it knows; nodes before 0.2 do not
-   *     say; null if absent
+   * @param clusterId the id of the node's cluster, once known; missing from nodes before 0.2; null
+   *     if absent
    */
   public Health {
     Objects.requireNonNull(status, "status");

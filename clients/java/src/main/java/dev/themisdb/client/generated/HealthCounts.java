@@ -6,11 +6,11 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 
 /**
- * How many there are, by their health.
+ * Counts by health.
  *
  * @param total all of them
- * @param healthy those with which all is well
- * @param degraded those that serve although something is wrong
+ * @param healthy the healthy ones
+ * @param degraded those that serve despite a problem
  * @param down those that do not serve
  */
 @JsonIgnoreProperties(ignoreUnknown = true)

@@ -8,9 +8,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Objects;
 
 /**
- * A way to read something, and the option that says so.
+ * One interpretation, and the option that selects it.
  *
- * @param meaning what comes of it. For people
+ * @param meaning its human-readable effect
  * @param option the member of the options to set, such as {@code dates} or {@code last_row}
  * @param value what to set it to. For {@code types} an object and for {@code nulls} a list, to be
  *     added to what the option has
@@ -23,7 +23,7 @@ public record ImportChoice(
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param meaning what comes of it. For people
+   * @param meaning its human-readable effect
    * @param option the member of the options to set, such as {@code dates} or {@code last_row}
    * @param value what to set it to. For {@code types} an object and for {@code nulls} a list, to be
    *     added to what the option has

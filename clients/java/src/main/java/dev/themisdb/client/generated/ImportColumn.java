@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * What a column becomes.
+ * The inferred mapping of a column.
  *
  * @param name the name of the member
- * @param type what it is, such as text, number or date. For people
+ * @param type its human-readable type, such as text, number or date
  * @param examples up to three of its values
- * @param notes what is worth knowing of it
+ * @param notes notes on the column
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record ImportColumn(
@@ -25,9 +25,9 @@ public record ImportColumn(
    * Checks what must be there, and copies the lists.
    *
    * @param name the name of the member
-   * @param type what it is, such as text, number or date. For people
+   * @param type its human-readable type, such as text, number or date
    * @param examples up to three of its values
-   * @param notes what is worth knowing of it
+   * @param notes notes on the column
    */
   public ImportColumn {
     Objects.requireNonNull(name, "name");

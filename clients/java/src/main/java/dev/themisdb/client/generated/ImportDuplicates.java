@@ -6,8 +6,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * What becomes of a row whose key another document has. It is rejected, left out, takes its place,
- * or is added to it.
+ * How to handle a row whose key exists: reject it, skip it, replace the document, or merge into it.
  */
 public enum ImportDuplicates {
   /** {@code fail}. */

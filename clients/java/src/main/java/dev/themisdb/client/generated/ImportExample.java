@@ -9,8 +9,8 @@ import java.util.Objects;
 /**
  * A value of a column, cut to 200 characters.
  *
- * @param written as the file has it
- * @param stored as it is stored: a text as it is, anything else in JSON
+ * @param written the value in the file
+ * @param stored the stored value: a string as is, anything else as JSON
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record ImportExample(
@@ -19,8 +19,8 @@ public record ImportExample(
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param written as the file has it
-   * @param stored as it is stored: a text as it is, anything else in JSON
+   * @param written the value in the file
+   * @param stored the stored value: a string as is, anything else as JSON
    */
   public ImportExample {
     Objects.requireNonNull(written, "written");

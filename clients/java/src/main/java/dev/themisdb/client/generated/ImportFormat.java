@@ -5,7 +5,7 @@ package dev.themisdb.client.generated;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
-/** Whether a text is a table with separators, or JSON. */
+/** Whether a text file is delimited or JSON. */
 public enum ImportFormat {
   /** {@code csv}. */
   CSV("csv"),

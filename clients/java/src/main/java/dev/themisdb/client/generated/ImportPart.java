@@ -8,14 +8,14 @@ import java.util.Objects;
  * A part of a file.
  *
  * @param part which part it is, from 0
- * @param data its bytes in base64: as many as the import says, in the last part the rest
+ * @param data its bytes in base64: the import's part size, or the remainder for the last part
  */
 public record ImportPart(int part, String data) {
   /**
    * Checks what must be there, and copies the lists.
    *
    * @param part which part it is, from 0
-   * @param data its bytes in base64: as many as the import says, in the last part the rest
+   * @param data its bytes in base64: the import's part size, or the remainder for the last part
    */
   public ImportPart {
     Objects.requireNonNull(data, "data");

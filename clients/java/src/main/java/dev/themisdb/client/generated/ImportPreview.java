@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * What a file becomes.
+ * The preview of an import.
  *
- * @param about what the file is, such as its encoding and separator. For people
+ * @param about a human-readable description of the file, such as its encoding and separator
  * @param rows how many rows it has, faulty ones included
  * @param columns the members of its documents, 2,000 at most; of JSON, those of the first 1,000
  *     records
- * @param notes what is left out, and what was taken for granted
+ * @param notes what was skipped or assumed
  * @param faulty how many rows will be rejected, whatever the collection holds
  * @param faultyRows the first 20 of them
  */
@@ -29,11 +29,11 @@ public record ImportPreview(
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param about what the file is, such as its encoding and separator. For people
+   * @param about a human-readable description of the file, such as its encoding and separator
    * @param rows how many rows it has, faulty ones included
    * @param columns the members of its documents, 2,000 at most; of JSON, those of the first 1,000
    *     records
-   * @param notes what is left out, and what was taken for granted
+   * @param notes what was skipped or assumed
    * @param faulty how many rows will be rejected, whatever the collection holds
    * @param faultyRows the first 20 of them
    */

@@ -7,15 +7,15 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
 /**
- * What became of the rows of a file so far.
+ * The progress of an import.
  *
- * @param share how much of the file is done
+ * @param share the fraction of the file that is processed
  * @param written how many rows were stored
- * @param unchanged how many were there already
- * @param skipped how many were left out, for their keys were taken
+ * @param unchanged how many were already stored
+ * @param skipped how many were skipped because their keys exist
  * @param rejected how many were rejected
  * @param rejectedRows the first 20 of those
- * @param notes what is left out, and what was taken for granted
+ * @param notes what was skipped or assumed
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record ImportProgress(
@@ -29,13 +29,13 @@ public record ImportProgress(
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param share how much of the file is done
+   * @param share the fraction of the file that is processed
    * @param written how many rows were stored
-   * @param unchanged how many were there already
-   * @param skipped how many were left out, for their keys were taken
+   * @param unchanged how many were already stored
+   * @param skipped how many were skipped because their keys exist
    * @param rejected how many were rejected
    * @param rejectedRows the first 20 of those
-   * @param notes what is left out, and what was taken for granted
+   * @param notes what was skipped or assumed
    */
   public ImportProgress {
     rejectedRows = List.copyOf(rejectedRows);

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Something in a file that can be read in several ways.
+ * An ambiguity in a file.
  *
- * @param text what is unclear. For people
- * @param choices the ways to read it
+ * @param text a human-readable question
+ * @param choices the possible interpretations
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record ImportQuestion(
@@ -20,8 +20,8 @@ public record ImportQuestion(
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param text what is unclear. For people
-   * @param choices the ways to read it
+   * @param text a human-readable question
+   * @param choices the possible interpretations
    */
   public ImportQuestion {
     Objects.requireNonNull(text, "text");

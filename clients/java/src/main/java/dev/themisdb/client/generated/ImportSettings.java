@@ -9,33 +9,28 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of {@code themis import}. How a file is written is found out where they do not say
- * it.
+ * The options of {@code themis import}. Omitted ones are detected from the file.
  *
- * @param key the columns that name each document. Without them its {@code _key} or {@code _id}
- *     does, else a uuid made from the row; null if absent
- * @param edgeFrom to make edges, the column with their beginnings; {@code airports/origin} says
- *     that it has keys of airports; null if absent
- * @param edgeTo the column with the ends of edges, likewise. The two go together; null if absent
- * @param onDuplicate what happens if another document has the key. Without it, the row is rejected;
- *     null if absent
- * @param table whether a new collection takes only rows with these columns, and of their types;
- *     null if absent
- * @param model the model of a new collection. Without it, graph for edges, timeseries for points,
+ * @param key the columns that form each document's key. Default: its {@code _key} or {@code _id},
+ *     or else a uuid derived from the row; null if absent
+ * @param edgeFrom to create edges, the source column; {@code airports/origin} means that it holds
+ *     keys of airports; null if absent
+ * @param edgeTo the target column of edges, in the same form. Both must be given; null if absent
+ * @param onDuplicate how to handle an existing key. By default the row is rejected; null if absent
+ * @param table whether a new collection gets a schema with these columns and types; null if absent
+ * @param model the model of a new collection. Default: graph for edges, timeseries for points,
  *     relational for a table, else document; null if absent
- * @param rejectFaulty whether rows that do not fit the table are rejected without a question; null
- *     if absent
- * @param format what the file is, if neither name nor content tell; null if absent
- * @param encoding how its text is written, such as cp1250 or shift_jis; null if absent
- * @param separator what stands between cells; the word tab for a tab; null if absent
- * @param header the row with the names of the columns, from 1; 0 if there is none; null if absent
- * @param lastRow the row below which all is left out; null if absent
+ * @param rejectFaulty whether to reject malformed rows without asking; null if absent
+ * @param format the file format, if name and content are ambiguous; null if absent
+ * @param encoding the text encoding, such as cp1250 or shift_jis; null if absent
+ * @param separator the cell separator; the word tab for a tab; null if absent
+ * @param header the header row, from 1; 0 if there is none; null if absent
+ * @param lastRow the last row to import; null if absent
  * @param decimal the decimal mark, a point or a comma; null if absent
- * @param dates how 1/2/2024 is meant: {@code day-first}, {@code month-first} or {@code year-first};
- *     null if absent
- * @param types what columns are, by their names: text, number, fraction, boolean, date or json;
- *     null if absent
- * @param nulls what stands for no value, beside empty cells; null if absent
+ * @param dates the order in dates such as 1/2/2024: {@code day-first}, {@code month-first} or
+ *     {@code year-first}; null if absent
+ * @param types column types by name: text, number, fraction, boolean, date or json; null if absent
+ * @param nulls null markers, besides empty cells; null if absent
  * @param sheet the sheet of a workbook; null if absent
  * @param records the member of a JSON object that has the records; null if absent
  */
@@ -62,30 +57,29 @@ public record ImportSettings(
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param key the columns that name each document. Without them its {@code _key} or {@code _id}
-   *     does, else a uuid made from the row; null if absent
-   * @param edgeFrom to make edges, the column with their beginnings; {@code airports/origin} says
-   *     that it has keys of airports; null if absent
-   * @param edgeTo the column with the ends of edges, likewise. The two go together; null if absent
-   * @param onDuplicate what happens if another document has the key. Without it, the row is
-   *     rejected; null if absent
-   * @param table whether a new collection takes only rows with these columns, and of their types;
-   *     null if absent
-   * @param model the model of a new collection. Without it, graph for edges, timeseries for points,
+   * @param key the columns that form each document's key. Default: its {@code _key} or {@code _id},
+   *     or else a uuid derived from the row; null if absent
+   * @param edgeFrom to create edges, the source column; {@code airports/origin} means that it holds
+   *     keys of airports; null if absent
+   * @param edgeTo the target column of edges, in the same form. Both must be given; null if absent
+   * @param onDuplicate how to handle an existing key. By default the row is rejected; null if
+   *     absent
+   * @param table whether a new collection gets a schema with these columns and types; null if
+   *     absent
+   * @param model the model of a new collection. Default: graph for edges, timeseries for points,
    *     relational for a table, else document; null if absent
-   * @param rejectFaulty whether rows that do not fit the table are rejected without a question;
-   *     null if absent
-   * @param format what the file is, if neither name nor content tell; null if absent
-   * @param encoding how its text is written, such as cp1250 or shift_jis; null if absent
-   * @param separator what stands between cells; the word tab for a tab; null if absent
-   * @param header the row with the names of the columns, from 1; 0 if there is none; null if absent
-   * @param lastRow the row below which all is left out; null if absent
+   * @param rejectFaulty whether to reject malformed rows without asking; null if absent
+   * @param format the file format, if name and content are ambiguous; null if absent
+   * @param encoding the text encoding, such as cp1250 or shift_jis; null if absent
+   * @param separator the cell separator; the word tab for a tab; null if absent
+   * @param header the header row, from 1; 0 if there is none; null if absent
+   * @param lastRow the last row to import; null if absent
    * @param decimal the decimal mark, a point or a comma; null if absent
-   * @param dates how 1/2/2024 is meant: {@code day-first}, {@code month-first} or {@code
-   *     year-first}; null if absent
-   * @param types what columns are, by their names: text, number, fraction, boolean, date or json;
-   *     null if absent
-   * @param nulls what stands for no value, beside empty cells; null if absent
+   * @param dates the order in dates such as 1/2/2024: {@code day-first}, {@code month-first} or
+   *     {@code year-first}; null if absent
+   * @param types column types by name: text, number, fraction, boolean, date or json; null if
+   *     absent
+   * @param nulls null markers, besides empty cells; null if absent
    * @param sheet the sheet of a workbook; null if absent
    * @param records the member of a JSON object that has the records; null if absent
    */

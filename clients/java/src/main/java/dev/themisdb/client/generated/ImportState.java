@@ -6,8 +6,8 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * Parts are missing ({@code receiving}), or all are there ({@code received}). The node works on a
- * preview ({@code reading}) or stores rows ({@code loading}). The others say how that has ended.
+ * The file is incomplete ({@code receiving}) or complete ({@code received}), or the node is
+ * previewing ({@code reading}) or storing rows ({@code loading}). The other states are outcomes.
  */
 public enum ImportState {
   /** {@code receiving}. */

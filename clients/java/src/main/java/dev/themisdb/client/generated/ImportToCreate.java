@@ -6,17 +6,17 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Objects;
 
 /**
- * A file that is to be imported.
+ * A file to import.
  *
- * @param fileName what the file is called
- * @param size how many bytes it has. An empty file is refused
+ * @param fileName the file's name
+ * @param size its size in bytes. An empty file is rejected
  */
 public record ImportToCreate(@JsonProperty("file_name") String fileName, long size) {
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param fileName what the file is called
-   * @param size how many bytes it has. An empty file is refused
+   * @param fileName the file's name
+   * @param size its size in bytes. An empty file is rejected
    */
   public ImportToCreate {
     Objects.requireNonNull(fileName, "file_name");

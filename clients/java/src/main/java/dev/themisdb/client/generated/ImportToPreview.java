@@ -6,9 +6,9 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a file is read for a preview.
+ * The options of a preview.
  *
- * @param options how it is read; null if absent
+ * @param options the parsing options; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ImportToPreview(@Nullable ImportSettings options) {}

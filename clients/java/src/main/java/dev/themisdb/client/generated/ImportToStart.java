@@ -7,11 +7,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the rows of a file go, and how it is read.
+ * The target and options of a load.
  *
- * @param collection where to; it is made if there is none
- * @param namespace where that is. Without it, {@code default}; null if absent
- * @param options how it is read and stored. Those of a preview are not remembered; null if absent
+ * @param collection the target collection; it is created if missing
+ * @param namespace its namespace. Default: {@code default}; null if absent
+ * @param options the parsing and loading options. A preview's options are not reused; null if
+ *     absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ImportToStart(
@@ -19,9 +20,10 @@ public record ImportToStart(
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param collection where to; it is made if there is none
-   * @param namespace where that is. Without it, {@code default}; null if absent
-   * @param options how it is read and stored. Those of a preview are not remembered; null if absent
+   * @param collection the target collection; it is created if missing
+   * @param namespace its namespace. Default: {@code default}; null if absent
+   * @param options the parsing and loading options. A preview's options are not reused; null if
+   *     absent
    */
   public ImportToStart {
     Objects.requireNonNull(collection, "collection");

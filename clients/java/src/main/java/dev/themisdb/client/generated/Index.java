@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name its name
  * @param type its type
- * @param fields the attributes by which it finds documents
- * @param sparse whether documents are left out in which a field is null or missing
- * @param expireAfterS how many seconds after the moment in its field a document is deleted, for
- *     type ttl; null if absent
- * @param stored further attributes that its entries carry; missing if there are none; null if
+ * @param fields the indexed attributes
+ * @param sparse whether documents with a null or missing field are omitted
+ * @param expireAfterS for type ttl, how many seconds after its timestamp a document is deleted;
+ *     null if absent
+ * @param stored additional attributes stored in the entries; missing if there are none; null if
  *     absent
  * @param state ready: queries use it
- * @param progress which part of the collection is in it
+ * @param progress the fraction of the collection that is indexed
  * @param createdAt when it was created (RFC 3339)
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -48,14 +48,14 @@ public record Index(
    *
    * @param name its name
    * @param type its type
-   * @param fields the attributes by which it finds documents
-   * @param sparse whether documents are left out in which a field is null or missing
-   * @param expireAfterS how many seconds after the moment in its field a document is deleted, for
-   *     type ttl; null if absent
-   * @param stored further attributes that its entries carry; missing if there are none; null if
+   * @param fields the indexed attributes
+   * @param sparse whether documents with a null or missing field are omitted
+   * @param expireAfterS for type ttl, how many seconds after its timestamp a document is deleted;
+   *     null if absent
+   * @param stored additional attributes stored in the entries; missing if there are none; null if
    *     absent
    * @param state ready: queries use it
-   * @param progress which part of the collection is in it
+   * @param progress the fraction of the collection that is indexed
    * @param createdAt when it was created (RFC 3339)
    */
   public Index {

@@ -10,19 +10,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * An index to create.
  *
- * @param fields the attributes by which documents are to be found, the first one first
- * @param name its name. By default it is made of the fields; null if absent
+ * @param fields the indexed attributes, in order
+ * @param name its name. By default it is derived from the fields; null if absent
  * @param type its type. By default persistent; null if absent
- * @param sparse whether documents are left out in which a field is null or missing. By default they
- *     are not; null if absent
- * @param unique whether no two documents may have the same values. Only false is accepted by now:
- *     such an index would need writes that are atomic over shards. Keys are unique; a value that
- *     must be, can be part of the key; null if absent
- * @param expireAfterS for type {@code ttl}: how many seconds after the moment in its one field a
- *     document is deleted. The moment is a number of seconds since 1970, or a date as text (ISO
- *     8601). By default 0; null if absent
- * @param stored further attributes that the entries carry, so that a query which needs no others
- *     reads no documents; null if absent
+ * @param sparse whether to omit documents with a null or missing field. Default: false; null if
+ *     absent
+ * @param unique whether values must be unique. Only false is accepted, because a unique index needs
+ *     multi-shard transactions. Keys are unique, so make such a value part of the key; null if
+ *     absent
+ * @param expireAfterS for type {@code ttl}: how many seconds after the timestamp in its single
+ *     field a document is deleted. The timestamp is Unix seconds or an ISO 8601 string. Default: 0;
+ *     null if absent
+ * @param stored additional attributes stored in the entries, so that queries which the index covers
+ *     read no documents; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record IndexCreate(
@@ -36,19 +36,19 @@ public record IndexCreate(
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param fields the attributes by which documents are to be found, the first one first
-   * @param name its name. By default it is made of the fields; null if absent
+   * @param fields the indexed attributes, in order
+   * @param name its name. By default it is derived from the fields; null if absent
    * @param type its type. By default persistent; null if absent
-   * @param sparse whether documents are left out in which a field is null or missing. By default
-   *     they are not; null if absent
-   * @param unique whether no two documents may have the same values. Only false is accepted by now:
-   *     such an index would need writes that are atomic over shards. Keys are unique; a value that
-   *     must be, can be part of the key; null if absent
-   * @param expireAfterS for type {@code ttl}: how many seconds after the moment in its one field a
-   *     document is deleted. The moment is a number of seconds since 1970, or a date as text (ISO
-   *     8601). By default 0; null if absent
-   * @param stored further attributes that the entries carry, so that a query which needs no others
-   *     reads no documents; null if absent
+   * @param sparse whether to omit documents with a null or missing field. Default: false; null if
+   *     absent
+   * @param unique whether values must be unique. Only false is accepted, because a unique index
+   *     needs multi-shard transactions. Keys are unique, so make such a value part of the key; null
+   *     if absent
+   * @param expireAfterS for type {@code ttl}: how many seconds after the timestamp in its single
+   *     field a document is deleted. The timestamp is Unix seconds or an ISO 8601 string. Default:
+   *     0; null if absent
+   * @param stored additional attributes stored in the entries, so that queries which the index
+   *     covers read no documents; null if absent
    */
   public IndexCreate {
     fields = List.copyOf(fields);

@@ -9,14 +9,14 @@ import java.util.List;
 /**
  * The indexes of a collection.
  *
- * @param items the indexes, in the order of their making
+ * @param items the indexes, in creation order
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record IndexList(@JsonProperty(value = "items", required = true) List<Index> items) {
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param items the indexes, in the order of their making
+   * @param items the indexes, in creation order
    */
   public IndexList {
     items = List.copyOf(items);

@@ -11,11 +11,11 @@ import java.util.Objects;
  * How an index compares with the documents in the replicas of one node.
  *
  * @param nodeId the node
- * @param replicas of how many shards it has replicas
+ * @param replicas how many shard replicas it has
  * @param documents how many documents it has read
  * @param entries how many entries the index has
- * @param lacking how many entries should be there and are not
- * @param surplus how many entries are there and should not be
+ * @param lacking how many entries are missing
+ * @param surplus how many entries are surplus
  * @param urns some documents whose entries are wrong
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -31,11 +31,11 @@ public record IndexOnNode(
    * Checks what must be there, and copies the lists.
    *
    * @param nodeId the node
-   * @param replicas of how many shards it has replicas
+   * @param replicas how many shard replicas it has
    * @param documents how many documents it has read
    * @param entries how many entries the index has
-   * @param lacking how many entries should be there and are not
-   * @param surplus how many entries are there and should not be
+   * @param lacking how many entries are missing
+   * @param surplus how many entries are surplus
    * @param urns some documents whose entries are wrong
    */
   public IndexOnNode {

@@ -6,10 +6,9 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * What an index is for. A {@code persistent} one finds values and ranges. By one of type {@code
- * ttl} documents are deleted when their time has come; it finds values and ranges, too. One of type
- * {@code geo} finds places: its field has GeoJSON or an array [longitude, latitude], or it has two
- * fields, a latitude and a longitude.
+ * The index type. {@code persistent} serves equality and range lookups. {@code ttl} does too, and
+ * deletes expired documents. {@code geo} is a geospatial index on one field with GeoJSON or
+ * [longitude, latitude], or on two fields, latitude and longitude.
  */
 public enum IndexType {
   /** {@code persistent}. */

@@ -7,11 +7,11 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
 /**
- * Whether an index has what the documents say.
+ * The result of verifying an index against the documents.
  *
- * @param sound whether the index is right on all nodes that answered
- * @param nodes what each of them has found
- * @param missing nodes that did not answer
+ * @param sound whether the index is correct on all responding nodes
+ * @param nodes the result on each node
+ * @param missing nodes that did not respond
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record IndexVerified(
@@ -21,9 +21,9 @@ public record IndexVerified(
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param sound whether the index is right on all nodes that answered
-   * @param nodes what each of them has found
-   * @param missing nodes that did not answer
+   * @param sound whether the index is correct on all responding nodes
+   * @param nodes the result on each node
+   * @param missing nodes that did not respond
    */
   public IndexVerified {
     nodes = List.copyOf(nodes);

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Objects;
 
 /**
- * What InfluxDB answers to a health check.
+ * InfluxDB's health check response.
  *
  * @param name always {@code influxdb}
  * @param status always {@code pass}

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 
 /**
- * What InfluxDB answers to a statement.
+ * InfluxDB's response to a statement.
  *
  * @param results one result
  */

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Objects;
 
 /**
- * What InfluxDB answers to a verbose ping.
+ * InfluxDB's response to a verbose ping.
  *
  * @param version the release of InfluxDB whose write API is served
  */

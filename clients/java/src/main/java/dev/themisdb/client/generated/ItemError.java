@@ -15,20 +15,20 @@ import org.jspecify.annotations.Nullable;
  * @param code the stable code
  * @param status the HTTP status this failure has on its own
  * @param title the short name of the code
- * @param detail what happened this time
- * @param retryable whether the item may be sent again as it is
+ * @param detail the details of this occurrence
+ * @param retryable whether the item may be retried unchanged
  * @param version with precondition_failed, the current version; null if there is no entity; null if
  *     absent
  * @param pointer where in the document, as a JSON pointer (RFC 6901); null if absent
  * @param position where in the URN or in the JSON text; null if absent
- * @param limit the limit that was passed; null if absent
+ * @param limit the limit that was exceeded; null if absent
  * @param expected what was expected; null if absent
  * @param owner the endpoint of the owner of the key; null if absent
- * @param epoch the epoch of the topology that says so; null if absent
- * @param retryAfterS after how many seconds to try again; null if absent
- * @param lagMs the least lag that a replica could prove in milliseconds; null if absent
- * @param revision which revision of the catalogue has the schema in force; null if absent
- * @param violations everything that is wrong with the document; null if absent
+ * @param epoch the epoch of the topology that names this owner; null if absent
+ * @param retryAfterS the number of seconds to wait before retrying; null if absent
+ * @param lagMs the lowest lag that a replica could confirm, in milliseconds; null if absent
+ * @param revision the catalog revision of the active schema; null if absent
+ * @param violations all schema violations of the document; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -55,20 +55,20 @@ public record ItemError(
    * @param code the stable code
    * @param status the HTTP status this failure has on its own
    * @param title the short name of the code
-   * @param detail what happened this time
-   * @param retryable whether the item may be sent again as it is
+   * @param detail the details of this occurrence
+   * @param retryable whether the item may be retried unchanged
    * @param version with precondition_failed, the current version; null if there is no entity; null
    *     if absent
    * @param pointer where in the document, as a JSON pointer (RFC 6901); null if absent
    * @param position where in the URN or in the JSON text; null if absent
-   * @param limit the limit that was passed; null if absent
+   * @param limit the limit that was exceeded; null if absent
    * @param expected what was expected; null if absent
    * @param owner the endpoint of the owner of the key; null if absent
-   * @param epoch the epoch of the topology that says so; null if absent
-   * @param retryAfterS after how many seconds to try again; null if absent
-   * @param lagMs the least lag that a replica could prove in milliseconds; null if absent
-   * @param revision which revision of the catalogue has the schema in force; null if absent
-   * @param violations everything that is wrong with the document; null if absent
+   * @param epoch the epoch of the topology that names this owner; null if absent
+   * @param retryAfterS the number of seconds to wait before retrying; null if absent
+   * @param lagMs the lowest lag that a replica could confirm, in milliseconds; null if absent
+   * @param revision the catalog revision of the active schema; null if absent
+   * @param violations all schema violations of the document; null if absent
    */
   public ItemError {
     Objects.requireNonNull(code, "code");
@@ -83,18 +83,18 @@ public record ItemError(
    * @param code the stable code
    * @param status the HTTP status this failure has on its own
    * @param title the short name of the code
-   * @param detail what happened this time
-   * @param retryable whether the item may be sent again as it is
+   * @param detail the details of this occurrence
+   * @param retryable whether the item may be retried unchanged
    * @param version with precondition_failed, the current version; null if there is no entity; null
    *     if absent
    * @param pointer where in the document, as a JSON pointer (RFC 6901); null if absent
    * @param position where in the URN or in the JSON text; null if absent
-   * @param limit the limit that was passed; null if absent
+   * @param limit the limit that was exceeded; null if absent
    * @param expected what was expected; null if absent
    * @param owner the endpoint of the owner of the key; null if absent
-   * @param epoch the epoch of the topology that says so; null if absent
-   * @param retryAfterS after how many seconds to try again; null if absent
-   * @param lagMs the least lag that a replica could prove in milliseconds; null if absent
+   * @param epoch the epoch of the topology that names this owner; null if absent
+   * @param retryAfterS the number of seconds to wait before retrying; null if absent
+   * @param lagMs the lowest lag that a replica could confirm, in milliseconds; null if absent
    */
   public ItemError(
       String code,

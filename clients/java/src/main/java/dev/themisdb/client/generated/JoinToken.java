@@ -15,8 +15,8 @@ import java.util.Objects;
  *
  * @param tokenId its id
  * @param description what it is for; may be empty
- * @param createdAt when it was made (RFC 3339)
- * @param expiresAt when it ceases to be good (RFC 3339)
+ * @param createdAt when it was created (RFC 3339)
+ * @param expiresAt when it expires (RFC 3339)
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record JoinToken(
@@ -35,8 +35,8 @@ public record JoinToken(
    *
    * @param tokenId its id
    * @param description what it is for; may be empty
-   * @param createdAt when it was made (RFC 3339)
-   * @param expiresAt when it ceases to be good (RFC 3339)
+   * @param createdAt when it was created (RFC 3339)
+   * @param expiresAt when it expires (RFC 3339)
    */
   public JoinToken {
     Objects.requireNonNull(tokenId, "token_id");

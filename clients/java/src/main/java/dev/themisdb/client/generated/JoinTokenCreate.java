@@ -7,9 +7,9 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A join token to make.
+ * A join token to create.
  *
- * @param ttlS for how many seconds it is good. Without it, a day; null if absent
+ * @param ttlS its lifetime in seconds. Default: one day; null if absent
  * @param description what it is for; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)

@@ -16,8 +16,8 @@ import java.util.Objects;
  * @param tokenId its id
  * @param token the token itself. A secret; it is not shown again
  * @param description what it is for; may be empty
- * @param createdAt when it was made (RFC 3339)
- * @param expiresAt when it ceases to be good (RFC 3339)
+ * @param createdAt when it was created (RFC 3339)
+ * @param expiresAt when it expires (RFC 3339)
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record JoinTokenCreated(
@@ -38,8 +38,8 @@ public record JoinTokenCreated(
    * @param tokenId its id
    * @param token the token itself. A secret; it is not shown again
    * @param description what it is for; may be empty
-   * @param createdAt when it was made (RFC 3339)
-   * @param expiresAt when it ceases to be good (RFC 3339)
+   * @param createdAt when it was created (RFC 3339)
+   * @param expiresAt when it expires (RFC 3339)
    */
   public JoinTokenCreated {
     Objects.requireNonNull(tokenId, "token_id");

@@ -7,16 +7,16 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
 /**
- * The join tokens that are good.
+ * The valid join tokens.
  *
- * @param items the tokens, in the order in which they were made
+ * @param items the tokens, in creation order
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record JoinTokenList(@JsonProperty(value = "items", required = true) List<JoinToken> items) {
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param items the tokens, in the order in which they were made
+   * @param items the tokens, in creation order
    */
   public JoinTokenList {
     items = List.copyOf(items);

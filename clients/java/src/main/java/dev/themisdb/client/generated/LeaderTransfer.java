@@ -6,9 +6,9 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a leader is to go.
+ * The target of a leadership transfer.
  *
- * @param target the node that is to lead. Without it, the voter that is furthest; null if absent
+ * @param target the new leader. Default: the most current voter; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record LeaderTransfer(@Nullable String target) {}

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Objects;
 
 /**
- * Who leads now.
+ * The result of a leadership transfer.
  *
  * @param shardId the shard
  * @param leader the node that leads it

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param urn its URN
  * @param version its version
  * @param name its name, if it has one; null if absent
- * @param doc its document, unless the listing was asked for versions only; null if absent
- * @param cut in a preview: the names of members that are not whole, with their sizes in bytes. Only
- *     texts are shortened, others are missing; null if absent
+ * @param doc its document, unless only versions were requested; null if absent
+ * @param cut in a preview: the names of incomplete members, with their sizes in bytes. Strings are
+ *     truncated, and other values omitted; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -33,9 +33,9 @@ public record ListedEntity(
    * @param urn its URN
    * @param version its version
    * @param name its name, if it has one; null if absent
-   * @param doc its document, unless the listing was asked for versions only; null if absent
-   * @param cut in a preview: the names of members that are not whole, with their sizes in bytes.
-   *     Only texts are shortened, others are missing; null if absent
+   * @param doc its document, unless only versions were requested; null if absent
+   * @param cut in a preview: the names of incomplete members, with their sizes in bytes. Strings
+   *     are truncated, and other values omitted; null if absent
    */
   public ListedEntity {
     Objects.requireNonNull(urn, "urn");
@@ -46,7 +46,7 @@ public record ListedEntity(
    *
    * @param urn its URN
    * @param version its version
-   * @param doc its document, unless the listing was asked for versions only; null if absent
+   * @param doc its document, unless only versions were requested; null if absent
    */
   public ListedEntity(String urn, long version, @Nullable ObjectNode doc) {
     this(urn, version, null, doc, null);

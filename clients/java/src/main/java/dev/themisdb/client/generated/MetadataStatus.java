@@ -10,14 +10,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where topology and catalogue are kept, and whether they can be changed.
+ * Where topology and catalog are stored, and whether they are writable.
  *
  * @param store embedded: in a Raft group of the cluster; etcd: in an etcd cluster
  * @param available whether it can be changed now
  * @param why why it cannot be changed; missing while it can; null if absent
  * @param leader embedded: the node that leads its group, null while there is none. etcd: null; may
  *     be null
- * @param members the members of its group as the topology wants them; empty with etcd
+ * @param members the desired members of its group; empty with etcd
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -35,7 +35,7 @@ public record MetadataStatus(
    * @param why why it cannot be changed; missing while it can; null if absent
    * @param leader embedded: the node that leads its group, null while there is none. etcd: null;
    *     may be null
-   * @param members the members of its group as the topology wants them; empty with etcd
+   * @param members the desired members of its group; empty with etcd
    */
   public MetadataStatus {
     Objects.requireNonNull(store, "store");

@@ -5,7 +5,7 @@ package dev.themisdb.client.generated;
 import java.util.Objects;
 
 /**
- * What to change of a namespace.
+ * Changes to a namespace.
  *
  * @param options the options to change
  */

@@ -7,10 +7,10 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options to set; those not named stay as they are, or as by default in a new namespace.
+ * The options to set; omitted ones are unchanged, or have their defaults in a new namespace.
  *
- * @param autoCreateCollections whether the first write into an unknown collection creates it. At
- *     first as the server is configured; null if absent
+ * @param autoCreateCollections whether the first write into an unknown collection creates it.
+ *     Initially the server's setting; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NamespaceOptionsChange(

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param endpoint where clients reach it: scheme, host and port
  * @param datacenter the datacenter it is in
  * @param rack the rack it is in
- * @param state what it is doing. leaving: its replicas move to other nodes
+ * @param state its lifecycle state. leaving: its replicas are moving to other nodes
  * @param version the version of its server
- * @param health healthy; degraded: it serves, but something is wrong with it; down: nothing has
- *     been heard of it for longer than its lease; null if absent
+ * @param health healthy; degraded: serving, with a problem; down: silent for longer than its lease;
+ *     null if absent
  * @param kind data: it holds replicas that vote; read_replica: it holds copies for bounded and
  *     eventual reads, and never leads; null if absent
  */
@@ -40,10 +40,10 @@ public record Node(
    * @param endpoint where clients reach it: scheme, host and port
    * @param datacenter the datacenter it is in
    * @param rack the rack it is in
-   * @param state what it is doing. leaving: its replicas move to other nodes
+   * @param state its lifecycle state. leaving: its replicas are moving to other nodes
    * @param version the version of its server
-   * @param health healthy; degraded: it serves, but something is wrong with it; down: nothing has
-   *     been heard of it for longer than its lease; null if absent
+   * @param health healthy; degraded: serving, with a problem; down: silent for longer than its
+   *     lease; null if absent
    * @param kind data: it holds replicas that vote; read_replica: it holds copies for bounded and
    *     eventual reads, and never leads; null if absent
    */

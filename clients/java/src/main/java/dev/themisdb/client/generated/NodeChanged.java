@@ -11,7 +11,7 @@ import java.util.Objects;
  *
  * @param nodeId its id
  * @param state its state now
- * @param epoch the epoch of the topology that says so
+ * @param epoch the epoch of the topology that names this owner
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record NodeChanged(
@@ -23,7 +23,7 @@ public record NodeChanged(
    *
    * @param nodeId its id
    * @param state its state now
-   * @param epoch the epoch of the topology that says so
+   * @param epoch the epoch of the topology that names this owner
    */
   public NodeChanged {
     Objects.requireNonNull(nodeId, "node_id");

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
 /**
- * What a node says of itself.
+ * A node's own report.
  *
  * @param uptimeS how long it has been running
  * @param groups its replicas, in the order of shard ids

@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * What a node has done.
+ * A node's metrics history.
  *
  * @param nodeId the node
- * @param timestamps when the time of each row ended, in milliseconds since 1970
- * @param figures for each figure an array with its value in each row, null where it is not known:
- *     {@code requests_per_s}, {@code errors_per_s}, {@code p50_ms}, {@code p95_ms}, {@code p99_ms},
- *     {@code fsync_p99_ms}, {@code writes_waiting}, {@code queries}, {@code connections}, {@code
+ * @param timestamps the end of each row's interval, in Unix milliseconds
+ * @param figures for each metric, an array with one value per row, and null if unknown: {@code
+ *     requests_per_s}, {@code errors_per_s}, {@code p50_ms}, {@code p95_ms}, {@code p99_ms}, {@code
+ *     fsync_p99_ms}, {@code writes_waiting}, {@code queries}, {@code connections}, {@code
  *     cpu_cores}, {@code rss_bytes}, {@code disk_free_bytes}, {@code event_loop_lag_p99_ms}, and
- *     {@code lag_entries}: the most entries by which a reachable follower of a shard that the node
- *     leads is behind (null if there is no such follower)
+ *     {@code lag_entries}: the largest lag of a reachable follower of a shard that the node leads
+ *     (null if there is no such follower)
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record NodeHistory(
@@ -29,13 +29,13 @@ public record NodeHistory(
    * Checks what must be there, and copies the lists.
    *
    * @param nodeId the node
-   * @param timestamps when the time of each row ended, in milliseconds since 1970
-   * @param figures for each figure an array with its value in each row, null where it is not known:
-   *     {@code requests_per_s}, {@code errors_per_s}, {@code p50_ms}, {@code p95_ms}, {@code
-   *     p99_ms}, {@code fsync_p99_ms}, {@code writes_waiting}, {@code queries}, {@code
-   *     connections}, {@code cpu_cores}, {@code rss_bytes}, {@code disk_free_bytes}, {@code
-   *     event_loop_lag_p99_ms}, and {@code lag_entries}: the most entries by which a reachable
-   *     follower of a shard that the node leads is behind (null if there is no such follower)
+   * @param timestamps the end of each row's interval, in Unix milliseconds
+   * @param figures for each metric, an array with one value per row, and null if unknown: {@code
+   *     requests_per_s}, {@code errors_per_s}, {@code p50_ms}, {@code p95_ms}, {@code p99_ms},
+   *     {@code fsync_p99_ms}, {@code writes_waiting}, {@code queries}, {@code connections}, {@code
+   *     cpu_cores}, {@code rss_bytes}, {@code disk_free_bytes}, {@code event_loop_lag_p99_ms}, and
+   *     {@code lag_entries}: the largest lag of a reachable follower of a shard that the node leads
+   *     (null if there is no such follower)
    */
   public NodeHistory {
     Objects.requireNonNull(nodeId, "node_id");

@@ -22,7 +22,7 @@ public enum Operation {
       Routing.URN,
       true),
 
-  /** Ask whether an entity exists, and in which version. */
+  /** Check whether an entity exists, and get its version. */
   HEAD_ENTITY(
       "headEntity",
       "HEAD",
@@ -274,7 +274,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Create an index, by which queries find documents without reading all of them. */
+  /** Create a secondary index. */
   CREATE_INDEX(
       "createIndex",
       "POST",
@@ -316,7 +316,7 @@ public enum Operation {
       Routing.LEADER,
       false),
 
-  /** Compare an index with the documents. */
+  /** Verify an index against the documents. */
   VERIFY_INDEX(
       "verifyIndex",
       "POST",
@@ -330,7 +330,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Look into some documents for the fields that they have. */
+  /** Sample documents to discover their fields. */
   SAMPLE_FIELDS(
       "sampleFields",
       "GET",
@@ -358,7 +358,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Say what the documents of a collection have to be like. */
+  /** Set the schema of a collection. */
   SET_SCHEMA(
       "setSchema",
       "PUT",
@@ -372,7 +372,7 @@ public enum Operation {
       Routing.LEADER,
       false),
 
-  /** Let the documents of a collection be as they like. */
+  /** Drop the schema of a collection. */
   DROP_SCHEMA(
       "dropSchema",
       "DELETE",
@@ -442,7 +442,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Ask by its key whether an entity exists. */
+  /** Check by key whether an entity exists. */
   HEAD_BY_KEY(
       "headByKey",
       "HEAD",
@@ -540,7 +540,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Save a query for later, or change one. */
+  /** Create or replace a saved query. */
   SAVE_QUERY(
       "saveQuery",
       "PUT",
@@ -596,7 +596,7 @@ public enum Operation {
       Routing.LEADER,
       false),
 
-  /** Find what can be reached from an entity. */
+  /** Find the entities reachable from an entity. */
   GRAPH_TRAVERSE(
       "graphTraverse",
       "POST",
@@ -624,7 +624,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Find the entities whose vectors are nearest to one. */
+  /** Find the nearest neighbors of a vector. */
   VECTOR_SEARCH(
       "vectorSearch",
       "POST",
@@ -652,7 +652,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Keep what points come to by windows of time, in another collection. */
+  /** Downsample points into another collection. */
   DOWNSAMPLE_POINTS(
       "downsamplePoints",
       "POST",
@@ -666,7 +666,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Read points of time series, or what they come to by windows of time. */
+  /** Read raw or aggregated time-series points. */
   QUERY_POINTS(
       "queryPoints",
       "POST",
@@ -708,7 +708,7 @@ public enum Operation {
       Routing.ANY,
       false),
 
-  /** Tell a client of InfluxDB that the node is there. */
+  /** Respond to an InfluxDB client's ping. */
   PING_INFLUXDB(
       "pingInfluxdb",
       "GET",
@@ -722,7 +722,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Answer the health check of a client of InfluxDB. */
+  /** Respond to an InfluxDB client's health check. */
   GET_INFLUXDB_HEALTH(
       "getInfluxdbHealth",
       "GET",
@@ -736,7 +736,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Answer InfluxQL's SHOW DATABASES. */
+  /** Run InfluxQL's SHOW DATABASES. */
   SHOW_INFLUXDB_DATABASES(
       "showInfluxdbDatabases",
       "GET",
@@ -764,7 +764,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Take what Prometheus writes to remote storage. */
+  /** Accept a Prometheus remote write. */
   PROMETHEUS_WRITE(
       "prometheusWrite",
       "POST",
@@ -778,7 +778,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Answer what Prometheus reads from remote storage. */
+  /** Serve a Prometheus remote read. */
   PROMETHEUS_READ(
       "prometheusRead",
       "POST",
@@ -792,7 +792,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Ask, or change data, in AQL. */
+  /** Run an AQL query. */
   QUERY_AQL(
       "queryAql",
       "POST",
@@ -834,7 +834,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Ask how a query would be carried out. */
+  /** Explain a query. */
   QUERY_EXPLAIN(
       "queryExplain",
       "POST",
@@ -848,7 +848,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** List the queries that run now. */
+  /** List the running queries. */
   QUERY_RUNNING(
       "queryRunning",
       "GET",
@@ -876,7 +876,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** List the slowest queries of late. */
+  /** List recent slow queries. */
   QUERY_SLOW(
       "querySlow",
       "GET",
@@ -890,7 +890,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Ask for the words of the language. */
+  /** Describe the query language. */
   QUERY_LANGUAGE(
       "queryLanguage",
       "GET",
@@ -904,7 +904,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Get an address at which the rows of a query are a file. */
+  /** Create a download URL for a query's rows. */
   CREATE_EXPORT(
       "createExport",
       "POST",
@@ -918,7 +918,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Get an address at which all of a collection is a file. */
+  /** Create a download URL for a whole collection. */
   EXPORT_COLLECTION(
       "exportCollection",
       "POST",
@@ -946,7 +946,7 @@ public enum Operation {
       Routing.ANY,
       false),
 
-  /** Announce a file that is to be imported. */
+  /** Create a file import. */
   CREATE_IMPORT(
       "createImport",
       "POST",
@@ -960,7 +960,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Tell how far an import is. */
+  /** Get the status of an import. */
   GET_IMPORT(
       "getImport",
       "GET",
@@ -988,7 +988,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Send a part of the file of an import. */
+  /** Upload a part of an import's file. */
   SEND_IMPORT_PART(
       "sendImportPart",
       "POST",
@@ -1002,7 +1002,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Begin to find out what the file of an import becomes. */
+  /** Start previewing an import. */
   PREVIEW_IMPORT(
       "previewImport",
       "POST",
@@ -1016,7 +1016,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Begin to store the rows of the file of an import. */
+  /** Start loading the rows of an import. */
   START_IMPORT(
       "startImport",
       "POST",
@@ -1030,7 +1030,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Stop what an import does. */
+  /** Cancel an import's work in progress. */
   CANCEL_IMPORT(
       "cancelImport",
       "POST",
@@ -1044,7 +1044,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** List the rows that an import has not stored. */
+  /** List the rejected rows of an import. */
   LIST_IMPORT_REJECTS(
       "listImportRejects",
       "GET",
@@ -1072,7 +1072,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Ask what the server is and can do. */
+  /** Get the server's version and features. */
   GET_VERSION(
       "getVersion",
       "GET",
@@ -1086,7 +1086,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Ask whether the process is alive. */
+  /** Check whether the process is alive. */
   GET_LIVE(
       "getLive",
       "GET",
@@ -1100,7 +1100,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Ask whether the node takes requests. */
+  /** Check whether the node accepts requests. */
   GET_READY(
       "getReady",
       "GET",
@@ -1142,7 +1142,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Read the shards as an operator sees them. */
+  /** List the shards for administration. */
   ADMIN_TOPOLOGY(
       "adminTopology",
       "GET",
@@ -1156,7 +1156,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Read the figures of this node for a dashboard. */
+  /** Get a node's metrics for a dashboard. */
   ADMIN_METRICS(
       "adminMetrics",
       "GET",
@@ -1170,7 +1170,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Read what all nodes have done in the last minutes, hours or days. */
+  /** Get the metrics history of all nodes. */
   ADMIN_HISTORY(
       "adminHistory",
       "GET",
@@ -1184,7 +1184,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Read how the cluster is. */
+  /** Get the cluster status. */
   ADMIN_STATUS(
       "adminStatus",
       "GET",
@@ -1240,7 +1240,7 @@ public enum Operation {
       Routing.LEADER,
       true),
 
-  /** Move everything off a node. */
+  /** Drain a node. */
   ADMIN_DRAIN_NODE(
       "adminDrainNode",
       "POST",
@@ -1254,7 +1254,7 @@ public enum Operation {
       Routing.LEADER,
       true),
 
-  /** Let a node that is leaving stay. */
+  /** Cancel the draining of a node. */
   ADMIN_UNDRAIN_NODE(
       "adminUndrainNode",
       "POST",
@@ -1296,7 +1296,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Move the leader of a shard. */
+  /** Transfer the leadership of a shard. */
   ADMIN_TRANSFER_LEADER(
       "adminTransferLeader",
       "POST",
@@ -1324,7 +1324,7 @@ public enum Operation {
       Routing.LEADER,
       true),
 
-  /** Set how many replicas each shard shall have. */
+  /** Set the replication factor. */
   ADMIN_SET_REPLICAS(
       "adminSetReplicas",
       "PUT",
@@ -1352,7 +1352,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Make a join token. */
+  /** Create a join token. */
   ADMIN_CREATE_JOIN_TOKEN(
       "adminCreateJoinToken",
       "POST",

@@ -7,11 +7,11 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Objects;
 
 /**
- * Figures of one operation.
+ * Metrics of one operation.
  *
  * @param operation the operationId
- * @param requests requests answered
- * @param errors answers with a status of 500 or more
+ * @param requests requests served
+ * @param errors responses with a status of 500 or more
  * @param p50Ms the median latency in milliseconds
  * @param p95Ms the 95th percentile in milliseconds
  * @param p99Ms the 99th percentile in milliseconds
@@ -28,8 +28,8 @@ public record OperationFigures(
    * Checks what must be there, and copies the lists.
    *
    * @param operation the operationId
-   * @param requests requests answered
-   * @param errors answers with a status of 500 or more
+   * @param requests requests served
+   * @param errors responses with a status of 500 or more
    * @param p50Ms the median latency in milliseconds
    * @param p95Ms the 95th percentile in milliseconds
    * @param p99Ms the 99th percentile in milliseconds

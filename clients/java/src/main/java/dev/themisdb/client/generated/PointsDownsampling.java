@@ -9,22 +9,21 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which points, which windows, and where they go.
+ * The source, the windows and the target.
  *
  * @param collection a collection of model timeseries
- * @param into another one, in the same namespace
- * @param every how long windows are: {@code 5m}, {@code 1h}, {@code 1d}
- * @param aggregates what is kept of each field in each window: {@code avg}, {@code min}, {@code
+ * @param into the target collection, a different one in the same namespace
+ * @param every the window length: {@code 5m}, {@code 1h}, {@code 1d}
+ * @param aggregates the aggregates to store per field and window: {@code avg}, {@code min}, {@code
  *     max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
  *     percentile like {@code p99}. {@code usage} becomes {@code usage_avg}
- * @param from a time in the first window: milliseconds, a text as ISO 8601 has it, or one like
- *     {@code -1h}. Without it, from the first point on; null if absent
- * @param to a time in the window behind the last, likewise. Without it, up to the last point; null
- *     if absent
- * @param by the tags by which series are taken together. Without it, each stays alone; null if
- *     absent
- * @param zone the time zone by whose clock windows begin. Without it, UTC; null if absent
- * @param namespace where the collections are. Without it, {@code default}; null if absent
+ * @param from a time in the first window: milliseconds, an ISO 8601 string, or a relative time such
+ *     as {@code -1h}. Default: the first point; null if absent
+ * @param to a time in the window after the last, in the same forms. By default all later points are
+ *     included; null if absent
+ * @param by the tags to group series by. Default: no grouping; null if absent
+ * @param zone the time zone that windows align to. Default: UTC; null if absent
+ * @param namespace the namespace of the collections. Default: {@code default}; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record PointsDownsampling(
@@ -41,19 +40,18 @@ public record PointsDownsampling(
    * Checks what must be there, and copies the lists.
    *
    * @param collection a collection of model timeseries
-   * @param into another one, in the same namespace
-   * @param every how long windows are: {@code 5m}, {@code 1h}, {@code 1d}
-   * @param aggregates what is kept of each field in each window: {@code avg}, {@code min}, {@code
-   *     max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
+   * @param into the target collection, a different one in the same namespace
+   * @param every the window length: {@code 5m}, {@code 1h}, {@code 1d}
+   * @param aggregates the aggregates to store per field and window: {@code avg}, {@code min},
+   *     {@code max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
    *     percentile like {@code p99}. {@code usage} becomes {@code usage_avg}
-   * @param from a time in the first window: milliseconds, a text as ISO 8601 has it, or one like
-   *     {@code -1h}. Without it, from the first point on; null if absent
-   * @param to a time in the window behind the last, likewise. Without it, up to the last point;
-   *     null if absent
-   * @param by the tags by which series are taken together. Without it, each stays alone; null if
-   *     absent
-   * @param zone the time zone by whose clock windows begin. Without it, UTC; null if absent
-   * @param namespace where the collections are. Without it, {@code default}; null if absent
+   * @param from a time in the first window: milliseconds, an ISO 8601 string, or a relative time
+   *     such as {@code -1h}. Default: the first point; null if absent
+   * @param to a time in the window after the last, in the same forms. By default all later points
+   *     are included; null if absent
+   * @param by the tags to group series by. Default: no grouping; null if absent
+   * @param zone the time zone that windows align to. Default: UTC; null if absent
+   * @param namespace the namespace of the collections. Default: {@code default}; null if absent
    */
   public PointsDownsampling {
     Objects.requireNonNull(collection, "collection");

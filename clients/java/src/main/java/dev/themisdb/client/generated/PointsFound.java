@@ -7,7 +7,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
 /**
- * What was found.
+ * The verification result.
  *
  * @param series the series that have points, each once
  */

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param collection a collection of model timeseries
  * @param series the series with their points
- * @param unit what a number stands for that is a time. Without it, ms; null if absent
- * @param namespace where the collection is. Without it, {@code default}; null if absent
+ * @param unit the unit of numeric times. Default: ms; null if absent
+ * @param namespace the collection's namespace. Default: {@code default}; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record PointsToAppend(
@@ -26,8 +26,8 @@ public record PointsToAppend(
    *
    * @param collection a collection of model timeseries
    * @param series the series with their points
-   * @param unit what a number stands for that is a time. Without it, ms; null if absent
-   * @param namespace where the collection is. Without it, {@code default}; null if absent
+   * @param unit the unit of numeric times. Default: ms; null if absent
+   * @param namespace the collection's namespace. Default: {@code default}; null if absent
    */
   public PointsToAppend {
     Objects.requireNonNull(collection, "collection");

@@ -10,40 +10,38 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a request failed (RFC 9457). Members beyond {@code request_id} are there where they apply.
+ * Why a request failed (RFC 9457). Members after {@code request_id} are present where they apply.
  *
  * @param type https://themisdb.dev/errors/ followed by the code
  * @param title the short name of the code
  * @param status the HTTP status
- * @param detail what happened this time. For people; do not parse it
+ * @param detail human-readable details of this occurrence; do not parse them
  * @param instance the path of the request
- * @param code the stable code, one of docs/reference/errors.md. New ones may come
- * @param retryable whether the same request may be sent again as it is
+ * @param code the stable code, listed in docs/reference/errors.md. New codes may be added
+ * @param retryable whether the request may be retried unchanged
  * @param requestId the id under which the server logged the request
  * @param parameter the parameter or header that is wrong; null if absent
  * @param pointer where in the body, as a JSON pointer (RFC 6901); null if absent
  * @param position where in the URN (characters) or in the body (bytes), from 0; null if absent
- * @param limit the limit that was passed; {@code detail} says of what; null if absent
+ * @param limit the limit that was exceeded; {@code detail} names it; null if absent
  * @param version with precondition_failed, the current version; null if there is no entity; null if
  *     absent
- * @param owner with wrong_shard, the endpoint to ask; null while it is not known; null if absent
- * @param epoch with wrong_shard and stale_epoch, the epoch of the topology that says so; null if
+ * @param owner with wrong_shard, the endpoint to use; null if unknown; null if absent
+ * @param epoch with wrong_shard and stale_epoch, the epoch of the newer topology; null if absent
+ * @param retryAfterS the number of seconds to wait before retrying, as in Retry-After; null if
  *     absent
- * @param retryAfterS after how many seconds to try again, as in Retry-After; null if absent
  * @param allowed what would have been accepted instead; null if absent
  * @param expected what was expected there; null if absent
- * @param lagMs with lag_exceeded, the least lag that a replica could prove, in milliseconds;
+ * @param lagMs with lag_exceeded, the lowest lag that a replica could confirm, in milliseconds;
  *     missing if none could; null if absent
- * @param revision with schema_changed, which revision of the catalogue has the schema in force;
- *     null if absent
- * @param violations with schema_violation, everything that is wrong with the document; null if
- *     absent
- * @param key with schema_violation, if nothing is wrong but the key: the one that the document has
- *     by its primary key; null if absent
- * @param errorNum of a query, the number of the error in the public table of AQL; null if absent
- * @param line where in the text of a query, from 1; null if absent
- * @param column where in that line, in characters, from 1; null if absent
- * @param writesExecuted how many documents a query had written before it broke off; null if absent
+ * @param revision with schema_changed, the catalog revision of the active schema; null if absent
+ * @param violations with schema_violation, all violations of the document; null if absent
+ * @param key with schema_violation, if only the key is wrong: the key that the document's primary
+ *     key gives; null if absent
+ * @param errorNum for a query, the AQL error number; null if absent
+ * @param line the line in the query, from 1; null if absent
+ * @param column the column in that line, in characters, from 1; null if absent
+ * @param writesExecuted how many documents a query had written before it failed; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -80,36 +78,33 @@ public record Problem(
    * @param type https://themisdb.dev/errors/ followed by the code
    * @param title the short name of the code
    * @param status the HTTP status
-   * @param detail what happened this time. For people; do not parse it
+   * @param detail human-readable details of this occurrence; do not parse them
    * @param instance the path of the request
-   * @param code the stable code, one of docs/reference/errors.md. New ones may come
-   * @param retryable whether the same request may be sent again as it is
+   * @param code the stable code, listed in docs/reference/errors.md. New codes may be added
+   * @param retryable whether the request may be retried unchanged
    * @param requestId the id under which the server logged the request
    * @param parameter the parameter or header that is wrong; null if absent
    * @param pointer where in the body, as a JSON pointer (RFC 6901); null if absent
    * @param position where in the URN (characters) or in the body (bytes), from 0; null if absent
-   * @param limit the limit that was passed; {@code detail} says of what; null if absent
+   * @param limit the limit that was exceeded; {@code detail} names it; null if absent
    * @param version with precondition_failed, the current version; null if there is no entity; null
    *     if absent
-   * @param owner with wrong_shard, the endpoint to ask; null while it is not known; null if absent
-   * @param epoch with wrong_shard and stale_epoch, the epoch of the topology that says so; null if
+   * @param owner with wrong_shard, the endpoint to use; null if unknown; null if absent
+   * @param epoch with wrong_shard and stale_epoch, the epoch of the newer topology; null if absent
+   * @param retryAfterS the number of seconds to wait before retrying, as in Retry-After; null if
    *     absent
-   * @param retryAfterS after how many seconds to try again, as in Retry-After; null if absent
    * @param allowed what would have been accepted instead; null if absent
    * @param expected what was expected there; null if absent
-   * @param lagMs with lag_exceeded, the least lag that a replica could prove, in milliseconds;
+   * @param lagMs with lag_exceeded, the lowest lag that a replica could confirm, in milliseconds;
    *     missing if none could; null if absent
-   * @param revision with schema_changed, which revision of the catalogue has the schema in force;
-   *     null if absent
-   * @param violations with schema_violation, everything that is wrong with the document; null if
-   *     absent
-   * @param key with schema_violation, if nothing is wrong but the key: the one that the document
-   *     has by its primary key; null if absent
-   * @param errorNum of a query, the number of the error in the public table of AQL; null if absent
-   * @param line where in the text of a query, from 1; null if absent
-   * @param column where in that line, in characters, from 1; null if absent
-   * @param writesExecuted how many documents a query had written before it broke off; null if
-   *     absent
+   * @param revision with schema_changed, the catalog revision of the active schema; null if absent
+   * @param violations with schema_violation, all violations of the document; null if absent
+   * @param key with schema_violation, if only the key is wrong: the key that the document's primary
+   *     key gives; null if absent
+   * @param errorNum for a query, the AQL error number; null if absent
+   * @param line the line in the query, from 1; null if absent
+   * @param column the column in that line, in characters, from 1; null if absent
+   * @param writesExecuted how many documents a query had written before it failed; null if absent
    */
   public Problem {
     Objects.requireNonNull(type, "type");
@@ -128,24 +123,24 @@ public record Problem(
    * @param type https://themisdb.dev/errors/ followed by the code
    * @param title the short name of the code
    * @param status the HTTP status
-   * @param detail what happened this time. For people; do not parse it
+   * @param detail human-readable details of this occurrence; do not parse them
    * @param instance the path of the request
-   * @param code the stable code, one of docs/reference/errors.md. New ones may come
-   * @param retryable whether the same request may be sent again as it is
+   * @param code the stable code, listed in docs/reference/errors.md. New codes may be added
+   * @param retryable whether the request may be retried unchanged
    * @param requestId the id under which the server logged the request
    * @param parameter the parameter or header that is wrong; null if absent
    * @param pointer where in the body, as a JSON pointer (RFC 6901); null if absent
    * @param position where in the URN (characters) or in the body (bytes), from 0; null if absent
-   * @param limit the limit that was passed; {@code detail} says of what; null if absent
+   * @param limit the limit that was exceeded; {@code detail} names it; null if absent
    * @param version with precondition_failed, the current version; null if there is no entity; null
    *     if absent
-   * @param owner with wrong_shard, the endpoint to ask; null while it is not known; null if absent
-   * @param epoch with wrong_shard and stale_epoch, the epoch of the topology that says so; null if
+   * @param owner with wrong_shard, the endpoint to use; null if unknown; null if absent
+   * @param epoch with wrong_shard and stale_epoch, the epoch of the newer topology; null if absent
+   * @param retryAfterS the number of seconds to wait before retrying, as in Retry-After; null if
    *     absent
-   * @param retryAfterS after how many seconds to try again, as in Retry-After; null if absent
    * @param allowed what would have been accepted instead; null if absent
    * @param expected what was expected there; null if absent
-   * @param lagMs with lag_exceeded, the least lag that a replica could prove, in milliseconds;
+   * @param lagMs with lag_exceeded, the lowest lag that a replica could confirm, in milliseconds;
    *     missing if none could; null if absent
    */
   public Problem(

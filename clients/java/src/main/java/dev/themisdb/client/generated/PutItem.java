@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param urn its URN
  * @param doc its document
- * @param name the name whose uuid the URN ends with; it stays with the entity; null if absent
+ * @param name the name that maps to the URN's uuid; it is stored with the entity; null if absent
  * @param ifMatch the version that the entity must have; 0 if it must not exist; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -27,7 +27,7 @@ public record PutItem(
    *
    * @param urn its URN
    * @param doc its document
-   * @param name the name whose uuid the URN ends with; it stays with the entity; null if absent
+   * @param name the name that maps to the URN's uuid; it is stored with the entity; null if absent
    * @param ifMatch the version that the entity must have; 0 if it must not exist; null if absent
    */
   public PutItem {

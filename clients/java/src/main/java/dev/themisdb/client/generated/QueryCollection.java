@@ -10,7 +10,7 @@ import java.util.Objects;
  * A collection that a query uses.
  *
  * @param name its name
- * @param access what it does with it
+ * @param access how the query accesses it
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record QueryCollection(
@@ -20,7 +20,7 @@ public record QueryCollection(
    * Checks what must be there, and copies the lists.
    *
    * @param name its name
-   * @param access what it does with it
+   * @param access how the query accesses it
    */
   public QueryCollection {
     Objects.requireNonNull(name, "name");

@@ -10,11 +10,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is said of a query so far.
+ * A query's warnings, statistics and profile so far.
  *
- * @param warnings the warnings, in the order in which they came
- * @param stats what it took
- * @param plan the plan, with what each step did, if that was asked; null if absent
+ * @param warnings the warnings, in order of occurrence
+ * @param stats its execution statistics
+ * @param plan the plan with per-step measurements, if profiling was requested; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -25,9 +25,9 @@ public record QueryExtra(
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param warnings the warnings, in the order in which they came
-   * @param stats what it took
-   * @param plan the plan, with what each step did, if that was asked; null if absent
+   * @param warnings the warnings, in order of occurrence
+   * @param stats its execution statistics
+   * @param plan the plan with per-step measurements, if profiling was requested; null if absent
    */
   public QueryExtra {
     warnings = List.copyOf(warnings);

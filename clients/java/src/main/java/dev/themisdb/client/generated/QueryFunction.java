@@ -12,7 +12,7 @@ import java.util.Objects;
  *
  * @param name its name
  * @param aliases its other names
- * @param family what it is listed under
+ * @param family its category
  * @param parameters its parameters; {@code name?} may be left out, {@code name...} stands for any
  *     number
  * @param summary what it does
@@ -31,7 +31,7 @@ public record QueryFunction(
    *
    * @param name its name
    * @param aliases its other names
-   * @param family what it is listed under
+   * @param family its category
    * @param parameters its parameters; {@code name?} may be left out, {@code name...} stands for any
    *     number
    * @param summary what it does

@@ -11,7 +11,7 @@ import java.time.Instant;
 import java.util.Objects;
 
 /**
- * A query that runs, or ran.
+ * A running or finished query.
  *
  * @param queryId its id
  * @param nodeId the node that runs it
@@ -19,8 +19,8 @@ import java.util.Objects;
  * @param query its text, cut after 4,096 characters. Values of parameters are never shown
  * @param startedAt when it began (RFC 3339)
  * @param runningS how many seconds ago that was, or how long it took
- * @param state what it does: an idle one waits for somebody to fetch rows
- * @param rows how many rows it has answered
+ * @param state its state; an idle query waits for its rows to be fetched
+ * @param rows how many rows it has returned
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record QueryInfo(
@@ -44,8 +44,8 @@ public record QueryInfo(
    * @param query its text, cut after 4,096 characters. Values of parameters are never shown
    * @param startedAt when it began (RFC 3339)
    * @param runningS how many seconds ago that was, or how long it took
-   * @param state what it does: an idle one waits for somebody to fetch rows
-   * @param rows how many rows it has answered
+   * @param state its state; an idle query waits for its rows to be fetched
+   * @param rows how many rows it has returned
    */
   public QueryInfo {
     Objects.requireNonNull(queryId, "query_id");

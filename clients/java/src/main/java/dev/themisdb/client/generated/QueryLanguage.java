@@ -7,10 +7,10 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
 /**
- * The words of AQL.
+ * The keywords, operations and functions of AQL.
  *
  * @param keywords the reserved words, in upper case
- * @param operations the operations, in the order in which one learns them
+ * @param operations the operations, in tutorial order
  * @param functions the functions, by name
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -22,7 +22,7 @@ public record QueryLanguage(
    * Checks what must be there, and copies the lists.
    *
    * @param keywords the reserved words, in upper case
-   * @param operations the operations, in the order in which one learns them
+   * @param operations the operations, in tutorial order
    * @param functions the functions, by name
    */
   public QueryLanguage {

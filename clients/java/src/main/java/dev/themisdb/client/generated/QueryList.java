@@ -10,7 +10,7 @@ import java.util.List;
  * Queries of several nodes.
  *
  * @param items the queries
- * @param missing the nodes that did not answer
+ * @param missing the nodes that did not respond
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record QueryList(
@@ -20,7 +20,7 @@ public record QueryList(
    * Checks what must be there, and copies the lists.
    *
    * @param items the queries
-   * @param missing the nodes that did not answer
+   * @param missing the nodes that did not respond
    */
   public QueryList {
     items = List.copyOf(items);

@@ -7,11 +7,11 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which rows of a query are wanted next.
+ * A request for the next rows of a query.
  *
- * @param after how many rows the caller has. The last answer is repeated if that is where it began.
- *     Without it, the next rows; null if absent
- * @param batchSize how many rows an answer has at most. Without it, as before; null if absent
+ * @param after how many rows the caller has received. If the last response started there, it is
+ *     repeated. By default the next rows are returned; null if absent
+ * @param batchSize the maximum number of rows per response. Default: unchanged; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record QueryNext(

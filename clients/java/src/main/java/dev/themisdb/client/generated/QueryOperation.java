@@ -10,8 +10,8 @@ import java.util.Objects;
 /**
  * An operation.
  *
- * @param word what it begins with
- * @param syntax how it is written; there may be several ways
+ * @param word its leading keyword
+ * @param syntax its syntax, in one or more forms
  * @param summary what it does
  * @param examples what queries with it give
  */
@@ -24,8 +24,8 @@ public record QueryOperation(
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param word what it begins with
-   * @param syntax how it is written; there may be several ways
+   * @param word its leading keyword
+   * @param syntax its syntax, in one or more forms
    * @param summary what it does
    * @param examples what queries with it give
    */

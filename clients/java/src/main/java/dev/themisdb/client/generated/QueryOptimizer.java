@@ -7,18 +7,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which rules the optimiser follows. No rule ever changes a result.
+ * The optimizer settings. No rule ever changes a result.
  *
- * @param rules {@code -name} switches a rule off and {@code +name} on; {@code -all} and {@code
- *     +all} all of them. In the order given; null if absent
+ * @param rules {@code -name} disables a rule and {@code +name} enables it; {@code -all} and {@code
+ *     +all} apply to all. They take effect in order; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record QueryOptimizer(@Nullable List<String> rules) {
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param rules {@code -name} switches a rule off and {@code +name} on; {@code -all} and {@code
-   *     +all} all of them. In the order given; null if absent
+   * @param rules {@code -name} disables a rule and {@code +name} enables it; {@code -all} and
+   *     {@code +all} apply to all. They take effect in order; null if absent
    */
   public QueryOptimizer {
     rules = rules == null ? null : List.copyOf(rules);

@@ -7,27 +7,25 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to carry out a query; what is not named is as the server is configured.
+ * Query execution options; omitted ones follow the server's configuration.
  *
- * @param fullCount whether to say in {@code stats.full_count} how many rows there would be without
- *     the last LIMIT; null if absent
- * @param count whether to say in {@code count} how many rows there are in all, which computes them
- *     all first; null if absent
+ * @param fullCount whether to report in {@code stats.full_count} the number of rows without the
+ *     last LIMIT; null if absent
+ * @param count whether to report the total number of rows in {@code count}, which computes them all
+ *     first; null if absent
  * @param profile whether to measure each step; null if absent
- * @param stream whether rows are computed as they are fetched. Without it, they are; null if absent
- * @param maxRuntimeMs after how many milliseconds of work the query is ended; null if absent
- * @param memoryLimit how many bytes of memory it may take; null if absent
- * @param failOnWarning whether a warning ends the query as an error; null if absent
- * @param maxWarningCount how many warnings are answered at most. Without it, 10; null if absent
- * @param consistency how fresh what it reads must be, as for entities. Without it, strong; null if
- *     absent
+ * @param stream whether rows are computed as they are fetched. Default: true; null if absent
+ * @param maxRuntimeMs the limit on execution time in milliseconds; null if absent
+ * @param memoryLimit the memory limit in bytes; null if absent
+ * @param failOnWarning whether a warning fails the query; null if absent
+ * @param maxWarningCount the maximum number of warnings returned. Default: 10; null if absent
+ * @param consistency the read consistency level, as for entities. Default: strong; null if absent
  * @param maxLagMs with bounded consistency, how far behind a replica may be, in milliseconds.
- *     Without it, 5000; null if absent
- * @param cache whether what is in memory of earlier questions may be used: whole answers while
- *     nothing that they read has changed, and columns. Without it, it may; null if absent
- * @param idleTtlS after how many seconds a cursor that nobody asks ends. Without it, 60; null if
- *     absent
- * @param optimizer which rules the optimiser follows; null if absent
+ *     Default: 5000; null if absent
+ * @param cache whether the result cache and the column cache may be used. A cached result is used
+ *     only while its inputs are unchanged. Default: true; null if absent
+ * @param idleTtlS the cursor's idle timeout in seconds. Default: 60; null if absent
+ * @param optimizer the optimizer settings; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record QueryOptions(

@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * How a query is carried out.
+ * A query's execution plan.
  *
- * @param text the plan for people, a step a line
- * @param steps the steps in the order in which rows pass them; those of subqueries stand deeper,
- *     before the step that uses them
+ * @param text the human-readable plan, one step per line
+ * @param steps the steps in pipeline order; a subquery's steps are nested deeper, before the step
+ *     that uses them
  * @param rules the rules that changed the plan
- * @param collections what is read and written
- * @param warnings warnings that came while it was planned
+ * @param collections the collections read and written
+ * @param warnings warnings from planning
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record QueryPlan(
@@ -27,12 +27,12 @@ public record QueryPlan(
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param text the plan for people, a step a line
-   * @param steps the steps in the order in which rows pass them; those of subqueries stand deeper,
-   *     before the step that uses them
+   * @param text the human-readable plan, one step per line
+   * @param steps the steps in pipeline order; a subquery's steps are nested deeper, before the step
+   *     that uses them
    * @param rules the rules that changed the plan
-   * @param collections what is read and written
-   * @param warnings warnings that came while it was planned
+   * @param collections the collections read and written
+   * @param warnings warnings from planning
    */
   public QueryPlan {
     Objects.requireNonNull(text, "text");

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * A query.
  *
- * @param query the text in AQL
- * @param params the values of its parameters, {@code @name} under {@code name}; the name of a
- *     collection, {@code @@name}, under {@code @name}; null if absent
- * @param namespace where collections are looked for. Without it, {@code default}; null if absent
- * @param batchSize how many rows an answer has at most. Without it, 1000; null if absent
- * @param queryId an id for the query, so that it can be stopped before it answers. Without it, the
- *     server makes one; null if absent
- * @param options how to carry it out; null if absent
+ * @param query the AQL query
+ * @param params its bind parameters: the value of {@code @name} under {@code name}, and the
+ *     collection for {@code @@name} under {@code @name}; null if absent
+ * @param namespace the namespace of the collections. Default: {@code default}; null if absent
+ * @param batchSize the maximum number of rows per response. Default: 1000; null if absent
+ * @param queryId an id by which the query can be stopped before its first response. By default the
+ *     server generates one; null if absent
+ * @param options its execution options; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record QueryRequest(
@@ -31,14 +31,14 @@ public record QueryRequest(
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param query the text in AQL
-   * @param params the values of its parameters, {@code @name} under {@code name}; the name of a
-   *     collection, {@code @@name}, under {@code @name}; null if absent
-   * @param namespace where collections are looked for. Without it, {@code default}; null if absent
-   * @param batchSize how many rows an answer has at most. Without it, 1000; null if absent
-   * @param queryId an id for the query, so that it can be stopped before it answers. Without it,
-   *     the server makes one; null if absent
-   * @param options how to carry it out; null if absent
+   * @param query the AQL query
+   * @param params its bind parameters: the value of {@code @name} under {@code name}, and the
+   *     collection for {@code @@name} under {@code @name}; null if absent
+   * @param namespace the namespace of the collections. Default: {@code default}; null if absent
+   * @param batchSize the maximum number of rows per response. Default: 1000; null if absent
+   * @param queryId an id by which the query can be stopped before its first response. By default
+   *     the server generates one; null if absent
+   * @param options its execution options; null if absent
    */
   public QueryRequest {
     Objects.requireNonNull(query, "query");

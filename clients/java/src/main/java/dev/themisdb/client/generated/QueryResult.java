@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param queryId the id of the query
  * @param results the rows, each any JSON value
- * @param cursor where the next rows are fetched; missing with the last ones; null if absent
- * @param count how many rows there are in all, if that was asked; null if absent
- * @param extra what is to be said beside the rows
+ * @param cursor the cursor for the next rows; missing in the last response; null if absent
+ * @param count the total number of rows, if requested; null if absent
+ * @param extra warnings, statistics and the profile
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -32,9 +32,9 @@ public record QueryResult(
    *
    * @param queryId the id of the query
    * @param results the rows, each any JSON value
-   * @param cursor where the next rows are fetched; missing with the last ones; null if absent
-   * @param count how many rows there are in all, if that was asked; null if absent
-   * @param extra what is to be said beside the rows
+   * @param cursor the cursor for the next rows; missing in the last response; null if absent
+   * @param count the total number of rows, if requested; null if absent
+   * @param extra warnings, statistics and the profile
    */
   public QueryResult {
     Objects.requireNonNull(queryId, "query_id");

@@ -8,18 +8,17 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a query took.
+ * A query's execution statistics.
  *
  * @param writesExecuted how many documents it wrote
- * @param writesIgnored how many it could not write and was told to ignore
- * @param documentsScanned how many documents it read by going through collections
+ * @param writesIgnored how many writes it skipped, as its options allow
+ * @param documentsScanned how many documents it read in scans
  * @param documentsLookedUp how many documents it read by their keys
- * @param fullCount how many rows there would be without the last LIMIT, if that was asked and there
- *     is one; null if absent
- * @param executionTimeS how many seconds it has worked
- * @param memoryBytesMax how many bytes of memory it has taken at most beyond those of an idle
- *     worker
- * @param fromCache whether the rows were in memory; null if absent
+ * @param fullCount the number of rows without the last LIMIT, if requested and there is one; null
+ *     if absent
+ * @param executionTimeS its execution time in seconds
+ * @param memoryBytesMax its peak memory in bytes, beyond that of an idle worker
+ * @param fromCache whether the rows came from the result cache; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)

@@ -13,14 +13,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id its number, from 1
  * @param depth how deep it is nested
- * @param operation what it does, in the words of AQL
- * @param text what it works with, as AQL
- * @param note how it is done; may be empty
- * @param rowsEstimated how many rows it is expected to give, if that can be told; null if absent
- * @param rows how many rows it gave, if it was measured; null if absent
- * @param timeS how many seconds it took, those of the steps below it included, if it was measured;
- *     null if absent
- * @param fullScan true where it is planned to read a whole collection, by no key and no index; else
+ * @param operation its AQL operation
+ * @param text its arguments, as AQL
+ * @param note its execution strategy; may be empty
+ * @param rowsEstimated the estimated number of rows, if known; null if absent
+ * @param rows the actual number of rows, if profiled; null if absent
+ * @param timeS its time in seconds, including the steps below it, if profiled; null if absent
+ * @param fullScan true if the plan scans a whole collection, using no key or index; otherwise
  *     absent; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -40,15 +39,14 @@ public record QueryStep(
    *
    * @param id its number, from 1
    * @param depth how deep it is nested
-   * @param operation what it does, in the words of AQL
-   * @param text what it works with, as AQL
-   * @param note how it is done; may be empty
-   * @param rowsEstimated how many rows it is expected to give, if that can be told; null if absent
-   * @param rows how many rows it gave, if it was measured; null if absent
-   * @param timeS how many seconds it took, those of the steps below it included, if it was
-   *     measured; null if absent
-   * @param fullScan true where it is planned to read a whole collection, by no key and no index;
-   *     else absent; null if absent
+   * @param operation its AQL operation
+   * @param text its arguments, as AQL
+   * @param note its execution strategy; may be empty
+   * @param rowsEstimated the estimated number of rows, if known; null if absent
+   * @param rows the actual number of rows, if profiled; null if absent
+   * @param timeS its time in seconds, including the steps below it, if profiled; null if absent
+   * @param fullScan true if the plan scans a whole collection, using no key or index; otherwise
+   *     absent; null if absent
    */
   public QueryStep {
     Objects.requireNonNull(operation, "operation");
@@ -61,13 +59,12 @@ public record QueryStep(
    *
    * @param id its number, from 1
    * @param depth how deep it is nested
-   * @param operation what it does, in the words of AQL
-   * @param text what it works with, as AQL
-   * @param note how it is done; may be empty
-   * @param rowsEstimated how many rows it is expected to give, if that can be told; null if absent
-   * @param rows how many rows it gave, if it was measured; null if absent
-   * @param timeS how many seconds it took, those of the steps below it included, if it was
-   *     measured; null if absent
+   * @param operation its AQL operation
+   * @param text its arguments, as AQL
+   * @param note its execution strategy; may be empty
+   * @param rowsEstimated the estimated number of rows, if known; null if absent
+   * @param rows the actual number of rows, if profiled; null if absent
+   * @param timeS its time in seconds, including the steps below it, if profiled; null if absent
    */
   public QueryStep(
       int id,

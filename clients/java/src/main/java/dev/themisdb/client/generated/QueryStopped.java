@@ -7,10 +7,10 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Objects;
 
 /**
- * A query that does not run any more.
+ * The result of stopping a query.
  *
  * @param queryId its id
- * @param stopped whether it ran until now
+ * @param stopped whether it was still running
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record QueryStopped(
@@ -20,7 +20,7 @@ public record QueryStopped(
    * Checks what must be there, and copies the lists.
    *
    * @param queryId its id
-   * @param stopped whether it ran until now
+   * @param stopped whether it was still running
    */
   public QueryStopped {
     Objects.requireNonNull(queryId, "query_id");

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * A query to save.
  *
  * @param query its text
- * @param title what people call it. Without it, its name; null if absent
- * @param params the values that its parameters begin with; null if absent
- * @param view how its rows are shown. Without it, as a table; null if absent
+ * @param title its display title. Default: its name; null if absent
+ * @param params the initial values of its bind parameters; null if absent
+ * @param view its preferred view. Default: a table; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record QueryToSave(
@@ -22,9 +22,9 @@ public record QueryToSave(
    * Checks what must be there, and copies the lists.
    *
    * @param query its text
-   * @param title what people call it. Without it, its name; null if absent
-   * @param params the values that its parameters begin with; null if absent
-   * @param view how its rows are shown. Without it, as a table; null if absent
+   * @param title its display title. Default: its name; null if absent
+   * @param params the initial values of its bind parameters; null if absent
+   * @param view its preferred view. Default: a table; null if absent
    */
   public QueryToSave {
     Objects.requireNonNull(query, "query");

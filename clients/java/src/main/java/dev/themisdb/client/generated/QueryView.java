@@ -5,7 +5,7 @@ package dev.themisdb.client.generated;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
-/** How the rows of a query are best shown. */
+/** The preferred view of a query's rows. */
 public enum QueryView {
   /** {@code table}. */
   TABLE("table"),

@@ -7,10 +7,10 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Objects;
 
 /**
- * A value that could not be had; it is null in the rows.
+ * A warning about a value that could not be computed and is null in the rows.
  *
  * @param code its number, as in the public table of AQL
- * @param message what happened. For people
+ * @param message a human-readable message
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record QueryWarning(
@@ -20,7 +20,7 @@ public record QueryWarning(
    * Checks what must be there, and copies the lists.
    *
    * @param code its number, as in the public table of AQL
-   * @param message what happened. For people
+   * @param message a human-readable message
    */
   public QueryWarning {
     Objects.requireNonNull(message, "message");

@@ -5,7 +5,7 @@ package dev.themisdb.client.generated;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
-/** How fresh a read must be. */
+/** The read consistency level. */
 public enum ReadLevel {
   /** {@code strong}. */
   STRONG("strong"),

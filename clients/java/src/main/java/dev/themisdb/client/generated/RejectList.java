@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page of rows that are not stored.
+ * A page of rejected rows.
  *
  * @param items the rows, in the order of the file
  * @param cursor where the next page begins; missing on the last; null if absent

@@ -7,10 +7,10 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Objects;
 
 /**
- * A row that is not stored.
+ * A rejected row.
  *
- * @param row its number, as spreadsheets count
- * @param reason why. For people
+ * @param row its row number, as in a spreadsheet
+ * @param reason a human-readable reason
  * @param record what it holds, in JSON, cut to 1,000 characters
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -21,8 +21,8 @@ public record RejectedRow(
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param row its number, as spreadsheets count
-   * @param reason why. For people
+   * @param row its row number, as in a spreadsheet
+   * @param reason a human-readable reason
    * @param record what it holds, in JSON, cut to 1,000 characters
    */
   public RejectedRow {

@@ -7,13 +7,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which replica is to go where.
+ * A replica move.
  *
  * @param source the node that holds the replica now
- * @param target the node that is to hold it. Without it the cluster chooses; null if absent
- * @param force also where the shard has no leader, which could copy what {@code source} has; false
- *     without it. For a node that is destroyed: what only it has is lost when it is removed; null
- *     if absent
+ * @param target the target node. By default the cluster chooses; null if absent
+ * @param force proceed even if the shard has no leader to copy the data; false by default. Only for
+ *     a destroyed node: data that only it has is lost when it is removed; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ReplicaReplacement(String source, @Nullable String target, @Nullable Boolean force) {
@@ -21,10 +20,9 @@ public record ReplicaReplacement(String source, @Nullable String target, @Nullab
    * Checks what must be there, and copies the lists.
    *
    * @param source the node that holds the replica now
-   * @param target the node that is to hold it. Without it the cluster chooses; null if absent
-   * @param force also where the shard has no leader, which could copy what {@code source} has;
-   *     false without it. For a node that is destroyed: what only it has is lost when it is
-   *     removed; null if absent
+   * @param target the target node. By default the cluster chooses; null if absent
+   * @param force proceed even if the shard has no leader to copy the data; false by default. Only
+   *     for a destroyed node: data that only it has is lost when it is removed; null if absent
    */
   public ReplicaReplacement {
     Objects.requireNonNull(source, "source");

@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
  * A replica of a shard, as its leader and its own node see it.
  *
  * @param nodeId the node it is on
- * @param role what it is now: voter, learner, or none if it is not a member of the Raft group (any
- *     more). As the topology has it where the leader did not answer
- * @param wanted what the topology wants it to be; none: it is to go
- * @param state its state in Raft; absent: its node answered and has no such replica (yet);
- *     unreachable: its node did not answer
- * @param match the index up to which the leader knows its log to be the same; null if absent
+ * @param role its current role: voter, learner, or none if it is not a member of the Raft group.
+ *     Taken from the topology if the leader did not respond
+ * @param wanted its desired role; none: it is being removed
+ * @param state its Raft state; absent: its node responded and has no such replica (yet);
+ *     unreachable: its node did not respond
+ * @param match the highest log index known to match the leader's; null if absent
  * @param lagEntries how many entries of the leader's log it does not have yet; null if absent
- * @param applied the index of the last entry it has applied; missing if its node did not answer;
+ * @param applied the index of the last entry it has applied; missing if its node did not respond;
  *     null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -36,14 +36,14 @@ public record ReplicaStatus(
    * Checks what must be there, and copies the lists.
    *
    * @param nodeId the node it is on
-   * @param role what it is now: voter, learner, or none if it is not a member of the Raft group
-   *     (any more). As the topology has it where the leader did not answer
-   * @param wanted what the topology wants it to be; none: it is to go
-   * @param state its state in Raft; absent: its node answered and has no such replica (yet);
-   *     unreachable: its node did not answer
-   * @param match the index up to which the leader knows its log to be the same; null if absent
+   * @param role its current role: voter, learner, or none if it is not a member of the Raft group.
+   *     Taken from the topology if the leader did not respond
+   * @param wanted its desired role; none: it is being removed
+   * @param state its Raft state; absent: its node responded and has no such replica (yet);
+   *     unreachable: its node did not respond
+   * @param match the highest log index known to match the leader's; null if absent
    * @param lagEntries how many entries of the leader's log it does not have yet; null if absent
-   * @param applied the index of the last entry it has applied; missing if its node did not answer;
+   * @param applied the index of the last entry it has applied; missing if its node did not respond;
    *     null if absent
    */
   public ReplicaStatus {

@@ -6,10 +6,10 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 
 /**
- * How many replicas are wanted now.
+ * The new replication factor.
  *
- * @param replicas how many voting replicas each shard shall have
- * @param epoch the epoch of the topology that says so
+ * @param replicas the desired number of voters per shard
+ * @param epoch the epoch of the topology that names this owner
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record ReplicasSet(

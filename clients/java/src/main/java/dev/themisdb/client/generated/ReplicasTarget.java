@@ -3,8 +3,8 @@
 package dev.themisdb.client.generated;
 
 /**
- * How many replicas are wanted.
+ * The desired replication factor.
  *
- * @param replicas how many voting replicas each shard shall have
+ * @param replicas the desired number of voters per shard
  */
 public record ReplicasTarget(int replicas) {}

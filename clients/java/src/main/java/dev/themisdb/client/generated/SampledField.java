@@ -13,13 +13,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A field that some documents have.
  *
- * @param path where it is in them
- * @param documents how many of those looked into have it
+ * @param path its path
+ * @param documents how many sampled documents have it
  * @param types how many have it with each type: {@code null}, {@code boolean}, {@code number},
  *     {@code string}, {@code array}, {@code object}
- * @param names the names of the members that lead to it, from the top; absent where its path goes
- *     into an array. A name may have a dot in it, so two fields may have the same path; null if
- *     absent
+ * @param names the member names along its path; absent if the path enters an array. Names may
+ *     contain dots, so two fields may have the same path; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -31,13 +30,12 @@ public record SampledField(
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param path where it is in them
-   * @param documents how many of those looked into have it
+   * @param path its path
+   * @param documents how many sampled documents have it
    * @param types how many have it with each type: {@code null}, {@code boolean}, {@code number},
    *     {@code string}, {@code array}, {@code object}
-   * @param names the names of the members that lead to it, from the top; absent where its path goes
-   *     into an array. A name may have a dot in it, so two fields may have the same path; null if
-   *     absent
+   * @param names the member names along its path; absent if the path enters an array. Names may
+   *     contain dots, so two fields may have the same path; null if absent
    */
   public SampledField {
     Objects.requireNonNull(path, "path");

@@ -15,10 +15,10 @@ import java.util.Objects;
  * A saved query.
  *
  * @param name its name
- * @param title what people call it
+ * @param title its display title
  * @param query its text
- * @param params the values that its parameters begin with
- * @param view how its rows are shown
+ * @param params the initial values of its bind parameters
+ * @param view its preferred view
  * @param changedAt when it was saved last
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -36,10 +36,10 @@ public record SavedQuery(
    * Checks what must be there, and copies the lists.
    *
    * @param name its name
-   * @param title what people call it
+   * @param title its display title
    * @param query its text
-   * @param params the values that its parameters begin with
-   * @param view how its rows are shown
+   * @param params the initial values of its bind parameters
+   * @param view its preferred view
    * @param changedAt when it was saved last
    */
   public SavedQuery {

@@ -14,15 +14,14 @@ import org.jspecify.annotations.Nullable;
  * Points of one series, in columns.
  *
  * @param tags the tags of the series
- * @param time when each point is, or its window begins; ascending
- * @param values for each field an array with its value at each of the times, null where there is
- *     none
- * @param timeNs with the unit {@code ns}, the exact times. They are too large for the numbers of
- *     many JSON parsers, so they are texts, and {@code time} has milliseconds. The SDK for Python
- *     puts them into {@code time}, as integers; null if absent
- * @param infiniteFields the numeric fields that have infinite values, which JSON has no numbers
- *     for: in {@code values} they are the texts {@code Infinity} and {@code -Infinity}. The SDK for
- *     Python turns them into floats; null if absent
+ * @param time the time of each point, or the start of its window; ascending
+ * @param values for each field, an array with one value per time, and null for none
+ * @param timeNs with the unit {@code ns}, the exact times as strings, because they overflow many
+ *     JSON parsers; {@code time} then has milliseconds. The Python SDK puts them into {@code time}
+ *     as integers; null if absent
+ * @param infiniteFields the numeric fields with infinite values, which {@code values} holds as the
+ *     strings {@code Infinity} and {@code -Infinity}. The Python SDK converts them to floats; null
+ *     if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -36,15 +35,14 @@ public record SeriesFound(
    * Checks what must be there, and copies the lists.
    *
    * @param tags the tags of the series
-   * @param time when each point is, or its window begins; ascending
-   * @param values for each field an array with its value at each of the times, null where there is
-   *     none
-   * @param timeNs with the unit {@code ns}, the exact times. They are too large for the numbers of
-   *     many JSON parsers, so they are texts, and {@code time} has milliseconds. The SDK for Python
-   *     puts them into {@code time}, as integers; null if absent
-   * @param infiniteFields the numeric fields that have infinite values, which JSON has no numbers
-   *     for: in {@code values} they are the texts {@code Infinity} and {@code -Infinity}. The SDK
-   *     for Python turns them into floats; null if absent
+   * @param time the time of each point, or the start of its window; ascending
+   * @param values for each field, an array with one value per time, and null for none
+   * @param timeNs with the unit {@code ns}, the exact times as strings, because they overflow many
+   *     JSON parsers; {@code time} then has milliseconds. The Python SDK puts them into {@code
+   *     time} as integers; null if absent
+   * @param infiniteFields the numeric fields with infinite values, which {@code values} holds as
+   *     the strings {@code Infinity} and {@code -Infinity}. The Python SDK converts them to floats;
+   *     null if absent
    */
   public SeriesFound {
     Objects.requireNonNull(tags, "tags");
@@ -58,9 +56,8 @@ public record SeriesFound(
    * Makes one without the members that came later.
    *
    * @param tags the tags of the series
-   * @param time when each point is, or its window begins; ascending
-   * @param values for each field an array with its value at each of the times, null where there is
-   *     none
+   * @param time the time of each point, or the start of its window; ascending
+   * @param values for each field, an array with one value per time, and null for none
    */
   public SeriesFound(ObjectNode tags, List<Long> time, ObjectNode values) {
     this(tags, time, values, null, null);

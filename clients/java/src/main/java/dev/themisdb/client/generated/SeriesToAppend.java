@@ -13,12 +13,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Points of one series, in columns.
  *
- * @param tags the texts by names that tell this series from others. Without them, the one that has
- *     none; null if absent
- * @param time when each point is
- * @param values for each field an array with its value at each of the times: numbers, texts or
- *     booleans, and null where there is none
- * @param infiniteFields the fields in whose values the texts {@code Infinity} and {@code -Infinity}
+ * @param tags the tags that identify the series. Default: the series without tags; null if absent
+ * @param time the time of each point
+ * @param values for each field, an array with one value per time: numbers, strings or booleans, and
+ *     null for none
+ * @param infiniteFields the fields in which the strings {@code Infinity} and {@code -Infinity}
  *     stand for those numbers; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -30,13 +29,12 @@ public record SeriesToAppend(
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param tags the texts by names that tell this series from others. Without them, the one that
-   *     has none; null if absent
-   * @param time when each point is
-   * @param values for each field an array with its value at each of the times: numbers, texts or
-   *     booleans, and null where there is none
-   * @param infiniteFields the fields in whose values the texts {@code Infinity} and {@code
-   *     -Infinity} stand for those numbers; null if absent
+   * @param tags the tags that identify the series. Default: the series without tags; null if absent
+   * @param time the time of each point
+   * @param values for each field, an array with one value per time: numbers, strings or booleans,
+   *     and null for none
+   * @param infiniteFields the fields in which the strings {@code Infinity} and {@code -Infinity}
+   *     stand for those numbers; null if absent
    */
   public SeriesToAppend {
     time = List.copyOf(time);
@@ -47,11 +45,10 @@ public record SeriesToAppend(
   /**
    * Makes one without the members that came later.
    *
-   * @param tags the texts by names that tell this series from others. Without them, the one that
-   *     has none; null if absent
-   * @param time when each point is
-   * @param values for each field an array with its value at each of the times: numbers, texts or
-   *     booleans, and null where there is none
+   * @param tags the tags that identify the series. Default: the series without tags; null if absent
+   * @param time the time of each point
+   * @param values for each field, an array with one value per time: numbers, strings or booleans,
+   *     and null for none
    */
   public SeriesToAppend(@Nullable ObjectNode tags, List<JsonNode> time, ObjectNode values) {
     this(tags, time, values, null);

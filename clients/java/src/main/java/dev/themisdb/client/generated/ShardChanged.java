@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A shard whose places were changed.
+ * A shard whose placement was changed.
  *
  * @param shardId the shard
- * @param epoch the epoch of the topology that says so
- * @param replicas the places that the topology wants
+ * @param epoch the epoch of the topology that names this owner
+ * @param replicas the desired placement
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record ShardChanged(
@@ -23,8 +23,8 @@ public record ShardChanged(
    * Checks what must be there, and copies the lists.
    *
    * @param shardId the shard
-   * @param epoch the epoch of the topology that says so
-   * @param replicas the places that the topology wants
+   * @param epoch the epoch of the topology that names this owner
+   * @param replicas the desired placement
    */
   public ShardChanged {
     Objects.requireNonNull(shardId, "shard_id");

@@ -10,7 +10,7 @@ import java.util.Objects;
  * How many entities of a collection a shard has.
  *
  * @param shardId the shard
- * @param count how many
+ * @param count the replication factor
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record ShardCount(
@@ -20,7 +20,7 @@ public record ShardCount(
    * Checks what must be there, and copies the lists.
    *
    * @param shardId the shard
-   * @param count how many
+   * @param count the replication factor
    */
   public ShardCount {
     Objects.requireNonNull(shardId, "shard_id");

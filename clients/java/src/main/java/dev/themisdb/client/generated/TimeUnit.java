@@ -5,7 +5,7 @@ package dev.themisdb.client.generated;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
-/** What a time that is a number counts, since 1970. */
+/** The unit of a numeric Unix time. */
 public enum TimeUnit {
   /** {@code s}. */
   S("s"),

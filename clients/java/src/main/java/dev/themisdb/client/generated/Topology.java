@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param epoch its epoch
  * @param nodes the nodes, in the order of their ids
  * @param shards the shards, in the order of their ids
- * @param clusterId which database this is; nodes before 0.2 do not say; null if absent
- * @param tokens the token table, sorted by token as unsigned numbers (which is the order of the
- *     texts). No token occurs twice
+ * @param clusterId the cluster's id; missing from nodes before 0.2; null if absent
+ * @param tokens the token table, sorted by token as unsigned numbers, which is also their string
+ *     order. Tokens are unique
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -32,9 +32,9 @@ public record Topology(
    * @param epoch its epoch
    * @param nodes the nodes, in the order of their ids
    * @param shards the shards, in the order of their ids
-   * @param clusterId which database this is; nodes before 0.2 do not say; null if absent
-   * @param tokens the token table, sorted by token as unsigned numbers (which is the order of the
-   *     texts). No token occurs twice
+   * @param clusterId the cluster's id; missing from nodes before 0.2; null if absent
+   * @param tokens the token table, sorted by token as unsigned numbers, which is also their string
+   *     order. Tokens are unique
    */
   public Topology {
     nodes = List.copyOf(nodes);
@@ -48,8 +48,8 @@ public record Topology(
    * @param epoch its epoch
    * @param nodes the nodes, in the order of their ids
    * @param shards the shards, in the order of their ids
-   * @param tokens the token table, sorted by token as unsigned numbers (which is the order of the
-   *     texts). No token occurs twice
+   * @param tokens the token table, sorted by token as unsigned numbers, which is also their string
+   *     order. Tokens are unique
    */
   public Topology(long epoch, List<Node> nodes, List<Shard> shards, List<List<String>> tokens) {
     this(epoch, nodes, shards, null, tokens);

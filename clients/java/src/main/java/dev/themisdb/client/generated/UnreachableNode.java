@@ -13,11 +13,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that was asked and did not answer.
+ * A node that did not respond.
  *
  * @param nodeId its id
- * @param since since when the answering node has not reached it (RFC 3339); missing if that is not
- *     known; null if absent
+ * @param since since when it has been unreachable from the responding node (RFC 3339); missing if
+ *     unknown; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -29,8 +29,8 @@ public record UnreachableNode(
    * Checks what must be there, and copies the lists.
    *
    * @param nodeId its id
-   * @param since since when the answering node has not reached it (RFC 3339); missing if that is
-   *     not known; null if absent
+   * @param since since when it has been unreachable from the responding node (RFC 3339); missing if
+   *     unknown; null if absent
    */
   public UnreachableNode {
     Objects.requireNonNull(nodeId, "node_id");

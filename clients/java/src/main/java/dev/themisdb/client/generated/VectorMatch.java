@@ -10,12 +10,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entity that is near.
+ * A match of a vector search.
  *
  * @param uuid its uuid
- * @param score how near it is
+ * @param score its similarity score
  * @param urn its URN
- * @param doc the document as AQL has it, without the vector
+ * @param doc the document as AQL returns it, without the vector
  * @param key its name, or its uuid if it has none. Nodes before release 0.4 leave it out; null if
  *     absent
  */
@@ -31,9 +31,9 @@ public record VectorMatch(
    * Checks what must be there, and copies the lists.
    *
    * @param uuid its uuid
-   * @param score how near it is
+   * @param score its similarity score
    * @param urn its URN
-   * @param doc the document as AQL has it, without the vector
+   * @param doc the document as AQL returns it, without the vector
    * @param key its name, or its uuid if it has none. Nodes before release 0.4 leave it out; null if
    *     absent
    */
@@ -47,9 +47,9 @@ public record VectorMatch(
    * Makes one without the members that came later.
    *
    * @param uuid its uuid
-   * @param score how near it is
+   * @param score its similarity score
    * @param urn its URN
-   * @param doc the document as AQL has it, without the vector
+   * @param doc the document as AQL returns it, without the vector
    */
   public VectorMatch(String uuid, double score, String urn, ObjectNode doc) {
     this(uuid, score, urn, doc, null);

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
 /**
- * What a search has found.
+ * The result of a vector search.
  *
  * @param results the nearest first
  */

@@ -6,8 +6,8 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * How two vectors are compared, and the score: {@code cosine} is their cosine, {@code dot} the sum
- * of their products, {@code l2} 1 / (1 + distance). A greater score is nearer in each.
+ * The similarity metric and its score: the {@code cosine}, the {@code dot} product, or for {@code
+ * l2} 1 / (1 + distance). A greater score is always nearer.
  */
 public enum VectorMetric {
   /** {@code cosine}. */

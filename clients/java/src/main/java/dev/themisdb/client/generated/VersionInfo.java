@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * What the server is and can do.
+ * The server's version and features.
  *
  * @param server the version of the server
  * @param api the version of this API, major.minor
- * @param features the features it has, in no order that matters
+ * @param features its features, in no particular order
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record VersionInfo(
@@ -24,7 +24,7 @@ public record VersionInfo(
    *
    * @param server the version of the server
    * @param api the version of this API, major.minor
-   * @param features the features it has, in no order that matters
+   * @param features its features, in no particular order
    */
   public VersionInfo {
     Objects.requireNonNull(server, "server");

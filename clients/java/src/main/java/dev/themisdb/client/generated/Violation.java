@@ -7,12 +7,12 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Objects;
 
 /**
- * One thing in a document that the schema of its collection does not allow.
+ * One schema violation in a document.
  *
- * @param column the attribute that is concerned; empty if it is the document as a whole
+ * @param column the affected attribute; empty for the document as a whole
  * @param pointer where in the document, as a JSON pointer (RFC 6901)
- * @param rule what is broken: a keyword of JSON Schema, the name of a check, or {@code primary_key}
- * @param message what is wrong. For people; do not parse it
+ * @param rule the violated rule: a JSON Schema keyword, the name of a check, or {@code primary_key}
+ * @param message a human-readable message; do not parse it
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Violation(
@@ -23,11 +23,11 @@ public record Violation(
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param column the attribute that is concerned; empty if it is the document as a whole
+   * @param column the affected attribute; empty for the document as a whole
    * @param pointer where in the document, as a JSON pointer (RFC 6901)
-   * @param rule what is broken: a keyword of JSON Schema, the name of a check, or {@code
+   * @param rule the violated rule: a JSON Schema keyword, the name of a check, or {@code
    *     primary_key}
-   * @param message what is wrong. For people; do not parse it
+   * @param message a human-readable message; do not parse it
    */
   public Violation {
     Objects.requireNonNull(column, "column");

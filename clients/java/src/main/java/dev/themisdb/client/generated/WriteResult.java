@@ -9,7 +9,7 @@ import java.util.Objects;
 /**
  * The outcome of a write.
  *
- * @param urn the URN, normalised
+ * @param urn the URN, normalized
  * @param version the version that this write gave to the entity
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -19,7 +19,7 @@ public record WriteResult(
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param urn the URN, normalised
+   * @param urn the URN, normalized
    * @param version the version that this write gave to the entity
    */
   public WriteResult {
