@@ -13,7 +13,7 @@ from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.series.executor import SeriesExecutor, SeriesRequest
 from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import PointWriter, SeriesInput
-from themis_server.metadata.catalog import CollectionOptions
+from themis_server.metadata.catalog_records import CollectionOptions
 from themis_server.observability import definitions
 from themis_server.observability.metrics import Counter
 from themis_server.shard.point_compaction import PointCompactor

@@ -10,7 +10,8 @@ import msgspec
 from themis_server._generated.urn import UrnPrefix
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog_sync import CatalogSync
-from themis_server.metadata.catalog import Catalog, CollectionOptions, TransactionExtras
+from themis_server.metadata.catalog import Catalog, TransactionExtras
+from themis_server.metadata.catalog_records import CollectionOptions
 from themis_server.metadata.graphs import Graph, GraphRecord
 from themis_server.metadata.store import Delete, Put
 

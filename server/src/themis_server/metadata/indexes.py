@@ -8,15 +8,8 @@ from typing import Final
 import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata.catalog import (
-    Catalog,
-    Collection,
-    IndexesRecord,
-    IndexRecord,
-    TransactionExtras,
-    collection_key,
-    indexes_key,
-)
+from themis_server.metadata.catalog import Catalog, Collection, TransactionExtras, collection_key, indexes_key
+from themis_server.metadata.catalog_records import IndexesRecord, IndexRecord
 from themis_server.metadata.store import Put
 
 INDEXES_MAX: Final = 64

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import secrets
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable
 from functools import partial
 from typing import Final
 
@@ -70,11 +70,9 @@ from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import LogHandler, get_logger
 from themis_server.observability.looplag import PeriodicTask
 from themis_server.observability.monitors import Monitors
-from themis_server.replication.driver import Driver
 from themis_server.replication.group import Group
 from themis_server.replication.log import Log
 from themis_server.replication.snapshot.recover import recover
-from themis_server.replication.views import GroupStatus
 from themis_server.shard import rules, service
 from themis_server.shard.index_build import IndexBuilder
 from themis_server.shard.local import LocalHost
@@ -306,7 +304,7 @@ class Node:
             NodeCallbacks(
                 me=self._entry,
                 report=self._report,
-                leads_metadata=lambda: self._leads(meta.GROUP),
+                leads_metadata=lambda: self._replication.leads(meta.GROUP),
                 metadata_has_leader=self._has_metadata_leader,
                 is_current=lambda: self._has_metadata_leader() and not self._authorizer.is_behind,
                 transfer=self._transfer,
@@ -324,9 +322,9 @@ class Node:
             config.node.id,
             self._me,
             epoch=lambda: self._view.epoch,
-            groups=self._group_statuses,
+            groups=self._replication.group_statuses,
             view=lambda group: thread.views.get(group),
-            transfer=self._transfer_here,
+            transfer=self._replication.transfer_leader,
             disk_free_bytes=lambda: self._stores.space.free_bytes,
             clock=clock,
             metadata_seen=lambda: (
@@ -409,19 +407,15 @@ class Node:
 
     async def _receive_metadata(self) -> None:
         """Wait for the embedded metadata if this node has never received it."""
-        if self._external is not None or self._metadata_index() > 1:
+        if self._external is not None or self._replication.metadata_index() > 1:
             return
         await self._reconcile(self._view.current)
         await receive_metadata(
-            lambda: self._metadata_index() > 1,
+            lambda: self._replication.metadata_index() > 1,
             self._membership.removal_reason,
             self._metadata.rediscover,
             self._entry().peer,
         )
-
-    def _metadata_index(self) -> int:
-        view = self._replication.thread.views.get(meta.GROUP)
-        return 0 if view is None else view.applied
 
     def _serve(self) -> Edge:
         freshness = CatalogSync(
@@ -441,7 +435,7 @@ class Node:
                 topology_manager=self._metadata.topology_manager,
                 standing=self._standing,
                 status=self._status,
-                groups=self._group_statuses,
+                groups=self._replication.group_statuses,
                 node_calls=self._node_calls,
                 tokens=self._tokens,
                 coordinator=lambda: self._metadata.controller_id,
@@ -561,16 +555,6 @@ class Node:
 
     def _has_metadata_leader(self) -> bool:
         return self._leaders.leader(meta.GROUP) is not None
-
-    def _leads(self, group: int) -> bool:
-        view = self._replication.thread.views.get(group)
-        return view is not None and view.is_leader
-
-    async def _group_statuses(self) -> Sequence[GroupStatus]:
-        return await asyncio.wrap_future(self._replication.thread.inspect(Driver.status))
-
-    async def _transfer_here(self, group: int, to: int) -> None:
-        await asyncio.wrap_future(self._replication.thread.call(lambda driver: driver.transfer_leader(group, to)))
 
     async def _transfer(self, transfer: Transfer) -> None:
         await self._operations.transfer_leader(topologies.shard_id(transfer.group), transfer.target)

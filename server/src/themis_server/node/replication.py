@@ -8,7 +8,7 @@ from __future__ import annotations
 import asyncio
 import os
 import secrets
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from typing import Final, Protocol
 
 from themis_server.clock import Clock
@@ -26,6 +26,7 @@ from themis_server.replication.log import Log
 from themis_server.replication.outcome import Completion
 from themis_server.replication.snapshot.transfer import SnapshotTransfers, TransferLimits
 from themis_server.replication.thread import DriverThread
+from themis_server.replication.views import GroupStatus
 from themis_server.replication.work import DriverLimits
 from themis_server.shard.pending import PendingRequests
 from themis_server.statemachine import meta
@@ -146,6 +147,24 @@ class ReplicationService:
     def set_metadata_listener(self, metadata: MetadataListener) -> None:
         """Set the receiver of the changes that the metadata replica applies."""
         self._metadata = metadata
+
+    def metadata_index(self) -> int:
+        """Return the applied index of the local metadata replica; 0 if there is none."""
+        view = self.thread.views.get(meta.GROUP)
+        return 0 if view is None else view.applied
+
+    def leads(self, group: int) -> bool:
+        """Return whether this node leads a group."""
+        view = self.thread.views.get(group)
+        return view is not None and view.is_leader
+
+    async def group_statuses(self) -> Sequence[GroupStatus]:
+        """Fetch the status of all local groups from the driver."""
+        return await asyncio.wrap_future(self.thread.inspect(Driver.status))
+
+    async def transfer_leader(self, group: int, to: int) -> None:
+        """Start transferring the leadership of a group to the node with raft id `to`."""
+        await asyncio.wrap_future(self.thread.call(lambda driver: driver.transfer_leader(group, to)))
 
     def _deliver(self, completions: list[Completion]) -> None:
         """Pass results to the event loop.

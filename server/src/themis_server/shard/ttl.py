@@ -21,7 +21,8 @@ import orjson
 from themis_server.errors import ThemisServerError
 from themis_server.indexes.secondary.entries import Span, value_of
 from themis_server.indexes.secondary.key_encoding import decode_string, encode_sortable, string_prefix
-from themis_server.metadata.catalog import Catalog, Collection, IndexRecord
+from themis_server.metadata.catalog import Catalog, Collection
+from themis_server.metadata.catalog_records import IndexRecord
 from themis_server.query.values import calendar
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas

@@ -21,7 +21,8 @@ from themis_server._generated.urn import UrnPrefix
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata import topology as topologies
 from themis_server.metadata import transitions
-from themis_server.metadata.catalog import Catalog, CollectionOptions, NamespaceOptions
+from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.catalog_records import CollectionOptions, NamespaceOptions
 from themis_server.metadata.etcd import EtcdSettings, EtcdStore
 from themis_server.metadata.etcd.connection import Member, rpc
 from themis_server.metadata.fencing import Fence

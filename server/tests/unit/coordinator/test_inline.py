@@ -19,7 +19,8 @@ from themis_server.coordinator.statements import StatementCache
 from themis_server.gateway import session
 from themis_server.gateway.context import BACKGROUND
 from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NO_EXTRAS, IndexRecord
+from themis_server.metadata.catalog import NO_EXTRAS
+from themis_server.metadata.catalog_records import IndexRecord
 from themis_server.shard.index_build import IndexBuilder
 from themis_server.shard.read_guard import Consistency, Level
 from themis_server.shard.step_sizes import StepSizes

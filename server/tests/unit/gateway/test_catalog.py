@@ -10,7 +10,8 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.catalog import DdlResponse, ResponseRecorder
 from themis_server.gateway.context import BACKGROUND
-from themis_server.metadata.catalog import NO_EXTRAS, CollectionOptions, NamespaceOptions
+from themis_server.metadata.catalog import NO_EXTRAS
+from themis_server.metadata.catalog_records import CollectionOptions, NamespaceOptions
 from themis_server.shard.read_guard import STRONG
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import keys

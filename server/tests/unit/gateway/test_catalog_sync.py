@@ -15,7 +15,8 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.resolve import Action
-from themis_server.metadata.catalog import NO_EXTRAS, CollectionOptions
+from themis_server.metadata.catalog import NO_EXTRAS
+from themis_server.metadata.catalog_records import CollectionOptions
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 

@@ -9,7 +9,8 @@ from server.tests.unit.inprocess import InProcess, prefix, refused
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.graphs import GraphChanges
 from themis_server.metadata import embedded
-from themis_server.metadata.catalog import NO_EXTRAS, Catalog, CollectionOptions, NamespaceOptions, TransactionExtras
+from themis_server.metadata.catalog import NO_EXTRAS, Catalog, TransactionExtras
+from themis_server.metadata.catalog_records import CollectionOptions, NamespaceOptions
 from themis_server.metadata.graphs import EdgeDefinition, GraphRecord
 from themis_server.metadata.store import Put
 

@@ -18,7 +18,8 @@ from themis_server.coordinator.vector_search import VectorSearch
 from themis_server.errors import ErrorCode
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.metadata import catalog as catalogs
-from themis_server.metadata.catalog import Catalog, CollectionOptions, NamespaceOptions
+from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.catalog_records import CollectionOptions, NamespaceOptions
 from themis_server.metadata.local_cache import CachingStore, InMemoryCache
 from themis_server.metadata.store import Compacted, Put, WatchEvent
 from themis_server.statemachine import meta

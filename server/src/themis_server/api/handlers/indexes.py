@@ -26,7 +26,7 @@ from themis_server.gateway.features import Feature
 from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.indexes.secondary.entries import FIELDS_MAX, InvalidField, parse_field
 from themis_server.metadata import indexes
-from themis_server.metadata.catalog import GEO, IndexRecord
+from themis_server.metadata.catalog_records import GEO, IndexRecord
 from themis_server.shard.ttl import TTL
 
 _encode: Final = msgspec.json.Encoder().encode

@@ -16,7 +16,7 @@ from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog_sync import CatalogSync
-from themis_server.metadata.catalog import NamespaceOptions
+from themis_server.metadata.catalog_records import NamespaceOptions
 
 _SHOW: Final = re.compile(r"SHOW\s+DATABASES", re.IGNORECASE)
 _CREATE: Final = re.compile(r'CREATE\s+DATABASE\s+(?:"([^"]*)"|(\w+))', re.IGNORECASE)

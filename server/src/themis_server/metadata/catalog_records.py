@@ -1,0 +1,69 @@
+"""The stored records of namespaces, collections and indexes; `catalog` lists their keys."""
+
+from __future__ import annotations
+
+import msgspec
+
+from themis_server.indexes.secondary.entries import Index
+
+GEO = "geo"
+"""The type name of a geospatial index."""
+
+
+class NamespaceOptions(msgspec.Struct, frozen=True):
+    """The configurable options of a namespace."""
+
+    auto_create_collections: bool = True
+
+
+class CollectionOptions(msgspec.Struct, frozen=True):
+    """The configurable options of a collection."""
+
+    description: str = ""
+    cache_max_age_s: int = 0
+    change_feed: bool = True
+    points_retention_days: int = 0
+    """Time-series points expire after this many days; 0 keeps them forever."""
+
+
+class NamespaceRecord(msgspec.Struct, frozen=True):
+    """A namespace as stored."""
+
+    options: NamespaceOptions
+    created_ms: int
+
+
+class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
+    """A collection as stored."""
+
+    id: int
+    model: str
+    options: CollectionOptions
+    created_ms: int
+    points_expired_ms: int | None = None
+    """The latest cutoff up to which an earlier retention setting may have removed points."""
+
+
+class IndexRecord(msgspec.Struct, frozen=True):
+    """An index as stored. Its number is never reused within the collection."""
+
+    number: int
+    name: str
+    type: str
+    fields: tuple[str, ...]
+    sparse: bool
+    created_ms: int
+    expire_after_s: int = 0
+    stored: tuple[str, ...] = ()
+
+    @property
+    def index(self) -> Index:
+        """The index definition used by shards and queries."""
+        return Index(self.number, self.fields, self.sparse, self.name, self.type == GEO, self.stored)
+
+
+class IndexesRecord(msgspec.Struct, frozen=True):
+    """The indexes of a collection as stored, and the number for the next one."""
+
+    next_number: int = 1
+    indexes: tuple[IndexRecord, ...] = ()
