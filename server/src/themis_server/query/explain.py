@@ -221,7 +221,7 @@ class _Explainer:
             note = f"index range scan using {index.name} ({', '.join(index.fields)}){columns}"
             if columns and not projection.entity and index.covers(projection.fields):
                 note += ", covering index"
-            if alternatives := " or ".join([rival.index.name for rival in step.index_range.alternatives]):
+            if alternatives := " or ".join([alternative.index.name for alternative in step.index_range.alternatives]):
                 note += f"; or using {alternatives} if far more selective"
             return rows * max(count * selectivity, min(count, 1)), note
         if step.knn is not None:

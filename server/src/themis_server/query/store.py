@@ -177,7 +177,7 @@ class TermStatistics(Protocol):
     token_count: int
     """The total number of term occurrences."""
 
-    def document_frequency(self, word: str) -> int:
+    def document_frequency(self, term: str) -> int:
         """Return the number of documents that contain a term."""
         ...
 
@@ -328,7 +328,7 @@ class Store(Protocol):
         ...
 
     def vector_search(
-        self, collection: Collection, near: VectorQuery
+        self, collection: Collection, query: VectorQuery
     ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read entities in order of vector similarity, nearest first.
 
@@ -342,7 +342,7 @@ class Store(Protocol):
         ...
 
     def fulltext_search(
-        self, collection: Collection, wanted: TextQuery, formula: RelevanceFormula | None, worths: Sequence[TermWeight]
+        self, collection: Collection, query: TextQuery, formula: RelevanceFormula | None, weights: Sequence[TermWeight]
     ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read the entities that match a full-text query, possibly with false positives.
 
@@ -363,7 +363,7 @@ class Store(Protocol):
         """Count the entities of a collection."""
         ...
 
-    def points(self, collection: Collection, wanted: SeriesQuery) -> Sequence[SeriesPoints]:
+    def points(self, collection: Collection, query: SeriesQuery) -> Sequence[SeriesPoints]:
         """Read points of time series."""
         ...
 

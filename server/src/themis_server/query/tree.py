@@ -171,7 +171,7 @@ class Subquery(Node, frozen=True):
 
 
 Expression = Node
-"""Any of the above. A plan (see plan.steps) puts nodes of its own into the same places."""
+"""Any of the above. A plan adds expression nodes of its own (see `planner.steps`)."""
 
 
 # Operations

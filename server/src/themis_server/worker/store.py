@@ -331,15 +331,15 @@ class NodeStore:
         return snapshot.indexes.scan_ordered(collection.id, index, span, descends=descends, fixed_bytes=fixed_bytes)
 
     def vector_search(
-        self, collection: Collection, near: VectorQuery
+        self, collection: Collection, query: VectorQuery
     ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read entities in order of vector similarity; None: scan instead."""
         if self._vectors is None:
             return None
         if not self._has_snapshot:
-            self._vectors.watch(collection.id, near)
+            self._vectors.watch(collection.id, query)
         snapshot = self._complete_snapshot(collection)
-        return None if snapshot is None else self._vectors.pages(collection.id, near, snapshot, self._columns)
+        return None if snapshot is None else self._vectors.pages(collection.id, query, snapshot, self._columns)
 
     def term_statistics(self, collection: Collection, attribute: str, analyzer: str) -> TermStatistics | None:
         """Return the term statistics of an attribute; None if there is no inverted index."""
@@ -348,12 +348,12 @@ class NodeStore:
         return None if found is None else found.counts(field)
 
     def fulltext_search(
-        self, collection: Collection, wanted: TextQuery, formula: RelevanceFormula | None, worths: Sequence[TermWeight]
+        self, collection: Collection, query: TextQuery, formula: RelevanceFormula | None, weights: Sequence[TermWeight]
     ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read the entities that may match a text query; None if a scan is cheaper."""
-        fields = [*fields_of(wanted), *[Field(worth.attribute, worth.analyzer) for worth in worths]]
+        fields = [*fields_of(query), *[Field(worth.attribute, worth.analyzer) for worth in weights]]
         found = self._fulltext_index(collection, list(dict.fromkeys(fields)))
-        return None if found is None else found.pages(wanted, formula, worths)
+        return None if found is None else found.pages(query, formula, weights)
 
     def _fulltext_index(self, collection: Collection, fields: Sequence[Field]) -> MergedTextIndex | None:
         if self._fulltext is None:
@@ -389,9 +389,9 @@ class NodeStore:
         """Count the entities of a collection."""
         return _number.decode(self._call(CountEntities(self._channel.next_number(), collection)))
 
-    def points(self, collection: Collection, wanted: SeriesQuery) -> Sequence[SeriesPoints]:
+    def points(self, collection: Collection, query: SeriesQuery) -> Sequence[SeriesPoints]:
         """Read points of time series."""
-        reply = _json.decode(self._call(ReadPoints(self._channel.next_number(), collection, wanted)))
+        reply = _json.decode(self._call(ReadPoints(self._channel.next_number(), collection, query)))
         return _points.decode(reply).series
 
     def write(

@@ -200,19 +200,19 @@ class MemoryStore:
         return iter(pages if self.few else [*pages[:2], None])
 
     def vector_search(
-        self, collection: Collection, near: VectorQuery
+        self, collection: Collection, query: VectorQuery
     ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
         """Compare rounded vectors, and give the nearest first, three at a time."""
         self.asked.append(f"nearest of {collection.name}")
-        read = decoder([name for name, _ in near.predicates])
+        read = decoder([name for name, _ in query.predicates])
         pairs = [
             (uuid, stored)
             for uuid, stored in sorted(self.stored[collection.name].items())
-            if all(test(value) for (_, test), value in zip(near.predicates, read(stored), strict=True))
+            if all(test(value) for (_, test), value in zip(query.predicates, read(stored), strict=True))
         ]
-        vectors, lengths = VectorReader(near.attribute, len(near.target)).read([stored for _, stored in pairs])
+        vectors, lengths = VectorReader(query.attribute, len(query.target)).read([stored for _, stored in pairs])
         ranking = Ranking(3)
-        Matrix(vectors, lengths).rank(ranking, Measure(near.metric, list(near.target)))
+        Matrix(vectors, lengths).rank(ranking, Measure(query.metric, list(query.target)))
         order = [*pages(ranking), *nulls(ranking)]
         return iter([[pairs[at] for at in sorted(places.tolist())] for places in order])
 
@@ -221,13 +221,13 @@ class MemoryStore:
         return self._words(collection).counts(Field(attribute, analyzer)) if self.has_words else None
 
     def fulltext_search(
-        self, collection: Collection, wanted: TextQuery, formula: RelevanceFormula | None, worths: Sequence[TermWeight]
+        self, collection: Collection, query: TextQuery, formula: RelevanceFormula | None, weights: Sequence[TermWeight]
     ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read the entities that match a full-text query."""
         if not self.has_words:
             return None
         self.asked.append(f"words of {collection.name}")
-        return self._words(collection).pages(wanted, formula, worths)
+        return self._words(collection).pages(query, formula, weights)
 
     def _words(self, collection: Collection) -> MergedTextIndex:
         """Half of the entities are in the file, the others were written since."""
@@ -249,9 +249,9 @@ class MemoryStore:
         """Count."""
         return len(self.stored[collection.name])
 
-    def points(self, collection: Collection, wanted: SeriesQuery) -> Sequence[SeriesPoints]:
+    def points(self, collection: Collection, query: SeriesQuery) -> Sequence[SeriesPoints]:
         """Record the query and return the points that the test supplied."""
-        self.asked.append(f"{wanted.tags} of {collection.name} from {wanted.start} to {wanted.end}")
+        self.asked.append(f"{query.tags} of {collection.name} from {query.start} to {query.end}")
         return self.series
 
     def back_off(self) -> bool:

@@ -306,14 +306,14 @@ class BlockWriter:
         """Generate a full-text search, which evaluates to None if a full scan is needed."""
         write, fulltext = self.write, step.fulltext
         assert fulltext is not None
-        wanted = write.value(fulltext.query)
+        query = write.value(fulltext.query)
         if fulltext.formula is None or fulltext.weights is None:
-            return f"fulltext_scan(run, {collection}, {read}, {wanted})"
+            return f"fulltext_scan(run, {collection}, {read}, {query})"
         self._sort_buffer = write.once("[]")
         best = (
             f"{write.value(fulltext.formula)}, {write.value(fulltext.weights)}, {self._sort_buffer}, {fulltext.limit}"
         )
-        return f"fulltext_scan(run, {collection}, {read}, {wanted}, {best})"
+        return f"fulltext_scan(run, {collection}, {read}, {query}, {best})"
 
     def _geo_scan(self, geo_range: GeoRange, collection: str, read: str) -> str:
         """Generate a geo index scan, which evaluates to None if a full scan is needed."""
@@ -508,9 +508,9 @@ class BlockWriter:
             function.prologue(f"{table} = {{}}")
             keys = [write.key(name) for name in names]
             key = keys[0] if len(keys) == 1 else f"({', '.join(keys)})"
-            place = write.name("t")
-            function.line(f"{state} = {table}.get({place} := {key})")
-            function.line(f"if {state} is None: {table}[{place}] = {state} = [{', '.join(initial)}]")
+            group_key = write.name("t")
+            function.line(f"{state} = {table}.get({group_key} := {key})")
+            function.line(f"if {state} is None: {table}[{group_key}] = {state} = [{', '.join(initial)}]")
         else:
             function.prologue(f"{state} = [{', '.join(initial)}]")
         for line in totals.accumulate(state):

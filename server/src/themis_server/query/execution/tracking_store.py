@@ -220,17 +220,17 @@ class TrackingStore:
             return None
         return (None if batch is None else self._track_batch(collection, batch) for batch in batches)
 
-    def vector_search(self, collection: Collection, near: VectorQuery) -> Iterator[Iterable[Pair]] | None:
+    def vector_search(self, collection: Collection, query: VectorQuery) -> Iterator[Iterable[Pair]] | None:
         """Read entities in order of vector similarity."""
-        batches = None if self._is_altered(collection) else self._store.vector_search(collection, near)
+        batches = None if self._is_altered(collection) else self._store.vector_search(collection, query)
         return None if batches is None else (self._track_batch(collection, batch) for batch in batches)
 
     def fulltext_search(
-        self, collection: Collection, wanted: TextQuery, formula: RelevanceFormula | None, worths: Sequence[TermWeight]
+        self, collection: Collection, query: TextQuery, formula: RelevanceFormula | None, weights: Sequence[TermWeight]
     ) -> Iterator[Iterable[Pair]] | None:
         """Read the entities that match a full-text query."""
         batches = (
-            None if self._is_altered(collection) else self._store.fulltext_search(collection, wanted, formula, worths)
+            None if self._is_altered(collection) else self._store.fulltext_search(collection, query, formula, weights)
         )
         return None if batches is None else (self._track_batch(collection, batch) for batch in batches)
 
@@ -292,9 +292,9 @@ class TrackingStore:
         """Return the term statistics of an attribute."""
         return self._store.term_statistics(collection, attribute, analyzer)
 
-    def points(self, collection: Collection, wanted: SeriesQuery) -> Sequence[SeriesPoints]:
+    def points(self, collection: Collection, query: SeriesQuery) -> Sequence[SeriesPoints]:
         """Read points of time series."""
-        return self._store.points(collection, wanted)
+        return self._store.points(collection, query)
 
 
 def _present(pairs: Iterable[tuple[bytes, bytes | None]]) -> list[Pair]:

@@ -68,7 +68,7 @@ def can_inline(block: Block) -> bool:
     """Whether a plan can run inline, for any parameter values."""
     copies: dict[int, float] = {}
 
-    def held(node: Node) -> float:
+    def value_count(node: Node) -> float:
         """Return an upper bound on the values an expression combines; infinite if it may be slow."""
         if isinstance(node, Variable):
             return copies.get(node.id, 1)
@@ -78,20 +78,20 @@ def can_inline(block: Block) -> bool:
             is_small = node.name in FUNCTIONS and FUNCTIONS[node.name].name in _FUNCTIONS
         else:
             is_small = isinstance(node, _EXPRESSIONS)
-        return max(sum(map(held, children(node))), 1) if is_small else math.inf
+        return max(sum(map(value_count, children(node))), 1) if is_small else math.inf
 
     for step in block.steps:
         match step:
             case Scan(variable, key=key, build_keys=()) if key is not None:
-                size = held(key)
+                size = value_count(key)
             case Scan(index_range=within) if within is not None and within.limit is None:
-                size = sum(map(held, children(within)))
+                size = sum(map(value_count, children(within)))
             case Scan(knn=nearest, build_keys=()) if nearest is not None:
-                size = sum(map(held, children(nearest)))
+                size = sum(map(value_count, children(nearest)))
             case Compute(variable, value):
-                size = copies[variable.id] = held(value)
+                size = copies[variable.id] = value_count(value)
             case Filter() | Sort() | Limit() | Result(distinct=False):
-                size = sum(map(held, children(step)))
+                size = sum(map(value_count, children(step)))
             case _:
                 return False
         if size > _COPIES_MAX:

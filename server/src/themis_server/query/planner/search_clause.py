@@ -62,7 +62,7 @@ class SearchTranslator:
         self._resolve = resolve
         self._parameters = parameters
         self._query_terms: dict[int, list[Node]] = {}
-        """For the documents of a variable, what is looked for in them (see `functions.words.ScoredField`)."""
+        """For the documents of a variable, what is looked for in them (see `functions.fulltext.ScoredField`)."""
 
     def filter(self, condition: Node, variable: Variable, collection: Collection) -> Node:
         """Translate the SEARCH condition of a loop variable into a filter condition."""
@@ -102,11 +102,11 @@ class SearchTranslator:
                 )
             case Binary() | Quantified():
                 return self._comparison(node, context)
-            case Call("LEVENSHTEIN_MATCH", (text, word, distance)):
-                words, wanted = self._terms(self._resolve(text), context), self._resolve(word)
-                between = Call(name="LEVENSHTEIN_DISTANCE", arguments=(Current(), wanted), at=node.at)
+            case Call("LEVENSHTEIN_MATCH", (text, term, distance)):
+                terms, query_terms = self._terms(self._resolve(text), context), self._resolve(term)
+                between = Call(name="LEVENSHTEIN_DISTANCE", arguments=(Current(), query_terms), at=node.at)
                 near = Binary(operator="<=", left=between, right=self._resolve(distance), at=node.at)
-                return Match(of=words, where=near, at=node.at)
+                return Match(of=terms, where=near, at=node.at)
             case Call(name) if name in _UNSUPPORTED or name == "LEVENSHTEIN_MATCH":
                 raise UnsupportedError(f"{name} with these arguments is not supported", node.at)
             case Call():
@@ -119,28 +119,28 @@ class SearchTranslator:
         if isinstance(node, Quantified):
             if operator in ("==", "IN") and _is_attribute(right, context.variable):
                 self._record_terms(right, left, context._replace(counts=context.counts and node.quantifier != "NONE"))
-                words = self._terms(right, context)
+                terms = self._terms(right, context)
                 count = None if node.count is None else self._resolve(node.count)
-                return msgspec.structs.replace(node, operator="IN", left=left, right=words, count=count)
+                return msgspec.structs.replace(node, operator="IN", left=left, right=terms, count=count)
             return self._resolve(node)
         if _is_attribute(right, context.variable) and operator in _MIRRORED:
             left, right, operator = right, left, _MIRRORED[operator]  # type: ignore[assignment]
         if not _is_attribute(left, context.variable):
             return self._resolve(node)
-        words = self._terms(left, context)
+        terms = self._terms(left, context)
         if operator in ("==", "!="):
             self._record_terms(left, right, context._replace(counts=context.counts and operator == "=="))
-            return Binary(operator="IN" if operator == "==" else "NOT IN", left=right, right=words, at=node.at)
+            return Binary(operator="IN" if operator == "==" else "NOT IN", left=right, right=terms, at=node.at)
         if operator in ("IN", "NOT IN"):
             self._record_terms(left, right, context._replace(counts=context.counts and operator == "IN"))
             return Quantified(
-                quantifier="ANY" if operator == "IN" else "NONE", count=None, operator="IN", left=right, right=words,
+                quantifier="ANY" if operator == "IN" else "NONE", count=None, operator="IN", left=right, right=terms,
                 at=node.at,
             )  # fmt: skip
         if operator in ("<", "<=", ">", ">=", "LIKE", "NOT LIKE"):
             passes = Binary(operator=operator.removeprefix("NOT "), left=Current(), right=right, at=node.at)  # type: ignore[arg-type]
             quantifier = "NONE" if operator == "NOT LIKE" else "ANY"
-            return Match(of=words, quantifier=quantifier, where=passes, at=node.at)  # type: ignore[arg-type]
+            return Match(of=terms, quantifier=quantifier, where=passes, at=node.at)  # type: ignore[arg-type]
         return self._resolve(node)
 
     def _call(self, node: Call, context: _Context) -> Node:
@@ -155,8 +155,8 @@ class SearchTranslator:
                 named = self._analyzer_of_phrase(node, rest, context)
                 parts, name = (rest, context.analyzer) if named is None else (rest[:-1], named)
                 analyzer = Literal(value=name, at=node.at)
-                words = Call(name="WORDS", arguments=(Array(items=parts), analyzer, Literal(value=False)), at=node.at)
-                self._record_terms(text, words, context._replace(analyzer=name))
+                terms = Call(name="WORDS", arguments=(Array(items=parts), analyzer, Literal(value=False)), at=node.at)
+                self._record_terms(text, terms, context._replace(analyzer=name))
                 return Call(name=node.name, arguments=(text, *parts, analyzer), at=node.at)
             case "EXISTS":
                 return self._exists(node, text, rest)
@@ -192,13 +192,13 @@ class SearchTranslator:
     def _terms(self, text: Node, context: _Context) -> Call:
         return Call(name="WORDS", arguments=(text, Literal(value=context.analyzer)), at=text.at)
 
-    def _record_terms(self, text: Node, wanted: Node, context: _Context) -> None:
+    def _record_terms(self, text: Node, query_terms: Node, context: _Context) -> None:
         if not context.counts:
             return
         path = Array(items=tuple([Literal(value=name) for name in _path(text)]))
         known: tuple[Node, ...] = (Literal(value=context.collection.name), path, Literal(value=context.analyzer))
         self._query_terms[context.variable.id].append(
-            Array(items=(*known, self._terms(text, context), wanted, context.boost))
+            Array(items=(*known, self._terms(text, context), query_terms, context.boost))
         )
 
 
