@@ -54,7 +54,7 @@ _encode = msgspec.json.Encoder().encode
 class Engine(Protocol):
     """The query engine (`query.engine`); tests substitute their own."""
 
-    def answer(self, question: Statement, store: Store, *, now_ms: int, random: Random) -> QueryExecution:
+    def execute_query(self, question: Statement, store: Store, *, now_ms: int, random: Random) -> QueryExecution:
         """Plan and start a query; raises `QueryError`."""
         ...
 
@@ -164,7 +164,7 @@ class _Execution:
             explanation = _encode(query_plan(engine.explain(question, store, now_ms=now_ms, random=Random())))
             channel.send(Rows(explanation, 1, False, b"{}", private_bytes=self._memory.private_bytes()))
             return
-        execution = engine.answer(question, store, now_ms=now_ms, random=Random())
+        execution = engine.execute_query(question, store, now_ms=now_ms, random=Random())
         self._is_planned = True
         batches = Batcher(execution.rows, request.bytes_max)
         count = batches.materialize() if request.materialize else None

@@ -64,7 +64,7 @@ class _Engine:
     def __init__(self, make: Make) -> None:
         self._make = make
 
-    def answer(self, question: Statement, store: Store, *, now_ms: int, random: Random) -> QueryExecution:
+    def execute_query(self, question: Statement, store: Store, *, now_ms: int, random: Random) -> QueryExecution:
         run = Run(store, now_ms=now_ms, random=random)
         return QueryExecution(self._make(question, store), run, run.stats, changes_data=False)
 
