@@ -192,14 +192,14 @@ _HEAD: Final = """\
 
 <!-- Written by `python -m tools.docgen` from server/src/themis_server/query: edit it there. -->
 
-[AQL in ten minutes](../develop/aql.md) introduces the language. A query is a pipeline of operations: rows pass from one
+[The AQL tutorial](../develop/aql.md) introduces the language. A query is a pipeline of operations: rows pass from one
 to the next, and `RETURN` defines the result. Keywords are case-insensitive; names are case-sensitive. Put a name in
 backticks if it is a keyword or has characters other than letters, digits and `_`. `// ...` and `/* ... */`
 are comments.
 
 `@name` is a bind parameter for a value, `@@name` for a collection name.
 
-[Writing in AQL](../develop/aql-writes.md) describes the isolation and options of write operations.
+[AQL writes](../develop/aql-writes.md) describes the isolation and options of write operations.
 """
 
 _OPERATORS: Final = """\
