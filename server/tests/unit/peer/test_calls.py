@@ -87,7 +87,7 @@ async def test_an_error_of_the_handler_crosses_the_wire(certs: Certificates) -> 
             await a.calls.call(b.address, "t.none", b"")
 
 
-async def test_after_a_crash_of_the_handler_nobody_knows(certs: Certificates) -> None:
+async def test_a_handler_crash_has_an_unknown_outcome(certs: Certificates) -> None:
     async with PeerNode("a", certs.tls("a")) as a, PeerNode("b", certs.tls("b")) as b:
 
         async def crash(_: Identity, payload: bytes) -> bytes:
@@ -100,7 +100,7 @@ async def test_after_a_crash_of_the_handler_nobody_knows(certs: Certificates) ->
         assert await a.calls.call(b.address, "t.echo", b"still there") == b"still there"
 
 
-async def test_an_answer_that_does_not_come_is_lost_and_the_handler_is_told(certs: Certificates) -> None:
+async def test_a_timed_out_call_is_lost_and_its_handler_cancelled(certs: Certificates) -> None:
     async with PeerNode("a", certs.tls("a")) as a, PeerNode("b", certs.tls("b")) as b:
         cancelled = asyncio.Event()
 
@@ -128,7 +128,7 @@ async def test_an_answer_that_does_not_come_is_lost_and_the_handler_is_told(cert
         assert await a.calls.call(b.address, "t.echo", b"on") == b"on"
 
 
-async def test_nobody_there_is_surely_not_delivered(certs: Certificates) -> None:
+async def test_a_refused_connection_is_definitely_not_delivered(certs: Certificates) -> None:
     async with PeerNode("a", certs.tls("a")) as a:
         b = await PeerNode("b", certs.tls("b")).start()
         where = b.address
@@ -280,7 +280,7 @@ async def test_an_answer_too_large_for_a_frame_is_a_failure(certs: Certificates)
             await a.calls.call(b.address, "t.large", b"")
 
 
-async def test_who_is_unknown_may_ask_to_join_and_nothing_else(certs: Certificates) -> None:
+async def test_an_unknown_node_may_only_call_join(certs: Certificates) -> None:
     async with PeerNode("new", certs.tls("new")) as new, PeerNode("b", certs.tls("b")) as b:
         b.refusals["new"] = Rejection("unknown_node", "new is not in the topology")
         new.refusals["b"] = Rejection("unknown_node", "this node knows nobody yet")
@@ -297,7 +297,7 @@ async def test_who_is_unknown_may_ask_to_join_and_nothing_else(certs: Certificat
         assert await new.calls.call(seed, "t.echo", b"x") == b"x"
 
 
-async def test_a_refused_greeting_says_why(certs: Certificates) -> None:
+async def test_a_rejected_handshake_gives_the_reason(certs: Certificates) -> None:
     async with PeerNode("a", certs.tls("a")) as a, PeerNode("b", certs.tls("b")) as b:
         b.refusals["a"] = Rejection("removed_node", "a was removed")
         with pytest.raises(PeerUnreachable, match="a was removed") as caught:
@@ -353,7 +353,7 @@ async def test_a_stopping_node_ends_what_it_began_and_takes_nothing_new(certs: C
         await stopping
 
 
-async def test_a_connection_that_nobody_uses_is_closed(certs: Certificates) -> None:
+async def test_an_idle_connection_is_closed(certs: Certificates) -> None:
     limits = PeerLimits(lane_idle_s=0.1)
     async with PeerNode("a", certs.tls("a"), limits) as a, PeerNode("b", certs.tls("b")) as b:
         b.handlers["t.echo"] = echo

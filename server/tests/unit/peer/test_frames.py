@@ -30,7 +30,7 @@ def test_a_frame_beyond_the_limit_is_refused_by_its_header() -> None:
         FrameReader(10).feed(b"\xff" * 4)
 
 
-def test_what_is_kept_is_one_frame_at_most() -> None:
+def test_at_most_one_frame_is_buffered() -> None:
     reader = FrameReader(1000)
 
     for _ in range(250):

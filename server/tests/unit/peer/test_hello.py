@@ -59,7 +59,7 @@ def code_of(verdict: AdmittedPeer | FailedHandshake) -> str:
     return verdict.rejection.code
 
 
-def test_a_node_of_the_cluster_is_greeted() -> None:
+def test_a_node_of_the_cluster_is_admitted() -> None:
     assert judge(encode_hello(identity())) == AdmittedPeer(identity(), 1, None)
     assert isinstance(judge(encode_hello(identity()), expected="b"), AdmittedPeer)
 
@@ -80,7 +80,7 @@ def test_others_are_refused_by_name(other: Identity, certificate: CertificateNam
     assert code_of(judge(encode_hello(other), certificate=certificate)) == code
 
 
-def test_two_clusters_of_one_name_do_not_mix_once_both_know_who_they_are() -> None:
+def test_clusters_with_the_same_name_are_kept_apart_by_their_ids() -> None:
     own = identity("a", cluster_id="x")
 
     assert code_of(judge(encode_hello(identity(cluster_id="y")), own=own)) == "wrong_cluster_id"
@@ -104,7 +104,7 @@ def test_versions_must_overlap(low: int, high: int, fine: bool) -> None:
         assert code_of(verdict) == "version_unsupported"
 
 
-def test_what_a_later_release_says_beside_it_is_passed_over() -> None:
+def test_extra_fields_of_a_later_release_are_ignored() -> None:
     fields = [*msgspec.to_builtins(identity()), "later", 7]
     verdict = judge(b"H" + msgspec.msgpack.encode([1, 9, fields, {"later": True}]))
 
@@ -119,7 +119,7 @@ def test_the_topology_has_the_last_word(code: str) -> None:
     assert isinstance(judge(encode_hello(identity()), admit=None), AdmittedPeer)
 
 
-def test_a_node_that_wants_to_join_is_let_in_as_a_stranger() -> None:
+def test_a_joining_node_is_admitted_as_a_non_member() -> None:
     unknown, removed = Rejection("unknown_node", "who?"), Rejection("removed_node", "gone")
 
     verdict = judge(encode_hello(identity()), admit=lambda _: unknown, strangers=True)
@@ -128,7 +128,7 @@ def test_a_node_that_wants_to_join_is_let_in_as_a_stranger() -> None:
     assert code_of(judge(encode_hello(identity()), admit=lambda _: removed, strangers=True)) == "removed_node"
 
 
-def test_a_refusal_reads_as_it_was_said() -> None:
+def test_a_rejection_round_trips() -> None:
     refusal = Rejection("stale_epoch", "epoch 3, this node knows 9")
 
     assert judge(encode_rejection(refusal)) == FailedHandshake(refusal, by_peer=True)
@@ -145,7 +145,7 @@ def test_a_refusal_reads_as_it_was_said() -> None:
         (None, CertificateName("prod", "client", "b"), False),
     ],
 )
-def test_only_the_node_that_was_dialled_can_say_that_this_one_was_removed(
+def test_only_the_dialed_node_can_report_that_this_one_was_removed(
     expected: str | None, certificate: CertificateName | None, believed: bool
 ) -> None:
     removed, unknown = Rejection("removed_node", "a was removed"), Rejection("unknown_node", "who?")
@@ -182,12 +182,12 @@ def test_only_the_node_that_was_dialled_can_say_that_this_one_was_removed(
         encode_hello(identity(cluster="a\n")),
     ],
 )
-def test_what_is_no_greeting_is_malformed(payload: bytes) -> None:
+def test_an_invalid_handshake_is_malformed(payload: bytes) -> None:
     with pytest.raises(MalformedFrame):
         decode_handshake(payload)
 
 
-def test_a_newer_node_may_say_more() -> None:
+def test_a_newer_node_may_send_more_fields() -> None:
     fields = [*msgspec.to_builtins(identity()), "something", 5]
 
     read = decode_handshake(b"H" + msgspec.msgpack.encode([1, 2, fields, "more"]))

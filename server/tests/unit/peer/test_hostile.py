@@ -113,7 +113,7 @@ async def test_a_connection_without_the_preamble_is_closed(node: PeerNode, first
 
 
 @pytest.mark.parametrize("node", [PeerLimits()], ids=["with-its-own-limits"], indirect=True)
-async def test_who_says_too_little_is_closed_in_time(node: PeerNode) -> None:
+async def test_an_incomplete_handshake_times_out(node: PeerNode) -> None:
     said = [b"", b"THEM", preamble(KIND_RAFT), preamble(KIND_CALLS), preamble(KIND_RAFT) + b"\x16"]
     strangers = [await RawClient.dial(node, first, None) for first in said]
 
@@ -124,7 +124,7 @@ async def test_who_says_too_little_is_closed_in_time(node: PeerNode) -> None:
 
 
 @pytest.mark.parametrize("node", [PeerLimits()], ids=["with-its-own-limits"], indirect=True)
-async def test_who_says_it_byte_by_byte_has_no_more_time(node: PeerNode, certs: Certificates) -> None:
+async def test_a_byte_by_byte_handshake_gets_no_extra_time(node: PeerNode, certs: Certificates) -> None:
     client = await RawClient.dial(node, preamble(KIND_RAFT), certs.tls("x").client)
     hello = framed(encode_hello(identity("x")))
     for at in range(len(hello)):
@@ -136,7 +136,7 @@ async def test_who_says_it_byte_by_byte_has_no_more_time(node: PeerNode, certs: 
     client.close()
 
 
-async def test_the_door_is_not_crowded(node: PeerNode, certs: Certificates) -> None:
+async def test_unauthenticated_connections_are_limited(node: PeerNode, certs: Certificates) -> None:
     idle = [await RawClient.dial(node, b"", None) for _ in range(20)]
     await until(lambda: node.counters.crowded_out == 14)
     assert node.listener is not None
@@ -201,7 +201,7 @@ async def test_a_client_s_certificate_is_none_of_a_node(node: PeerNode, certs: C
         (identity("a"), "certificate_mismatch"),
     ],
 )
-async def test_a_node_is_who_its_certificate_says(
+async def test_identity_must_match_the_certificate(
     node: PeerNode, certs: Certificates, hello: Identity, code: str
 ) -> None:
     client = await RawClient.dial(node, preamble(KIND_RAFT), certs.tls("x").client)
@@ -245,7 +245,7 @@ async def test_a_refusal_can_be_read_to_its_end_before_the_node_hangs_up(monkeyp
 
 
 @pytest.mark.parametrize("code", ["unknown_node", "stale_epoch", "removed_node"])
-async def test_whom_the_topology_refuses_is_told_by_name(node: PeerNode, certs: Certificates, code: str) -> None:
+async def test_a_topology_rejection_is_sent_with_its_code(node: PeerNode, certs: Certificates, code: str) -> None:
     node.refusals["x"] = msgspec.convert([code, "said the topology"], Rejection)
     client = await RawClient.dial(node, preamble(KIND_RAFT), certs.tls("x").client)
     client.writer.write(framed(encode_hello(identity("x"))))
@@ -266,7 +266,7 @@ async def test_whom_the_topology_refuses_is_told_by_name(node: PeerNode, certs: 
         b"\xff" * 100,
     ],
 )
-async def test_what_is_no_greeting_ends_the_connection(node: PeerNode, certs: Certificates, first: bytes) -> None:
+async def test_an_invalid_handshake_ends_the_connection(node: PeerNode, certs: Certificates, first: bytes) -> None:
     client = await RawClient.dial(node, preamble(KIND_RAFT), certs.tls("x").client)
     client.writer.write(first)
 
@@ -339,7 +339,7 @@ async def large(_: Identity, payload: bytes) -> bytes:
     return bytes(ANSWER_BYTES)
 
 
-async def test_who_reads_slowly_keeps_its_connection_and_nothing_more_is_begun_for_it(certs: Certificates) -> None:
+async def test_a_slow_reader_keeps_its_connection_but_starts_no_new_calls(certs: Certificates) -> None:
     async with PeerNode("a", certs.tls("a"), SLOW) as node:
         node.handlers["t.large"] = large
         client = await authenticated(node, certs, KIND_CALLS)
@@ -369,7 +369,7 @@ async def test_answers_that_come_all_at_once_are_no_more_than_may_wait(certs: Ce
         client.close()
 
 
-async def test_who_calls_on_and_reads_no_answers_is_hung_up_on(certs: Certificates) -> None:
+async def test_a_caller_that_never_reads_responses_is_disconnected(certs: Certificates) -> None:
     async with PeerNode("a", certs.tls("a"), SLOW) as node:
         node.handlers["t.large"] = large
         client = await authenticated(node, certs, KIND_CALLS)

@@ -1,4 +1,4 @@
-"""What counts and bounds: back-off, roster, gate, preamble, addresses."""
+"""Backoff, the roster, connection admission, the preamble and addresses."""
 
 from __future__ import annotations
 
@@ -99,7 +99,7 @@ def test_an_address_has_a_burst_and_then_so_many_a_second() -> None:
     assert _come(gate, "x", 50, 59.0) == 0  # a clock that goes back gives nothing
 
 
-def test_strangers_share_an_allowance_that_nodes_do_not_need() -> None:
+def test_unknown_addresses_share_a_rate_limit_that_known_nodes_bypass() -> None:
     limits = PeerLimits(unknown_connects_per_s=10, unknown_connects_burst=20, unauthenticated_max=3)
     gate = ConnectionLimiter(limits)
     node = gate.enter("node", 0)
@@ -128,7 +128,7 @@ def test_the_gate_remembers_a_bounded_number_of_addresses() -> None:
     assert len(gate._known) <= 1024
 
 
-def test_a_preamble_says_the_kind() -> None:
+def test_a_preamble_encodes_the_kind() -> None:
     assert len(preamble(KIND_RAFT)) == 8
     assert kind_of(preamble(KIND_RAFT)) == KIND_RAFT
     for wrong in (b"", b"THEMIS\x01", b"THEMIS\x02R", b"THEMIS\x01X", b"GET / HT", b"\x16\x03\x01\x02\x00\x01\x00\x01"):

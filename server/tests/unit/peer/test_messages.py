@@ -22,7 +22,7 @@ from themis_server.peer.messages import (
 )
 
 
-def test_messages_read_as_they_were_said() -> None:
+def test_messages_round_trip() -> None:
     assert decode_from_dialer(encode_call(7, 2.5, "shard.read", b"x")) == Call(7, 2500, "shard.read", b"x")
     assert decode_from_dialer(encode_cancel(7)) == Cancel(7)
     assert decode_from_acceptor(encode_response(7, b"")) == Response(7, b"")

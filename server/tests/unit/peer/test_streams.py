@@ -48,7 +48,7 @@ async def test_envelopes_arrive_in_order_both_ways(certs: Certificates, secured:
         assert a.counters.frames_in == b.counters.frames_in == len(sent)
 
 
-async def test_a_large_envelope_arrives_whole(certs: Certificates, secured: bool) -> None:
+async def test_a_large_envelope_arrives_intact(certs: Certificates, secured: bool) -> None:
     async with (
         PeerNode("a", certs.tls("a") if secured else None) as a,
         PeerNode("b", certs.tls("b") if secured else None) as b,
@@ -118,7 +118,7 @@ async def test_what_arrived_while_the_loop_was_blocked_is_all_taken_at_once(cert
     assert turns == [50]
 
 
-async def test_a_broken_stream_is_told_at_once_and_made_anew(certs: Certificates) -> None:
+async def test_a_broken_stream_is_reported_at_once_and_reconnected(certs: Certificates) -> None:
     async with PeerNode("a", certs.tls("a")) as a:
         b = await PeerNode("b", certs.tls("b")).start()
         await connected(a, b)
@@ -257,7 +257,7 @@ async def test_peers_that_are_none_any_more_are_dropped(certs: Certificates) -> 
         assert a.counters.refused["removed_node"] >= 1
 
 
-async def test_another_node_at_a_member_s_address_cannot_say_that_this_one_was_removed(certs: Certificates) -> None:
+async def test_another_node_at_a_members_address_cannot_claim_that_this_one_was_removed(certs: Certificates) -> None:
     async with PeerNode("a", certs.tls("a")) as a, PeerNode("c", certs.tls("c")) as c:
         c.refusals["a"] = Rejection("removed_node", "a was removed")
         a.streams.set_peers({raft_id("b"): PeerAddress("b", raft_id("b"), "127.0.0.1", c.port)})
@@ -292,7 +292,7 @@ async def test_silence_ends_a_stream_and_pings_are_no_silence(certs: Certificate
         await until(lambda: a.counters.silent >= 1 and ("disconnected", "b") in a.events)
 
 
-async def test_a_loop_that_was_blocked_takes_nobody_for_dead(certs: Certificates, quick: PeerLimits) -> None:
+async def test_a_blocked_loop_does_not_consider_its_peers_dead(certs: Certificates, quick: PeerLimits) -> None:
     async with PeerNode("a", certs.tls("a"), quick) as a, PeerNode("b", certs.tls("b"), quick) as b:
         await connected(a, b)
         time.sleep(quick.silence_s * 2)
@@ -303,7 +303,7 @@ async def test_a_loop_that_was_blocked_takes_nobody_for_dead(certs: Certificates
         assert a.streams.connected(b.raft_id)
 
 
-async def test_an_address_where_nobody_answers_is_given_up_in_time(certs: Certificates) -> None:
+async def test_an_unresponsive_address_times_out(certs: Certificates) -> None:
     mute = socket.create_server(("127.0.0.1", 0), backlog=8)
     limits = PeerLimits(connect_timeout_s=0.2)
     async with PeerNode("a", certs.tls("a"), limits) as a, PeerNode("b", certs.tls("b")) as b:

@@ -1,4 +1,4 @@
-"""The versions of the protocol: nodes of two releases agree on one for each pair, or refuse each other by name."""
+"""Protocol version negotiation: each pair of nodes agrees on a version or rejects the handshake."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Wishing for other members of a group, and writing to it meanwhile."""
+"""Helpers that change a group's desired members and write to it meanwhile."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Read barriers on leaders and followers, rounds that are shared, what is lost, and leases."""
+"""Read barriers on leaders and followers: shared rounds, lost messages, and leases."""
 
 from __future__ import annotations
 
@@ -100,7 +100,7 @@ def test_a_barrier_on_a_node_that_is_cut_off_ends(network: Network) -> None:
     assert isinstance(reader.answers[read], NotLeader)
 
 
-def test_a_barrier_survives_a_change_of_leader_or_says_that_there_was_one(network: Network) -> None:
+def test_a_barrier_survives_a_leader_change_or_reports_it(network: Network) -> None:
     leader, (reader, other) = network.leader(1), followers(network)
     network.cut = {(reader.node_id, leader.node_id)}
     read = reader.barrier(1)
@@ -126,7 +126,7 @@ def test_a_barrier_on_a_new_leader_waits_for_its_first_entry(network: Network) -
     assert successor.answers[read] is None
 
 
-def test_an_answer_to_an_earlier_run_of_a_node_proves_nothing(network: Network) -> None:
+def test_a_response_to_an_earlier_incarnation_confirms_nothing(network: Network) -> None:
     leader, (reader, _) = network.leader(1), followers(network)
     reader.barrier(1)
     (held,) = [envelope for to, envelope in reader.outbox.envelopes if to == leader.node_id]
@@ -289,7 +289,7 @@ def test_a_leader_that_a_change_takes_out_has_no_lease_for_the_last_voter_needs_
     assert last.driver.groups[1].is_sole_voter
 
 
-def test_who_loses_leadership_loses_the_lease() -> None:
+def test_losing_leadership_ends_the_lease() -> None:
     network, leader = leased()
     network.isolate(leader.node_id)
 

@@ -27,7 +27,7 @@ def held(node: DriverHarness, *numbers: int) -> list[bool]:
     return [stored(node.state, number) == b'{"n":%d}' % number for number in numbers]
 
 
-def test_one_leader_is_elected_and_everybody_knows_it(cluster: Cluster) -> None:
+def test_one_leader_is_elected_and_known_to_all(cluster: Cluster) -> None:
     leader = cluster.elect()
 
     assert [node.group.is_leader for node in cluster.nodes.values()].count(True) == 1
@@ -165,7 +165,7 @@ def test_what_a_new_leader_overwrote_is_gone_from_the_disk_of_the_old_one(cluste
     assert logs[0] == logs[1] == logs[2]
 
 
-def test_a_write_of_a_deposed_leader_that_reached_a_follower_is_acknowledged_by_nobody_else(cluster: Cluster) -> None:
+def test_a_deposed_leaders_write_that_reached_a_follower_is_not_acknowledged_by_another_node(cluster: Cluster) -> None:
     # The entry is on two of three nodes, but the leader dies before it learns so: it may be committed by the next.
     leader = cluster.elect()
     (handle,) = leader.propose(put_command(1, b'{"n":1}'))
@@ -307,7 +307,7 @@ def test_a_follower_answers_only_when_its_log_is_durable(cluster: Cluster) -> No
     assert follower.outbox.envelopes
 
 
-def test_messages_of_unknown_groups_and_broken_ones_harm_nobody(cluster: Cluster) -> None:
+def test_malformed_messages_and_unknown_groups_are_harmless(cluster: Cluster) -> None:
     leader = cluster.elect()
 
     leader.turn(Work(envelopes=[(2, Envelope([(99, [b"?"]), (GROUP, [b"", b"\xff" * 40])]))]))

@@ -1,4 +1,4 @@
-"""Followers learn what is committed from the next entries, or a little later by itself."""
+"""Followers learn the commit index from the next entries, or from a delayed notification."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ def test_a_commit_alone_is_no_message(network: Network) -> None:
     assert not any(has(member, 1) for member in followers(network))
 
 
-def test_the_next_entries_say_what_is_committed(network: Network) -> None:
+def test_the_next_entries_carry_the_commit_index(network: Network) -> None:
     acknowledged(network, 1)
     leader = acknowledged(network, 2)
     network.step(0)
@@ -67,7 +67,7 @@ def test_the_next_entries_say_what_is_committed(network: Network) -> None:
     assert len(leader.outbox.envelopes) == 2
 
 
-def test_followers_are_told_when_it_is_time_or_at_the_next_tick(network: Network) -> None:
+def test_followers_are_notified_by_the_timer_or_the_next_tick(network: Network) -> None:
     for number, work in enumerate((Work(notify_commits=True), Work(ticks=1))):
         leader = acknowledged(network, number)
 
@@ -79,7 +79,7 @@ def test_followers_are_told_when_it_is_time_or_at_the_next_tick(network: Network
         assert not leader.driver.has_commits_to_notify
 
 
-def test_a_barrier_at_a_follower_need_not_wait_until_it_is_told(network: Network) -> None:
+def test_a_follower_barrier_does_not_wait_for_the_delayed_notification(network: Network) -> None:
     acknowledged(network, 1)
     for reader in followers(network):
         handle = reader.barrier(GROUP)
@@ -89,7 +89,7 @@ def test_a_barrier_at_a_follower_need_not_wait_until_it_is_told(network: Network
         assert has(reader, 1)
 
 
-def test_a_successor_is_told_before_it_is_to_stand(network: Network) -> None:
+def test_a_transfer_target_is_notified_before_it_campaigns(network: Network) -> None:
     leader = acknowledged(network, 1)
     successor = followers(network)[0]
 
@@ -100,7 +100,7 @@ def test_a_successor_is_told_before_it_is_to_stand(network: Network) -> None:
     assert has(successor, 1)
 
 
-def test_a_group_does_not_fall_asleep_before_everybody_knows(network: Network) -> None:
+def test_a_group_does_not_quiesce_before_all_know_the_commit_index(network: Network) -> None:
     leader = network.leader(GROUP)
     acknowledged(network, 1)
     network.lose = lambda sender, to, envelope: sender == leader.node_id and len(envelope) < 40 and chance()

@@ -1,4 +1,4 @@
-"""A full disk: what was promised to Raft waits, who waits for it is told the truth, and nothing is lost or doubled."""
+"""A full disk stalls the driver and fails waiters accurately, without losing or duplicating entries."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ def test_a_write_that_meets_a_full_disk_takes_effect_once_there_is_space(disk: W
     assert int.from_bytes(node.state.get(keys.count(GROUP, 1)) or b"") == 1
 
 
-def test_who_waits_for_the_log_is_told_at_once_that_the_outcome_is_unknown() -> None:
+def test_pending_proposals_fail_at_once_with_an_unknown_outcome() -> None:
     node = StallingDriver()
     node.log.full = True
 

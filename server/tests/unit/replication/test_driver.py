@@ -30,7 +30,7 @@ def test_the_only_voter_leads_from_the_start() -> None:
     assert status.applied == status.commit > 0
 
 
-def test_a_proposal_is_committed_applied_and_answered_in_one_turn() -> None:
+def test_a_proposal_is_committed_applied_and_completed_in_one_iteration() -> None:
     node = DriverHarness()
 
     result = node.put(1, b'{"a":1}')
@@ -40,7 +40,7 @@ def test_a_proposal_is_committed_applied_and_answered_in_one_turn() -> None:
     assert stored(node.state, 1) == b'{"a":1}'
 
 
-def test_proposals_of_a_turn_share_an_entry_and_are_answered_each() -> None:
+def test_proposals_of_an_iteration_share_an_entry_and_complete_individually() -> None:
     node = DriverHarness()
 
     handles = node.propose(put_command(1), put_command(2), put_command(1, expect=(0,)))
@@ -65,7 +65,7 @@ def test_an_entry_grows_only_to_its_limit() -> None:
     assert node.notes.log_writes[-1] == 4  # two, two, one, and the large one by itself
 
 
-def test_one_log_write_serves_a_whole_turn() -> None:
+def test_one_log_write_serves_a_whole_iteration() -> None:
     journal: list[str] = []
     node = DriverHarness(log=JournalingEngine("log", journal), state=JournalingEngine("state", journal))
     journal.clear()
@@ -76,7 +76,7 @@ def test_one_log_write_serves_a_whole_turn() -> None:
     assert journal.count("state write") == 1
 
 
-def test_a_turn_without_work_touches_no_disk() -> None:
+def test_an_iteration_without_work_touches_no_disk() -> None:
     journal: list[str] = []
     node = DriverHarness(log=JournalingEngine("log", journal), state=JournalingEngine("state", journal))
     journal.clear()
@@ -295,7 +295,7 @@ def test_what_was_only_queued_did_not_happen() -> None:
     assert stored(node.state, 1) is None
 
 
-def test_who_does_not_lead_makes_no_proposal() -> None:
+def test_a_follower_rejects_proposals() -> None:
     node = DriverHarness(voters=(1, 2, 3))
 
     assert isinstance(node.put(1), NotLeader)

@@ -1,4 +1,4 @@
-"""What nodes say to each other: round trips, and bytes that no node would send."""
+"""The envelope wire format: round trips and malformed input."""
 
 from __future__ import annotations
 
@@ -128,7 +128,7 @@ def test_much_mail_goes_in_several_envelopes_in_its_order() -> None:
 
 
 @pytest.mark.parametrize(("sender", "receiver"), [(1, 2), (127, 128), (raft_id("node-1"), raft_id("node-2"))])
-def test_the_kind_of_a_message_and_whose_it_is_are_what_the_core_says(sender: int, receiver: int) -> None:
+def test_message_type_and_addresses_match_the_core(sender: int, receiver: int) -> None:
     group = themis_native.Group(
         node_id=sender,
         election_ticks=10,

@@ -1,4 +1,4 @@
-"""Who leads: elections by rank, hand-overs, what nodes tell each other about it, and exact ends of what waits."""
+"""Ranked elections, leadership transfer, leader announcements, and the outcomes of pending requests."""
 
 from __future__ import annotations
 
@@ -80,7 +80,7 @@ def test_a_dead_leader_is_replaced_in_less_than_twenty_ticks(count: int) -> None
             network.run(5)
 
 
-def test_the_only_voter_leads_again_after_somebody_who_is_none_made_it_step_down() -> None:
+def test_the_sole_voter_leads_again_after_a_non_voter_made_it_step_down() -> None:
     member = Network((1,), {1: (1,)})[1]
     # A request for votes in term 50 by node 2, which the leader that was asked to made stand: it overrides leases.
     asked = b"\x08\x05\x10\x01\x18\x02\x20\x32\x28\x01\x30\x01\x62\x10CampaignTransfer"
@@ -97,7 +97,7 @@ def test_the_only_voter_leads_again_after_somebody_who_is_none_made_it_step_down
 # Hand-over
 
 
-def test_leadership_is_handed_to_whom_it_shall_be(network: Network) -> None:
+def test_leadership_is_transferred_to_the_target(network: Network) -> None:
     leader = network.leader(1)
     to = others(network, leader)[1]
 
@@ -108,7 +108,7 @@ def test_leadership_is_handed_to_whom_it_shall_be(network: Network) -> None:
     assert (leader.driver.views[1].leader, leader.driver.views[1].term) == (to.node_id, to.driver.views[1].term)
 
 
-def test_who_does_not_lead_hands_nothing_over_and_nobody_without_a_vote_leads(network: Network) -> None:
+def test_only_a_leader_transfers_and_only_to_a_voter(network: Network) -> None:
     leader = network.leader(1)
 
     with pytest.raises(NotLeader):
@@ -165,7 +165,7 @@ def test_a_node_that_stops_hands_everything_over_and_no_write_is_lost(network: N
         assert network.leader(group) is not stopping
 
 
-def test_a_node_that_answers_nobody_leads_nothing_until_it_answers_again(network: Network) -> None:
+def test_a_node_that_is_not_serving_leads_nothing_until_it_serves_again(network: Network) -> None:
     silent = network.leader(1)
 
     silent.driver.set_serving(False)
@@ -184,7 +184,7 @@ def test_a_node_that_answers_nobody_leads_nothing_until_it_answers_again(network
     assert network.leader(1) is silent
 
 
-def test_a_node_that_nobody_can_succeed_has_nothing_to_hand_over(network: Network) -> None:
+def test_a_node_without_successors_has_nothing_to_transfer(network: Network) -> None:
     lonely = network.leader(1)
     for other in others(network, lonely):
         network.kill(other.node_id)
@@ -199,7 +199,7 @@ def test_a_node_that_nobody_can_succeed_has_nothing_to_hand_over(network: Networ
 # What nodes tell each other
 
 
-def test_a_node_without_a_replica_learns_who_leads() -> None:
+def test_a_node_without_a_replica_learns_the_leader() -> None:
     network = Network((1, 2, 3, 4), {1: (1, 2, 3)})
     for member in network.members.values():
         member.driver.set_peers(frozenset({1, 2, 3, 4}) - {member.node_id})
@@ -214,7 +214,7 @@ def test_a_node_without_a_replica_learns_who_leads() -> None:
     assert network[4].driver.known_leaders() == {1: (successor.driver.views[1].term, successor.node_id)}
 
 
-def test_what_was_said_and_lost_is_said_again() -> None:
+def test_a_lost_announcement_is_repeated() -> None:
     network = Network((1, 2), {1: (1,)})
     network[1].driver.set_peers(frozenset({2}))
     network[2].driver.set_peers(frozenset({1}))
@@ -225,7 +225,7 @@ def test_what_was_said_and_lost_is_said_again() -> None:
     network.until(lambda: network[2].driver.known_leaders() == {1: (2, 1)}, 101)
 
 
-def test_a_newer_term_wins_over_what_others_say(network: Network) -> None:
+def test_a_newer_term_overrides_announcements(network: Network) -> None:
     leader = network.leader(1)
     view = leader.driver.views[1]
 
@@ -292,7 +292,7 @@ def test_a_proposal_of_a_node_that_is_cut_off_stays_until_it_is_known(network: N
     assert all(member.document(1, 1) is None for member in network.members.values())
 
 
-def test_a_write_that_a_successor_committed_is_acknowledged_by_who_proposed_it(network: Network) -> None:
+def test_a_write_committed_by_a_successor_is_acknowledged_by_its_proposer(network: Network) -> None:
     leader = network.leader(1)
     (handle,) = leader.propose(1, put_command(1))
     network.step()

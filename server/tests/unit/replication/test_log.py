@@ -140,7 +140,7 @@ def test_a_later_beginning_removes_what_is_before_it(engine: MemoryEngine) -> No
     assert len(list(engine.scan(*keys.log_range(GROUP, 0, 100)))) == 1
 
 
-def test_a_write_is_synced_when_that_is_asked_for() -> None:
+def test_a_write_is_synced_on_request() -> None:
     engine = MemoryEngine()
     log = Log(engine)
 

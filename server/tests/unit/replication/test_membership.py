@@ -1,4 +1,4 @@
-"""The next step from the members a group has to those it shall have."""
+"""Planning the next step from a group's current members to its desired ones."""
 
 from __future__ import annotations
 
@@ -97,11 +97,11 @@ def test_the_next_step(
 @pytest.mark.parametrize(
     "lags", [FakeProgress(match=LAST - 100), FakeProgress(recent_active=False), FakeProgress(match=0, state="snapshot")]
 )
-def test_nobody_votes_before_it_has_caught_up_and_nobody_goes_before_that(lags: FakeProgress) -> None:
+def test_no_promotion_or_removal_before_the_learner_has_caught_up(lags: FakeProgress) -> None:
     assert step(state(1, 2, 3, learners=(4,)), members(1, 2, 4), n4=lags) is None
 
 
-def test_who_never_answered_has_not_caught_up_with_a_short_log_either() -> None:
+def test_a_silent_learner_has_not_caught_up_even_with_a_short_log() -> None:
     progress = {1: FakeProgress(5), 2: FakeProgress(0, commit=0)}
 
     assert next_step(1, state(1, learners=(2,)), members(1, 2), progress, 5) is None  # type: ignore[arg-type]
@@ -120,7 +120,7 @@ def test_a_few_entries_are_no_lag() -> None:
     )
 
 
-def test_leadership_goes_to_who_has_most_and_is_heard() -> None:
+def test_leadership_goes_to_the_most_up_to_date_live_voter() -> None:
     progress = {
         1: FakeProgress(),
         2: FakeProgress(match=10),

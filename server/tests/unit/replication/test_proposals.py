@@ -1,4 +1,4 @@
-"""What is said of a proposal, and when it may be."""
+"""The outcome of a pending proposal, and when it is decided."""
 
 from __future__ import annotations
 

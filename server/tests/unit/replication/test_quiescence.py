@@ -1,4 +1,4 @@
-"""Groups in which nothing happens sleep, and wake in time: many groups, real drivers, lost messages."""
+"""Idle groups quiesce and wake in time: many groups, real drivers, lost messages."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def test_idle_groups_sleep_and_their_clocks_stand(network: Network) -> None:
     assert all(all(asleep(network, group)) for group in GROUPS)
 
 
-def test_nodes_whose_groups_sleep_say_nothing_but_that_they_are_there(network: Network) -> None:
+def test_quiesced_nodes_send_only_node_heartbeats(network: Network) -> None:
     put_to_sleep(network)
     network.run(5)
     said: list[bytes] = []
@@ -140,7 +140,7 @@ def test_a_leader_that_is_cut_off_is_replaced_and_notices(network: Network) -> N
     assert any(member.driver.views[1].is_leader for member in network.members.values() if member is not old)
 
 
-def test_a_node_that_was_stopped_for_a_while_takes_nobody_for_dead(network: Network) -> None:
+def test_a_paused_node_does_not_consider_its_peers_dead(network: Network) -> None:
     put_to_sleep(network)
     leader, stopped = network.leader(1), follower_of(network)
     term = leader.driver.views[1].term
@@ -173,7 +173,7 @@ def test_a_lost_notice_is_made_good(network: Network) -> None:
     assert [network.leader(group).driver.views[group].term for group in GROUPS] == terms, "no election was needed"
 
 
-def test_a_leader_that_restarted_at_once_is_replaced_although_its_node_is_heard(network: Network) -> None:
+def test_a_quickly_restarted_leader_is_replaced_although_its_node_is_alive(network: Network) -> None:
     put_to_sleep(network)
     leader = network.leader(1)
     network.kill(leader.node_id)
@@ -187,7 +187,7 @@ def network_led_by_anybody(network: Network) -> bool:
     return all(any(member.driver.views[group].is_leader for member in network.members.values()) for group in GROUPS)
 
 
-def test_who_is_told_to_sleep_by_somebody_else_than_its_leader_does_not(network: Network) -> None:
+def test_a_quiesce_notice_from_a_non_leader_is_ignored(network: Network) -> None:
     follower, leader = follower_of(network), network.leader(1)
     liar = next(m for m in network.members.values() if m not in (follower, leader))
     view = follower.driver.views[1]

@@ -1,4 +1,4 @@
-"""Rounds of leadership: what counts, for whom, and what a round costs."""
+"""Batched ReadIndex rounds: which responses count, and what a round costs."""
 
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ def test_all_groups_that_wait_are_confirmed_by_one_question_to_as_many_as_a_quor
     assert [leader.answers[f"read {group}"] for group in led] == [None] * len(led)
 
 
-def test_a_follower_asks_for_all_groups_of_a_leader_at_once(network: Network) -> None:
+def test_a_follower_batches_its_requests_per_leader(network: Network) -> None:
     leader = network.leader(1)
     led = led_by(network, leader)
     reader = next(member for member in network.members.values() if member is not leader)
@@ -83,7 +83,7 @@ def test_reads_let_sleeping_groups_sleep(network: Network) -> None:
     assert all(member.driver.views[1].quiesced for member in network.members.values())
 
 
-def test_a_leader_that_was_replaced_in_its_sleep_proves_nothing_and_finds_out(network: Network) -> None:
+def test_a_leader_replaced_while_quiesced_confirms_nothing_and_finds_out(network: Network) -> None:
     old = network.leader(1)
     network.until(lambda: all(member.driver.views[1].quiesced for member in network.members.values()))
     network.isolate(old.node_id)
@@ -124,7 +124,7 @@ def test_an_answer_to_anything_else_confirms_nothing(network: Network, answer: o
     assert read not in leader.answers
 
 
-def test_the_answer_of_one_peer_counts_once_and_a_strangers_not_at_all() -> None:
+def test_a_peers_ack_counts_once_and_a_non_members_not_at_all() -> None:
     network = Network((1, 2, 3, 4, 5), {1: (1, 2, 3, 4, 5)})
     leader = network.leader(1)
     network.run(5)
@@ -198,7 +198,7 @@ def test_in_a_joint_phase_a_quorum_of_either_half_has_to_agree() -> None:
     assert leader.answers[read] is None
 
 
-def test_a_round_that_the_membership_changed_under_proves_nothing(network: Network) -> None:
+def test_a_membership_change_invalidates_a_round(network: Network) -> None:
     leader = network.leader(1)
     read, poll = alone(network, leader)
     group = leader.driver.groups[1]
@@ -213,7 +213,7 @@ def test_a_round_that_the_membership_changed_under_proves_nothing(network: Netwo
     assert leader.answers[read] is None, "it was asked anew"
 
 
-def test_an_index_that_was_asked_for_before_a_barrier_does_not_prove_it(network: Network) -> None:
+def test_an_index_requested_before_a_barrier_does_not_confirm_it(network: Network) -> None:
     leader = network.leader(1)
     reader = next(member for member in network.members.values() if member is not leader)
     early = reader.barrier(1)
@@ -235,7 +235,7 @@ def test_an_index_that_was_asked_for_before_a_barrier_does_not_prove_it(network:
     assert late not in reader.answers
 
 
-def test_who_leads_a_group_no_more_says_so(network: Network) -> None:
+def test_a_former_leader_rejects_read_requests(network: Network) -> None:
     leader = network.leader(1)
     follower, asker = (member for member in network.members.values() if member is not leader)
     follower.outbox.envelopes.clear()
@@ -318,7 +318,7 @@ def others_of(leader: Member) -> tuple[int, int]:
     return leader.node_id % 3 + 1, (leader.node_id + 1) % 3 + 1
 
 
-def test_when_one_does_not_agree_the_others_are_asked_at_once_in_the_same_round(network: Network) -> None:
+def test_a_rejection_extends_the_round_to_the_other_voters_at_once(network: Network) -> None:
     leader = network.leader(1)
     relied_on, spared = others_of(leader)
     read, poll = alone(network, leader)
@@ -332,7 +332,7 @@ def test_when_one_does_not_agree_the_others_are_asked_at_once_in_the_same_round(
     assert leader.answers[read] is None
 
 
-def test_who_was_not_asked_has_no_say(network: Network) -> None:
+def test_an_unsolicited_ack_is_ignored(network: Network) -> None:
     leader = network.leader(1)
     _, spared = others_of(leader)
     read, poll = alone(network, leader)
@@ -342,7 +342,7 @@ def test_who_was_not_asked_has_no_say(network: Network) -> None:
     assert read not in leader.answers
 
 
-def test_a_quorum_is_one_of_the_voters_and_not_of_those_who_were_asked() -> None:
+def test_the_quorum_is_of_all_voters_not_of_the_selected_peers() -> None:
     network = Network((1, 2, 3, 4, 5), {1: (1, 2, 3, 4, 5)})
     leader = network.leader(1)
     network.run(5)
@@ -357,7 +357,7 @@ def test_a_quorum_is_one_of_the_voters_and_not_of_those_who_were_asked() -> None
     assert {to for to, _ in polls_of(leader)} == {1, 2, 3, 4, 5} - {leader.node_id, one, other}
 
 
-def test_who_is_silent_makes_reads_wait_for_a_heartbeat_once_until_it_is_in_time_again(network: Network) -> None:
+def test_a_silent_peer_delays_reads_by_one_heartbeat_once_until_it_recovers(network: Network) -> None:
     leader = network.leader(1)
     relied_on, spared = others_of(leader)
     network.cut |= {(leader.node_id, relied_on)}  # it is heard, but hears nothing
@@ -393,7 +393,7 @@ def test_a_trial_that_is_answered_late_is_not_passed(network: Network) -> None:
     assert asked_by(leader) == [spared]
 
 
-def test_when_the_stream_to_one_breaks_the_others_are_asked_at_once(network: Network) -> None:
+def test_a_broken_stream_extends_the_round_to_the_other_voters_at_once(network: Network) -> None:
     leader = network.leader(1)
     relied_on, spared = others_of(leader)
     read, _ = alone(network, leader)
@@ -408,7 +408,7 @@ def test_when_the_stream_to_one_breaks_the_others_are_asked_at_once(network: Net
     assert asked_by(leader) == [spared]
 
 
-def test_where_writes_are_under_way_all_are_asked(network: Network) -> None:
+def test_with_pending_writes_all_voters_are_checked(network: Network) -> None:
     leader = network.leader(1)
     leader.propose(1, put_command(1))
 

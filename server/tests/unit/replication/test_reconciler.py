@@ -1,4 +1,4 @@
-"""Groups whose members change while they work: newcomers by snapshot, leaders that go, replicas that were forgotten."""
+"""Membership changes under load: joining by snapshot, departing leaders, missed removals."""
 
 from __future__ import annotations
 
@@ -117,7 +117,7 @@ def test_a_dead_member_is_replaced_by_a_living_one() -> None:
     assert held(network[4], *range(5))
 
 
-def test_a_member_that_is_not_there_is_waited_for_and_nobody_goes_meanwhile() -> None:
+def test_an_absent_new_member_blocks_removals() -> None:
     network = Network((1, 2, 3, 4), {1: (1, 2, 3)})
     network.leader(1)
     network.kill(4)
@@ -169,7 +169,7 @@ def test_a_leader_that_dies_in_the_midst_of_a_change_leaves_a_group_that_arrives
     assert held(network.leader(1), 1, 2)
 
 
-def test_whoever_is_left_as_the_only_voter_leads_by_itself() -> None:
+def test_the_last_remaining_voter_elects_itself() -> None:
     network = Network((1, 2), {1: (1, 2)})
     write(network, 1)
     leader = network.leader(1).node_id
@@ -212,7 +212,7 @@ def test_a_group_is_settled_only_when_a_majority_knows_its_members() -> None:
     network.until(lambda: network.leader(1).driver.views[1].settled)
 
 
-def test_a_membership_that_was_told_to_others_is_not_forgotten_by_a_power_failure() -> None:
+def test_a_published_membership_survives_a_power_failure() -> None:
     network = Network((1, 2), {1: (1, 2)})
     write(network, 1)
     stays = network.leader(1).node_id
@@ -230,7 +230,7 @@ def test_a_membership_that_was_told_to_others_is_not_forgotten_by_a_power_failur
     assert held(network[stays], 1, 2)
 
 
-def test_voters_do_not_go_while_too_few_of_those_who_stay_can_go_on() -> None:
+def test_voters_are_not_removed_while_the_rest_lack_a_quorum() -> None:
     network = Network((1, 2, 3), {1: (1, 2, 3)})
     write(network, 1)
     leader = network.leader(1)

@@ -1,4 +1,4 @@
-"""Replicas that were taken out of their group: how they learn it, when they may be destroyed, how they come back."""
+"""Removed replicas: how they learn of it, when they may be destroyed, and how they rejoin."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def exchange(leader: Member, come: tuple[int, ...], go: tuple[int, ...]) -> None
     leader.propose(1, put_command(9))
 
 
-def test_who_was_taken_out_stays_until_most_of_those_who_remain_know_of_it() -> None:
+def test_a_removed_replica_stays_until_a_majority_of_the_rest_knows() -> None:
     """They may need its vote to find out: until then a joint phase lasts for them, half of which is gone."""
     network = Network(range(1, 6), {1: (1, 2, 3)})
     write(network, *range(5))
@@ -54,7 +54,7 @@ def test_who_was_taken_out_stays_until_most_of_those_who_remain_know_of_it() -> 
     network.until(lambda: all(held(network[stays], *range(10, 15)) for stays in (4, 5)))
 
 
-def test_a_replica_that_waits_for_its_snapshot_helps_nobody_to_lead() -> None:
+def test_a_replica_waiting_for_its_snapshot_does_not_vote() -> None:
     # 3 is away while 1 and 2 commit entries and 1 then leaves, is destroyed and taken in again, with nothing. If it
     # gave its vote to 3, which still takes {1, 2, 3} for the members, those entries would be lost.
     network = Network((1, 2, 3, 4), {1: (1, 2, 3)})
@@ -96,7 +96,7 @@ def test_a_replica_that_was_removed_while_it_was_away_learns_it_when_it_is_back(
     assert network.leader(1).driver.views[1].term == term, "it did not disturb the others"
 
 
-def test_it_learns_it_even_if_nobody_of_the_old_members_is_left() -> None:
+def test_removal_is_learned_even_if_no_old_member_is_left() -> None:
     network = Network(range(1, 7), {1: (1, 2, 3)})
     write(network, 1)
     away = next(node for node in (1, 2, 3) if node != network.leader(1).node_id)
@@ -112,7 +112,7 @@ def test_it_learns_it_even_if_nobody_of_the_old_members_is_left() -> None:
     network.until(lambda: network[away].removed == [1])
 
 
-def test_who_has_acknowledged_more_since_does_not_believe_that_it_is_gone() -> None:
+def test_a_replica_with_a_newer_log_ignores_a_removal_notice() -> None:
     network = Network((1, 2, 3), {1: (1, 2, 3)})
     write(network, 1)
     group = network[2].driver.groups[1]
@@ -129,7 +129,7 @@ def test_who_has_acknowledged_more_since_does_not_believe_that_it_is_gone() -> N
     assert network[2].removed == [1]
 
 
-def test_a_member_that_lags_tells_a_newcomer_nothing_that_it_believes() -> None:
+def test_a_newcomer_ignores_a_removal_notice_from_a_lagging_member() -> None:
     network = Network((1, 2, 3, 4), {1: (1, 2, 3)})
     leader = network.leader(1).node_id
     lags = next(node for node in (1, 2, 3) if node != leader)
@@ -207,7 +207,7 @@ def test_a_node_that_restarts_while_a_group_waits_for_its_snapshot_waits_on() ->
     assert held(network[2], *range(5))
 
 
-def test_one_voter_that_knows_is_not_enough_for_who_has_not_heard_of_the_change_itself() -> None:
+def test_one_removal_notice_is_not_enough_for_a_replica_that_missed_the_change() -> None:
     network = Network(range(1, 7), {1: (1, 2, 3)})
     write(network, *range(5))
     leader = with_learners(network, 4, 5, 6)
@@ -234,7 +234,7 @@ def test_one_voter_that_knows_is_not_enough_for_who_has_not_heard_of_the_change_
     network.until(lambda: all(network[old].driver.views[1].released for old in (1, 2, 3)))
 
 
-def test_who_was_taken_out_and_starts_again_goes_on_asking() -> None:
+def test_a_removed_replica_keeps_probing_after_a_restart() -> None:
     network = Network((1, 2, 3, 4), {1: (1, 2, 3)})
     write(network, 1)
     goes = next(node for node in (1, 2, 3) if node != network.leader(1).node_id)
@@ -255,7 +255,7 @@ def test_who_was_taken_out_and_starts_again_goes_on_asking() -> None:
     network.until(lambda: view.released)
 
 
-def test_who_was_taken_out_and_finds_nobody_of_those_who_stayed_asks_who_came_after_them() -> None:
+def test_a_removed_replica_probes_the_successors_of_the_remaining_members() -> None:
     network = Network(range(1, 8), {1: (1, 2, 3)})
     write(network, 1)
     goes = next(node for node in (1, 2, 3) if node != network.leader(1).node_id)

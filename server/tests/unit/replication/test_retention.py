@@ -1,4 +1,4 @@
-"""How much of a log is kept, and for whom."""
+"""How much of the log is retained for lagging replicas and snapshots."""
 
 from __future__ import annotations
 
@@ -50,18 +50,18 @@ def test_marks_may_be_set_closer_for_small_logs_also_after_it_began_anew() -> No
     assert size.index_leaving(100) == 12
 
 
-def test_everything_is_kept_for_who_lags_until_it_is_too_much() -> None:
+def test_the_log_is_retained_for_lagging_replicas_up_to_the_limit() -> None:
     assert compact_to(10, 3, None, sized(10), 1024 * KIB) == 3
     assert compact_to(10, 3, None, sized(10), 128 * KIB) == 8
     assert compact_to(10, 9, None, sized(10), 128 * KIB) == 9
 
 
-def test_never_more_is_forgotten_than_is_applied() -> None:
+def test_compaction_never_passes_the_applied_index() -> None:
     assert compact_to(5, 10, None, sized(10), 1024 * KIB) == 5
     assert compact_to(5, 10, None, sized(10), 0) == 5
 
 
-def test_what_follows_a_snapshot_on_its_way_is_kept_longer() -> None:
+def test_the_log_after_a_snapshot_in_flight_is_retained_longer() -> None:
     assert compact_to(10, 0, 4, sized(10), 200 * KIB) == 4
     assert compact_to(10, 0, 4, sized(10), 100 * KIB) > 4, "but not for ever"
 
@@ -98,7 +98,7 @@ def test_followers_forget_what_the_leader_forgot() -> None:
     assert network[1].content(1) == network[2].content(1)
 
 
-def test_while_a_member_is_away_everybody_keeps_what_it_lacks_but_no_more_than_the_limit() -> None:
+def test_all_replicas_retain_the_log_for_an_absent_member_up_to_the_limit() -> None:
     network = Network((1, 2, 3), {1: (1, 2, 3)}, DriverLimits(retain_bytes=256 * KIB))
     written(network, 5)
     away = next(node for node in (1, 2, 3) if node != network.leader(1).node_id)

@@ -108,7 +108,7 @@ def start(monkeypatch: pytest.MonkeyPatch) -> Iterator[Start]:
         assert not running.thread._thread.is_alive()
 
 
-def test_who_leads_is_told_when_it_changes_and_only_then(start: Start) -> None:
+def test_leader_changes_and_nothing_else_are_reported(start: Start) -> None:
     running = start()
     moved: queue.SimpleQueue[int] = queue.SimpleQueue()
     running.put(1)
@@ -121,7 +121,7 @@ def test_who_leads_is_told_when_it_changes_and_only_then(start: Start) -> None:
     assert moved.get(timeout=DEADLINE_S) == running.thread.driver.leaders_version
 
 
-def test_who_leads_is_told_when_a_full_disk_makes_it_doubtful(start: Start) -> None:
+def test_a_full_disk_reports_the_leader_as_unknown(start: Start) -> None:
     running = start()
     running.put(0)
     running.result(0)
@@ -178,7 +178,7 @@ def looked_up(running: ThreadHarness) -> None:
     assert came_round.wait(DEADLINE_S)
 
 
-def test_while_many_wait_what_arrives_shares_the_next_turn(start: Start, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_under_load_arrivals_share_the_next_iteration(start: Start, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(thread_module, "_GATHER_S", 60.0)
     running = start(tick_ms=10_000)
     running.waiting = 8
@@ -197,7 +197,7 @@ def test_while_many_wait_what_arrives_shares_the_next_turn(start: Start, monkeyp
     assert sum(running.notes.log_writes) - before == 1
 
 
-def test_while_few_wait_a_turn_begins_at_once(start: Start, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_without_load_an_iteration_starts_at_once(start: Start, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(thread_module, "_GATHER_S", DEADLINE_S)
     running = start(tick_ms=10_000)
     running.waiting = 7
@@ -207,7 +207,7 @@ def test_while_few_wait_a_turn_begins_at_once(start: Start, monkeypatch: pytest.
         assert succeeded(running.result(number))
 
 
-def test_followers_are_told_what_is_committed_without_waiting_for_a_tick(
+def test_followers_learn_the_commit_index_without_waiting_for_a_tick(
     start: Start, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     told = threading.Event()
@@ -219,7 +219,7 @@ def test_followers_are_told_what_is_committed_without_waiting_for_a_tick(
         return turn(driver, work)
 
     monkeypatch.setattr(Driver, "run_once", watched)
-    monkeypatch.setattr(Driver, "has_commits_to_tell", property(lambda _driver: not told.is_set()))
+    monkeypatch.setattr(Driver, "has_commits_to_notify", property(lambda _driver: not told.is_set()))
     running = start(tick_ms=60_000)
 
     running.put(1)
@@ -227,7 +227,7 @@ def test_followers_are_told_what_is_committed_without_waiting_for_a_tick(
     assert told.wait(DEADLINE_S)
 
 
-def test_a_chore_goes_on_when_nothing_else_happens_and_leaves_time_in_between(
+def test_a_replica_task_progresses_when_idle_with_pauses_between_steps(
     start: Start, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     turns_s: list[float] = []
@@ -242,7 +242,7 @@ def test_a_chore_goes_on_when_nothing_else_happens_and_leaves_time_in_between(
 
     monkeypatch.setattr(thread_module, "_TASK_STEP_S", 0.01)
     monkeypatch.setattr(Driver, "run_once", watched)
-    monkeypatch.setattr(Driver, "has_chores", property(lambda _driver: not enough.is_set()))
+    monkeypatch.setattr(Driver, "has_tasks", property(lambda _driver: not enough.is_set()))
     running = start(tick_ms=60_000)
 
     running.put(1)
@@ -379,7 +379,7 @@ def test_a_full_state_holds_the_acknowledgement_back(start: Start) -> None:
 
 
 @pytest.mark.parametrize("disk", ["log", "state"])
-def test_a_node_stops_during_a_stall_and_answers_everybody_once(start: Start, disk: str) -> None:
+def test_stopping_during_a_stall_completes_every_request_once(start: Start, disk: str) -> None:
     running = start()
     getattr(running, disk).full = True
     running.put(1)
@@ -397,7 +397,7 @@ def test_a_node_stops_during_a_stall_and_answers_everybody_once(start: Start, di
 # The Raft loop, and other nodes
 
 
-def test_a_call_is_made_with_the_driver_between_two_turns(start: Start) -> None:
+def test_a_call_runs_between_two_iterations(start: Start) -> None:
     running = start()
     running.put(1)
 
@@ -447,7 +447,7 @@ def test_streams_live_on_the_loop_and_are_closed_with_it(start: Start) -> None:
     assert task.done()
 
 
-def test_what_peers_say_is_taken_and_nonsense_is_refused_where_it_arrives(start: Start) -> None:
+def test_envelopes_are_accepted_and_invalid_ones_rejected_on_arrival(start: Start) -> None:
     running = start()
     thread = running.thread
 
@@ -544,7 +544,7 @@ def test_three_threads_replicate_and_one_that_stops_hands_over_first() -> None:
         trio.stop()
 
 
-def test_the_version_that_a_stream_was_greeted_with_reaches_the_driver(start: Start) -> None:
+def test_the_negotiated_version_reaches_the_driver(start: Start) -> None:
     running = start()
 
     async def meet() -> None:

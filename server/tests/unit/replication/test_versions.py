@@ -1,4 +1,4 @@
-"""What a driver may say to whom: as much as the version of the protocol that was agreed on with each peer."""
+"""The driver tracks the protocol version negotiated with each peer."""
 
 from __future__ import annotations
 

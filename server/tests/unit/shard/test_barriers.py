@@ -63,7 +63,7 @@ async def test_reads_that_come_together_share_a_barrier() -> None:
     assert set(await asyncio.gather(*reads)) == {10.0}
 
 
-async def test_a_read_is_not_proven_by_a_barrier_that_began_before_it() -> None:
+async def test_a_barrier_that_began_before_a_read_does_not_cover_it() -> None:
     world = World()
     early = asyncio.create_task(world.proofs.wait())
     await turn()
@@ -77,7 +77,7 @@ async def test_a_read_is_not_proven_by_a_barrier_that_began_before_it() -> None:
     await late
 
 
-async def test_what_is_proven_is_the_state_of_when_the_barrier_began() -> None:
+async def test_a_barrier_confirms_the_state_as_of_its_start() -> None:
     world = World()
     reading = asyncio.create_task(world.proofs.wait())
     await turn()
@@ -88,7 +88,7 @@ async def test_what_is_proven_is_the_state_of_when_the_barrier_began() -> None:
     assert await reading == world.proofs.confirmed_s == 10.0
 
 
-async def test_a_barrier_that_fails_proves_nothing_and_says_who_leads() -> None:
+async def test_a_failed_barrier_confirms_nothing_and_names_the_leader() -> None:
     world = World()
     reads = [asyncio.create_task(world.proofs.wait()) for _ in range(2)]
     await turn()
@@ -102,7 +102,7 @@ async def test_a_barrier_that_fails_proves_nothing_and_says_who_leads() -> None:
     assert world.proofs.confirmed_s < 0
 
 
-async def test_a_read_that_gives_up_leaves_the_others_their_proof() -> None:
+async def test_a_cancelled_read_does_not_cancel_the_shared_barrier() -> None:
     world = World()
     hasty = asyncio.create_task(world.proofs.wait(0.001))
     patient = asyncio.create_task(world.proofs.wait())
@@ -143,7 +143,7 @@ async def test_barriers_of_all_groups_begin_together(monkeypatch: pytest.MonkeyP
     await asyncio.gather(*others)
 
 
-async def test_many_reads_wait_for_those_who_were_just_answered_to_ask_again(monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_under_load_the_next_barrier_waits_for_the_previous_readers(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(barriers, "_GATHER_S", 60.0)
     world = Shards()
     first = [world.read(number % 3) for number in range(9)]
@@ -164,7 +164,7 @@ async def test_many_reads_wait_for_those_who_were_just_answered_to_ask_again(mon
     await asyncio.gather(*second)
 
 
-async def test_who_does_not_ask_again_is_waited_for_a_moment_and_once(monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_readers_that_do_not_return_are_waited_for_briefly_and_once(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(barriers, "_GATHER_S", 0.5)
     world = Shards()
     first = [world.read(0) for _ in range(9)]
@@ -186,7 +186,7 @@ async def test_who_does_not_ask_again_is_waited_for_a_moment_and_once(monkeypatc
     await read
 
 
-async def test_who_comes_when_nobody_is_waited_for_any_more_need_not_wait() -> None:
+async def test_a_read_after_the_batching_window_does_not_wait() -> None:
     world = Shards()
     first = [world.read(0) for _ in range(9)]
     await turn()
@@ -216,7 +216,7 @@ async def test_a_group_whose_barrier_does_not_end_holds_up_no_other() -> None:
     await asyncio.gather(stuck, well)
 
 
-async def test_proofs_of_several_replicas_are_waited_for_whatever_becomes_of_each() -> None:
+async def test_waiting_for_several_barriers_tolerates_any_outcome() -> None:
     world = Shards()
     proofs = [shard.join() for shard in world.shards]
     waiting = asyncio.create_task(wait_for_barriers(proofs, None))
@@ -233,6 +233,6 @@ async def test_proofs_of_several_replicas_are_waited_for_whatever_becomes_of_eac
     assert [proof.result() for proof in proofs[1:]] == [10.0, 10.0]
 
 
-async def test_who_waits_for_no_proof_goes_on() -> None:
+async def test_waiting_for_no_barriers_returns_at_once() -> None:
     await wait_for_barriers([], 1.0)
     await wait_for_barriers([], None)

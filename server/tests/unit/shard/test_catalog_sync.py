@@ -1,4 +1,4 @@
-"""Each shard is told of the collections in the catalog by whoever leads it."""
+"""The leader of each shard registers the catalog's collections in it."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ async def test_every_shard_learns_of_new_collections() -> None:
         assert list(told(node)) == [known] * SHARDS
 
 
-async def test_a_shard_that_knows_all_is_told_nothing() -> None:
+async def test_an_up_to_date_shard_gets_no_command() -> None:
     async with InProcess() as node:
         await node.catalog.ensure(prefix(), 5)
         await CatalogSync(node.replicas, node.catalog).run_once()
@@ -57,7 +57,7 @@ async def test_a_shard_that_knows_all_is_told_nothing() -> None:
         assert [node.driver.views[group].applied for group in range(1, SHARDS + 1)] == applied
 
 
-async def test_a_shard_that_missed_some_is_told_of_those_and_in_order() -> None:
+async def test_missed_collections_are_registered_in_order() -> None:
     async with InProcess() as node:
         arranging = CatalogSync(node.replicas, node.catalog)
         made = [await node.catalog.ensure(prefix(f"c{number}"), 5) for number in range(4)]
@@ -72,7 +72,7 @@ async def test_a_shard_that_missed_some_is_told_of_those_and_in_order() -> None:
         assert [node.replicas.by_group[group].last_registered_collection() for group in (1, 2)] == [made[-1].id] * 2
 
 
-async def test_leaders_tell_their_own_shards_and_no_others() -> None:
+async def test_leaders_register_collections_only_in_their_own_shards() -> None:
     async with InProcessCluster() as cluster:
         nodes = list(cluster.nodes.values())
         await cluster.move(1, nodes[1])
@@ -89,7 +89,7 @@ async def test_leaders_tell_their_own_shards_and_no_others() -> None:
 
 
 @pytest.mark.parametrize("asked", range(3))
-async def test_versions_of_collections_are_told_between_nodes(asked: int) -> None:
+async def test_collection_versions_are_sent_between_nodes(asked: int) -> None:
     async with InProcessCluster() as cluster:
         node = list(cluster.nodes.values())[asked]
         shards: Shards = node.shards

@@ -1,4 +1,4 @@
-"""Events are forgotten by age, on all replicas at the same place of the log."""
+"""Change events are trimmed by age, at the same log position on all replicas."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def test_events_go_by_the_time_of_their_write_and_nothing_else_does(oldest_ms: i
     assert {key: value for key, value in fed.content().items() if key[:1] not in (b"F", b"M", b"G")} == others
 
 
-def test_what_was_forgotten_is_remembered_and_never_more_than_there_was() -> None:
+def test_trimming_records_its_horizon_capped_at_the_last_version() -> None:
     fed = MachineHarness()
     _, last = fed.one(put(1))
 
@@ -42,7 +42,7 @@ def test_what_was_forgotten_is_remembered_and_never_more_than_there_was() -> Non
     assert int.from_bytes(fed.engine.get(keys.horizon(SHARD)) or b"") == last + 1
 
 
-async def test_leaders_have_old_events_forgotten_everywhere() -> None:
+async def test_leaders_trim_old_events_on_all_replicas() -> None:
     async with InProcessCluster() as cluster:
         leader = await leads_all(cluster)
         groups = {cluster.group_of(number) for number in NUMBERS}

@@ -1,4 +1,4 @@
-"""The age of replicas is proven again and again while somebody relies on it, and not longer."""
+"""Periodic read barriers run while stale reads arrive, and stop afterwards."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ def keeper(timers: Timers) -> tuple[FreshnessRefresher, list[float]]:
     return FreshnessRefresher(loop, lambda: refreshed.append(timers.now_s)), refreshed
 
 
-def test_while_reads_come_in_no_proof_is_older_than_50_ms(timers: Timers) -> None:
+def test_during_reads_the_last_barrier_is_at_most_50_ms_old(timers: Timers) -> None:
     kept, refreshed = keeper(timers)
 
     for _ in range(20):
@@ -57,7 +57,7 @@ def test_while_reads_come_in_no_proof_is_older_than_50_ms(timers: Timers) -> Non
     assert len(refreshed) <= 4 / 0.02, "it does not depend on how many read"
 
 
-def test_when_nobody_reads_any_more_it_ends_and_begins_again_with_the_next_read(timers: Timers) -> None:
+def test_refresh_stops_when_idle_and_resumes_with_the_next_read(timers: Timers) -> None:
     kept, refreshed = keeper(timers)
     kept.on_read()
     timers.until(110)

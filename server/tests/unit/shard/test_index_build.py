@@ -94,7 +94,7 @@ async def test_a_build_goes_on_where_one_document_takes_longer_than_a_step_shoul
     assert (first, max(others)) == (16, 4)
 
 
-async def test_nothing_is_kept_of_a_build_that_has_ended(builder: _Builder) -> None:
+async def test_step_sizes_of_finished_builds_are_dropped(builder: _Builder) -> None:
     await builder.build("a", 0.000_001)
 
     assert builder.sizes.next_step(builder.collection.id, 1) == StepSizes().next_step(builder.collection.id, 1)

@@ -54,7 +54,7 @@ def made(
     return pending, queue
 
 
-async def test_who_proposed_is_given_the_result() -> None:
+async def test_the_proposer_receives_the_result() -> None:
     pending, queue = made()
     future = pending.propose(1, b"c")
 
@@ -84,7 +84,7 @@ async def test_a_barrier_ends_with_nothing() -> None:
         (OutcomeUnknown(), ErrorCode.OUTCOME_UNKNOWN, False),
     ],
 )
-async def test_what_went_wrong_is_told_in_the_words_of_the_api(
+async def test_replication_errors_are_translated_to_api_errors(
     error: Exception, code: ErrorCode, retryable: bool
 ) -> None:
     pending, queue = made()
@@ -126,7 +126,7 @@ async def test_bytes_in_flight_are_bounded_and_one_proposal_always_goes() -> Non
     assert pending.size_bytes == 0
 
 
-async def test_a_node_that_refuses_writes_says_why() -> None:
+async def test_a_node_that_rejects_writes_gives_the_reason() -> None:
     pending, queue = made()
     pending.write_rejection = shutting_down
 
@@ -144,7 +144,7 @@ def written(key: str, lease: int) -> Command:
 @pytest.mark.parametrize(
     "command", [LeaseGrant(0, 9000), LeaseGrant(7, 9000), LeaseEnd(7), written("/nodes/node-2", lease=7)]
 )
-async def test_nodes_may_say_how_they_are_while_the_disk_has_only_its_reserve(command: Command) -> None:
+async def test_lease_commands_may_use_the_disk_reserve(command: Command) -> None:
     """Else a leader of the metadata whose disk is full never hears that another node has room again."""
     pending, queue = made()
     pending.write_rejection = lambda: disk_full(1, 2)
@@ -198,7 +198,7 @@ async def test_what_has_timed_out_is_still_under_way_and_counted(monkeypatch: py
     assert pending.count == 0
 
 
-async def test_the_sweep_ends_when_nobody_waits(monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_the_sweep_stops_when_nothing_is_pending(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(pending_module, "_SWEEP_S", 0.001)
     pending, queue = made()
     future = pending.propose(1, b"c")
@@ -212,7 +212,7 @@ async def test_the_sweep_ends_when_nobody_waits(monkeypatch: pytest.MonkeyPatch)
     assert not pending._deadlines
 
 
-async def test_a_caller_who_has_gone_is_no_error() -> None:
+async def test_a_cancelled_caller_is_not_an_error() -> None:
     pending, queue = made()
     future = pending.propose(1, b"c")
     future.cancel()

@@ -1,4 +1,4 @@
-"""Points are packed by and by, which nobody who reads them can tell, and go when they are old enough."""
+"""Compaction of time-series points is invisible to readers, and old points expire."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ class CompactingNode(SeriesNode):
         return len(rows)
 
 
-async def test_packed_points_are_the_same(monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_compaction_preserves_points(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(point_compaction, "_ROWS", 2)
     async with CompactingNode() as node:
         await node.append(3, part_bytes_max=2000)  # in several commands
@@ -65,7 +65,7 @@ async def test_packed_points_are_the_same(monkeypatch: pytest.MonkeyPatch) -> No
         assert await node.read() == before
 
 
-async def test_old_points_go_when_that_is_asked_for() -> None:
+async def test_old_points_expire_when_retention_is_set() -> None:
     async with CompactingNode() as node:
         await node.append(4)
         (collection,) = node.catalog.by_id.values()

@@ -44,7 +44,7 @@ STRONG = ReadRequirement()
 EVENTUAL = ReadRequirement(Level.EVENTUAL)
 
 
-def test_a_strong_read_needs_a_lease_that_still_holds_after_storage_was_read_or_a_proof() -> None:
+def test_a_strong_read_needs_a_barrier_or_a_lease_that_outlasts_the_storage_read() -> None:
     leader = View(is_leader=True, leader=1)
 
     assert judged(leader, STRONG) is Verdict.NEEDS_BARRIER
@@ -56,7 +56,7 @@ def test_a_strong_read_needs_a_lease_that_still_holds_after_storage_was_read_or_
     assert judged(leader, STRONG, proven=True) == ReadGrant("leader", 0, 60)
 
 
-def test_a_strong_read_of_who_was_deposed_meanwhile_is_only_as_young_as_its_proof() -> None:
+def test_a_strong_read_on_a_deposed_leader_reports_the_age_of_its_barrier() -> None:
     assert judged(View(), STRONG, proven=True, fresh_at_s=99.9) == ReadGrant("follower", 100, 60)
 
 
@@ -70,20 +70,20 @@ def test_a_strong_read_of_who_was_deposed_meanwhile_is_only_as_young_as_its_proo
         (-inf, True, Verdict.TOO_OLD),
     ],
 )
-def test_a_bounded_read_needs_a_state_that_is_proven_young_enough(
+def test_a_bounded_read_needs_a_recent_enough_barrier(
     fresh_at_s: float, proven: bool, verdict: ReadGrant | Verdict
 ) -> None:
     assert judged(View(), ReadRequirement(Level.BOUNDED, 100), proven=proven, fresh_at_s=fresh_at_s) == verdict
 
 
-def test_a_leader_without_a_lease_is_as_old_as_its_last_proof() -> None:
+def test_a_leader_without_a_lease_reports_the_age_of_its_last_barrier() -> None:
     leader = View(is_leader=True, leader=1)
 
     assert judged(leader, ReadRequirement(Level.BOUNDED, 100), fresh_at_s=99.95) == ReadGrant("leader", 50, 60)
     assert judged(leader, ReadRequirement(Level.BOUNDED, 10), fresh_at_s=99.95, proven=True) is Verdict.TOO_OLD
 
 
-def test_an_eventual_read_is_always_answered_and_says_its_lag_if_it_is_known() -> None:
+def test_an_eventual_read_is_always_served_and_reports_its_lag_if_known() -> None:
     assert judged(View(), EVENTUAL) == ReadGrant("follower", None, 60)
     assert judged(View(), EVENTUAL, fresh_at_s=99.0) == ReadGrant("follower", 1000, 60)
     assert judged(View(lease_until_s=inf, is_leader=True), EVENTUAL) == ReadGrant("leader", 0, 60)
@@ -125,7 +125,7 @@ def test_a_new_replica_that_was_sent_no_state_yet_answers_nothing(need: ReadRequ
     assert judged(View(members=NO_MEMBERS), need, proven=True, fresh_at_s=NOW_S) is Verdict.NO_STATE
 
 
-def test_a_learner_says_that_it_is_one() -> None:
+def test_a_learner_reports_its_role() -> None:
     learner = View(members=Members(frozenset({2, 3}), frozenset({1})))
 
     assert judged(learner, EVENTUAL) == ReadGrant("learner", None, 60)

@@ -1,4 +1,4 @@
-"""What becomes of a call to another node, in the words of shards: refused, lost, or answered."""
+"""How the outcome of a peer call maps to a shard result, a rejection or a lost response."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ async def test_the_patience_of_the_caller_crosses_the_wire() -> None:
         PeerRefused("not_ready", "coming", {}),
     ],
 )
-async def test_where_nothing_happened_somebody_else_may_be_asked(error: Exception) -> None:
+async def test_an_undelivered_call_may_be_retried_elsewhere(error: Exception) -> None:
     with pytest.raises(Rejected) as raised:
         await failing(error).drop(ASK)
 
@@ -65,7 +65,7 @@ async def test_where_nothing_happened_somebody_else_may_be_asked(error: Exceptio
     "error",
     [PeerLost("silence"), PeerRefused("internal", "a bug", {}), PeerRefused("from_the_future", "what", {})],
 )
-async def test_where_it_may_have_happened_nobody_knows(error: Exception) -> None:
+async def test_a_possibly_delivered_call_has_an_unknown_outcome(error: Exception) -> None:
     with pytest.raises(ResponseLost):
         await failing(error).drop(ASK)
 

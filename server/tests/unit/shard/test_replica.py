@@ -38,7 +38,7 @@ async def test_a_count_is_that_of_the_shard() -> None:
         ] == [3, 0]
 
 
-async def test_a_page_begins_after_an_entity_and_says_whether_there_may_be_more() -> None:
+async def test_a_page_begins_after_an_entity_and_reports_whether_there_may_be_more() -> None:
     async with InProcess() as node:
         await replica(node).mutate(put(5, 1, 3, 2, 4))
 

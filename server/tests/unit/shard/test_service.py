@@ -1,4 +1,4 @@
-"""What a peer may ask of a node: carried out, refused by name, or thrown out before it does harm."""
+"""The shard RPC handlers: valid requests are executed, invalid ones rejected before they do harm."""
 
 from __future__ import annotations
 
@@ -120,7 +120,7 @@ async def test_reads_of_keys_that_an_older_token_table_has_placed_are_refused(no
     assert isinstance(now, ReadResult)
 
 
-async def test_a_shard_takes_no_key_of_another_one_from_whoever_does_not_say_how_it_was_placed(node: InProcess) -> None:
+async def test_a_shard_rejects_a_foreign_key_from_a_request_without_a_table_epoch(node: InProcess) -> None:
     owner = node.topology.groups[node.router.shard_of(uuid_from_bytes(UUID))]
     command = encode_command(Mutate((Write(WriteOp.PUT, 1, UUID, b"{}"),), 1000))
 
@@ -163,9 +163,7 @@ async def test_what_no_replica_could_apply_is_never_proposed(node: InProcess, co
 
 
 @pytest.mark.parametrize("apart_ms", [-86_400_000, 86_400_000])
-async def test_a_key_is_kept_for_its_time_however_wrong_the_clock_of_the_node_that_asks(
-    node: InProcess, apart_ms: int
-) -> None:
+async def test_idempotency_key_retention_ignores_the_clock_of_the_calling_node(node: InProcess, apart_ms: int) -> None:
     async def send() -> bool:
         expires_ms = node.clock.unix_ms() + apart_ms + RETENTION_MS
         command = Mutate(
@@ -228,7 +226,7 @@ async def test_half_an_entity_is_refused(node: InProcess) -> None:
 
 @settings(deadline=None, max_examples=60)
 @given(st.sampled_from(METHODS), st.binary(max_size=60))
-def test_noise_is_refused_and_harms_nobody(method: str, noise: bytes) -> None:
+def test_random_bytes_are_rejected_without_harm(method: str, noise: bytes) -> None:
     import asyncio
 
     async def check() -> None:

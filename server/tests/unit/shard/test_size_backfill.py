@@ -1,4 +1,4 @@
-"""What a collection from before newer rules takes is known in the end, also if it is written to meanwhile."""
+"""The size of a collection from rules version 0 is measured correctly, even under concurrent writes."""
 
 from __future__ import annotations
 
@@ -72,7 +72,7 @@ async def test_writes_while_it_is_measured_are_counted_once(monkeypatch: pytest.
         assert node.sizes() == node.real_sizes()
 
 
-async def test_a_collection_is_measured_once_whoever_does_it() -> None:
+async def test_a_collection_is_measured_only_once_across_leaders() -> None:
     async with LegacyNode() as node:
         await node.write(b"{}")
         await node.upgrade()

@@ -1,4 +1,4 @@
-"""A machine fed by hand: entries with a time, outcomes back, without Raft."""
+"""A harness that applies timestamped entries to a state machine directly, without Raft."""
 
 from __future__ import annotations
 

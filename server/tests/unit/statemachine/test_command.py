@@ -75,7 +75,7 @@ commands: st.SearchStrategy[Command] = st.one_of(
 
 
 @given(numbers, st.lists(commands, max_size=4))
-def test_an_entry_says_what_was_put_into_it(proposed: int, commands: list[Command]) -> None:
+def test_an_entry_round_trips(proposed: int, commands: list[Command]) -> None:
     payload = encode_entry(proposed, [encode_command(command) for command in commands])
 
     assert decode_entry(payload) == Entry(proposed, tuple(commands))

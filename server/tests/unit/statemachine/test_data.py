@@ -47,7 +47,7 @@ def test_the_first_put_creates_and_the_next_replaces() -> None:
     assert stored(fed, 1) == (replaced[1], b'{"a":2}')
 
 
-def test_a_document_is_kept_as_it_came() -> None:
+def test_a_document_is_stored_unchanged() -> None:
     fed = MachineHarness()
 
     fed.one(put(1, b'{ "b" : 1.0,\n"a":1 }'))
@@ -236,7 +236,7 @@ def test_each_write_is_an_event_at_its_version() -> None:
     ]
 
 
-def test_events_of_a_collection_without_a_change_feed_are_kept_and_not_shown() -> None:
+def test_events_without_a_change_feed_are_stored_but_hidden() -> None:
     fed = MachineHarness()
 
     _, version = fed.one(Write(WriteOp.PUT, 1, (1).to_bytes(16), b"{}", emit_event=False))

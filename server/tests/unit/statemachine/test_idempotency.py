@@ -101,7 +101,7 @@ def test_a_restart_forgets_no_request() -> None:
     assert again.replayed
 
 
-def test_a_record_is_kept_until_it_expires_and_not_longer() -> None:
+def test_a_record_is_retained_exactly_until_it_expires() -> None:
     fed = MachineHarness()
     send(fed, put(1), expires_ms=NOW_MS + 10)
 
@@ -202,7 +202,7 @@ def test_the_records_that_expire_next_are_the_same_as_by_a_search(
             assert feds[0].content() == feds[1].content()
 
 
-def test_without_a_key_nothing_is_remembered() -> None:
+def test_without_a_key_nothing_is_recorded() -> None:
     fed = MachineHarness()
 
     fed.mutate(put(1))

@@ -86,7 +86,7 @@ def test_entries_are_the_same_however_values_are_spelled(writes: list[tuple[int,
     assert all(built.is_complete for built in layout(fed).built)
 
 
-def test_stored_values_tell_null_from_nothing() -> None:
+def test_stored_values_distinguish_null_from_missing() -> None:
     fed = MachineHarness()
     fed.entry(SetIndexes(1, 5, "app", (Index(1, ("a",), stored=("b",)),)))
 

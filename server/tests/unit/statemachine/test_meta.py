@@ -156,7 +156,7 @@ def test_a_lease_ends_by_the_time_of_the_entry_and_only_then() -> None:
     assert meta.leases(metadata.engine) == []
 
 
-def test_a_lease_that_is_said_to_have_expired_can_be_ended_unless_it_was_renewed_since() -> None:
+def test_a_lease_marked_expired_can_be_ended_unless_it_was_renewed_since() -> None:
     metadata = Metadata()
     lease = metadata.change(LeaseGrant(0, 100)).lease
     (seen,) = meta.leases(metadata.engine)
@@ -170,7 +170,7 @@ def test_a_lease_that_is_said_to_have_expired_can_be_ended_unless_it_was_renewed
     assert metadata.change(LeaseEnd(lease, only_if_expired=True)).succeeded
 
 
-def test_a_lease_that_is_kept_alive_lives_on() -> None:
+def test_a_renewed_lease_survives() -> None:
     metadata = Metadata()
     lease = metadata.change(LeaseGrant(0, 100)).lease
     metadata.now_ms += 90
@@ -181,7 +181,7 @@ def test_a_lease_that_is_kept_alive_lives_on() -> None:
     assert not metadata.change(LeaseEnd(lease, only_if_expired=True)).succeeded
 
 
-def test_a_lease_that_has_ended_can_be_neither_kept_nor_ended() -> None:
+def test_an_ended_lease_can_be_neither_renewed_nor_ended() -> None:
     metadata = Metadata()
     lease = metadata.change(LeaseGrant(0, 100)).lease
     metadata.change(LeaseEnd(lease))
@@ -226,7 +226,7 @@ transactions = st.tuples(
 
 
 @given(st.lists(transactions, max_size=15))
-def test_transactions_behave_as_on_a_dictionary_and_the_changes_tell_all_of_it(
+def test_transactions_behave_like_a_dictionary_and_report_every_change(
     history: list[tuple[dict[str, bool], list[tuple[str, bytes | None]]]],
 ) -> None:
     metadata = Metadata()

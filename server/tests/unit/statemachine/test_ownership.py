@@ -1,4 +1,4 @@
-"""A shard takes no key that is another's, whoever sends it; and a change of its ranges counts once, in order."""
+"""A shard rejects keys that it does not own, and applies range changes once, in order."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ def test_exactly_the_owner_by_the_token_table_takes_a_key(shards: list[str], uui
     assert takes == [shard == table.shard_for_hash(hash_of(uuid)) for shard in shards]
 
 
-def test_a_command_with_a_key_that_has_moved_is_refused_whole_and_forgotten() -> None:
+def test_a_command_with_a_moved_key_is_rejected_entirely_and_not_recorded() -> None:
     fed = MachineHarness()
     fed.entry(SetOwnership(Ownership(1, 5, without(2))))
     before = fed.machine.state.last_version
@@ -77,7 +77,7 @@ def test_a_retry_hears_what_was_written_before_the_key_moved() -> None:
     assert again.replayed
 
 
-def test_who_has_placed_a_key_by_a_table_as_new_as_the_ranges_is_believed() -> None:
+def test_a_current_table_epoch_skips_the_ownership_check() -> None:
     fed = MachineHarness()
     fed.entry(SetOwnership(Ownership(1, 5, without(2))))
 
@@ -110,5 +110,5 @@ def test_ranges_hold_after_a_restart() -> None:
     assert write(again, 3) == WrongShard(6)
 
 
-def test_a_shard_that_was_never_told_takes_every_key() -> None:
+def test_a_shard_without_ranges_accepts_every_key() -> None:
     assert isinstance(write(MachineHarness(), 1, 2, 3), MutateResult)

@@ -1,4 +1,4 @@
-"""Points are there with their series, and go with it."""
+"""Time-series points require their series, and are deleted with it."""
 
 from __future__ import annotations
 
@@ -83,7 +83,7 @@ def test_a_dropped_collection_has_no_points() -> None:
     assert not list(fed.engine.scan(*keys.points_range(SHARD, 1)))
 
 
-def test_old_buckets_are_forgotten() -> None:
+def test_old_buckets_expire() -> None:
     fed = MachineHarness()
     append(fed, put(1))
     append(fed, bucket=DAY + 1)
@@ -113,7 +113,7 @@ def test_a_shard_takes_no_points_of_series_that_are_another_s() -> None:
     assert type(fed.entry(Mutate((), DOCUMENT_BYTES_MAX, points=rows(1)))[0]).__name__ == "WrongShard"
 
 
-def test_reading_goes_on_where_it_ended_and_takes_only_what_is_asked() -> None:
+def test_reads_resume_at_their_cursor_and_return_only_requested_series() -> None:
     fed = MachineHarness()
     append(fed, put(1), put(2), put(3), to=(1, 2, 3))
     for bucket in (DAY, DAY + 3):

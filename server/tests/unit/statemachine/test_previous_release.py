@@ -1,4 +1,4 @@
-"""The release before applies the same log to the same bytes, until newer rules begin.
+"""The previous release applies the same log to the same bytes, until a newer rules version is activated.
 
 Its state machine runs in a process of its own, from the sources that upgrades are tested with.
 """
@@ -64,7 +64,9 @@ _INDEXES = (
     Index(5, ("at.coordinates[*]",)),
 )
 _APPLY = """
-import sys, msgspec, themis_server
+import sys, msgspec, themis_native
+sys.modules["themis_raft"] = themis_native  # its name up to release 0.3
+import themis_server
 from themis_server.statemachine.data import DataMachine
 from themis_server.storage.engine import Overlay
 from themis_server.storage.memory import MemoryEngine

@@ -1,4 +1,4 @@
-"""What newer rules bring to a shard: names, checks, writes that are made together; and that they begin by an entry."""
+"""The features of newer rules versions (names, checks, atomic commands), and their activation by an entry."""
 
 from __future__ import annotations
 
@@ -97,7 +97,7 @@ def test_writes_that_are_made_together_see_each_other() -> None:
         (patch(2, b'{"a":"%b"}' % (b"x" * DOCUMENT_BYTES_MAX)), Status.DOCUMENT_TOO_LARGE),
     ],
 )
-def test_one_write_that_fails_undoes_all_and_is_the_one_that_is_told(failing: Write, status: Status) -> None:
+def test_one_failing_write_rolls_back_all_and_reports_its_outcome(failing: Write, status: Status) -> None:
     fed = MachineHarness()
     fed.mutate(put(1), put(2))
     before = fed.content()
@@ -170,7 +170,7 @@ def test_the_bytes_of_a_collection_are_known_once_it_was_empty() -> None:
     assert tally(fed).size_bytes == len(stored(fed, 3))
 
 
-def test_a_tally_is_as_of_the_last_write_and_of_nothing_that_was_taken_back() -> None:
+def test_statistics_reflect_the_last_write_and_exclude_rollbacks() -> None:
     fed = MachineHarness()
     _, version = fed.one(put(1))
 
@@ -181,7 +181,7 @@ def test_a_tally_is_as_of_the_last_write_and_of_nothing_that_was_taken_back() ->
     assert tally(fed).entities == 1
 
 
-def test_a_shard_keeps_what_it_was_told_of_a_collection_until_that_is_dropped() -> None:
+def test_a_shard_stores_a_collection_descriptor_until_the_drop() -> None:
     fed = MachineHarness()
     users = CollectionDescriptor(1, "app", "users")
 

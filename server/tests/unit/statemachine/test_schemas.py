@@ -1,4 +1,4 @@
-"""A shard takes no document that was checked by an older schema than it was told of, whatever way it has come."""
+"""A shard rejects documents that were validated against an outdated schema revision."""
 
 from __future__ import annotations
 

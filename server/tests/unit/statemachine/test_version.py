@@ -14,7 +14,7 @@ def test_versions_are_in_the_order_of_the_times_they_come_from(one: int, other: 
 
 
 @given(times)
-def test_a_version_tells_its_millisecond(unix_ms: int) -> None:
+def test_a_version_encodes_its_millisecond(unix_ms: int) -> None:
     first = version.from_unix_ms(unix_ms)
 
     assert version.to_unix_ms(first) == version.to_unix_ms(first + 4095) == unix_ms

@@ -1,4 +1,4 @@
-"""Nodes whose snapshots are the real ones, over a network that is stepped: what the simulator does, in small."""
+"""Nodes with the real snapshot code on a stepped network: a small version of the simulator."""
 
 from __future__ import annotations
 

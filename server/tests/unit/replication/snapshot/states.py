@@ -1,4 +1,4 @@
-"""States to be sent: a group's pairs in an engine, and what Raft would say about them."""
+"""Snapshot fixtures: a group's pairs in an engine, and the matching Raft messages."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A group leaves a node with all it had but its votes, whatever moment the power goes."""
+"""Removing a replica deletes everything but its hard state, with a power failure at any step."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""All of a state or none of it, whatever moment the power goes."""
+"""Installing a snapshot is atomic, with a power failure at any step."""
 
 from __future__ import annotations
 
@@ -247,7 +247,7 @@ def test_after_a_full_disk_it_is_begun_again(full_from: int) -> None:
     assert at.is_installed()
 
 
-def test_contents_that_nobody_noted_are_discarded_at_the_start() -> None:
+def test_orphaned_loads_are_discarded_at_startup() -> None:
     at = InstallHarness()
     _, pin = sent()
     other = staged(at.state, pin)

@@ -19,7 +19,7 @@ class Fixture:
         fill(self.engine)
 
 
-def test_a_pin_says_where_in_the_log_its_state_is() -> None:
+def test_a_pin_records_its_log_position() -> None:
     at = Fixture()
 
     provided = at.pins.request(GROUP, 1, b"")
@@ -63,7 +63,7 @@ def test_a_state_that_would_not_help_or_is_none_is_not_pinned(group: int, lowest
     assert (at.pins.held, at.engine.views_held) == (0, 0)
 
 
-def test_replicas_that_ask_in_turn_share_a_pin_while_it_is_of_use() -> None:
+def test_successive_replicas_share_a_usable_pin() -> None:
     at = Fixture()
     first = at.pins.request(GROUP, 1, MEMBERS)
     fill(at.engine, index=INDEX + 5)
@@ -128,7 +128,7 @@ def test_a_pin_in_use_or_about_to_be_does_not_give_way() -> None:
     assert at.pins.offers(5, provided.manifest)
 
 
-def test_a_pin_that_nobody_sends_from_is_released_after_a_while_and_named() -> None:
+def test_an_unused_pin_is_released_after_a_while_and_reported() -> None:
     at = Fixture()
     provided = at.pins.request(GROUP, 1, MEMBERS)
     assert provided is not None
@@ -142,7 +142,7 @@ def test_a_pin_that_nobody_sends_from_is_released_after_a_while_and_named() -> N
     assert at.engine.views_held == 0
 
 
-def test_a_pin_in_use_is_kept_however_long_and_a_while_after() -> None:
+def test_a_pin_is_retained_while_in_use_and_lingers_afterwards() -> None:
     at = Fixture()
     provided = at.pins.request(GROUP, 1, MEMBERS)
     assert provided is not None
@@ -160,7 +160,7 @@ def test_a_pin_in_use_is_kept_however_long_and_a_while_after() -> None:
     assert at.engine.views_held == 0
 
 
-def test_a_pin_that_is_forgotten_in_use_is_readable_to_the_end_and_offered_no_more() -> None:
+def test_a_withdrawn_pin_stays_readable_but_is_not_offered() -> None:
     at = Fixture()
     provided = at.pins.request(GROUP, 1, MEMBERS)
     assert provided is not None

@@ -1,4 +1,4 @@
-"""Who may send a snapshot here, and what is kept of it."""
+"""Admission, staging and cleanup of incoming snapshots."""
 
 from __future__ import annotations
 
@@ -81,7 +81,7 @@ def send_all(at: Fixture, source: Source, sender: int = 1) -> Response:
     return at.say(end_of(source), sender)
 
 
-def test_what_arrived_whole_is_delivered_with_its_raft_message() -> None:
+def test_a_complete_snapshot_is_delivered_with_its_raft_message() -> None:
     at = Fixture()
     pin, source = sending()
 
@@ -137,7 +137,7 @@ def test_after_a_break_the_sender_learns_where_to_go_on() -> None:
     assert at.say(chunk_of(source, 3)) == Response(4)
 
 
-def test_an_end_whose_answer_was_lost_is_said_again_and_delivered_once() -> None:
+def test_a_repeated_end_is_delivered_once() -> None:
     at = Fixture()
     pin, source = sending()
     at.begin(pin)
@@ -157,7 +157,7 @@ def test_chunks_of_what_was_never_begun_are_refused() -> None:
     assert at.say(End("n1-1", source.totals, b"")).rejection == "unknown"
 
 
-def test_nobody_goes_on_with_what_another_node_began() -> None:
+def test_a_transfer_cannot_be_continued_by_another_node() -> None:
     at = Fixture()
     pin, source = sending()
     at.begin(pin, sender=1)
@@ -231,7 +231,7 @@ def test_a_content_that_is_sent_for_another_raft_message_is_received_again() -> 
     assert at.engine.bulk_loads() == {first: True, second: True}  # the first one may be being installed
 
 
-def test_a_damaged_chunk_is_asked_for_again() -> None:
+def test_a_damaged_chunk_is_requested_again() -> None:
     at = Fixture()
     pin, source = sending()
     at.begin(pin)
@@ -329,7 +329,7 @@ def test_a_name_that_could_lead_out_of_its_directory_is_none(name: str) -> None:
 
 
 @given(st.sampled_from(["begin", "chunk", "end", "other"]), st.binary(max_size=60))
-def test_bytes_that_say_nothing_are_malformed_and_change_nothing(verb: str, payload: bytes) -> None:
+def test_invalid_bytes_are_malformed_and_change_nothing(verb: str, payload: bytes) -> None:
     at = Fixture()
 
     with contextlib.suppress(MalformedMessage):

@@ -1,4 +1,4 @@
-"""The whole way with real drivers: a replica that lags, or is new, gets the state and goes on from there."""
+"""End to end with real drivers: a lagging or new replica installs a snapshot and catches up."""
 
 from __future__ import annotations
 

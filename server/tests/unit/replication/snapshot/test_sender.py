@@ -1,4 +1,4 @@
-"""Sender and receiver over wires that lose, repeat, delay and damage: a content arrives as it was, or not at all."""
+"""Sender and receiver on a faulty network: a snapshot arrives intact or not at all."""
 
 from __future__ import annotations
 
@@ -160,7 +160,7 @@ def test_a_second_sender_of_the_same_content_goes_on_where_the_first_one_ended()
     assert not set(sent) & set(later)
 
 
-def test_who_must_wait_asks_again_and_has_not_failed() -> None:
+def test_a_busy_receiver_causes_a_retry_not_a_failure() -> None:
     wires = Wires(incoming_max=0)
     verb, payload = wires.sender.request()
 
@@ -215,7 +215,7 @@ def test_a_receiver_that_claims_too_much_gets_an_end_that_does_not_fit() -> None
     assert wires.delivered == []
 
 
-def test_a_view_that_is_lost_is_said_to_whoever_leads_the_sender() -> None:
+def test_a_lost_view_is_raised_to_the_caller() -> None:
     wires = Wires()
     wires.step()
     wires.pin.view.release()

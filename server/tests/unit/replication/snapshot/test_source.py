@@ -54,7 +54,7 @@ def test_what_is_written_after_the_pin_is_not_sent(engine: MemoryEngine) -> None
 
 
 @pytest.mark.parametrize("chunk_bytes", [1, 100, 1 << 20])
-def test_chunks_are_as_large_as_asked_and_a_pair_more(engine: MemoryEngine, chunk_bytes: int) -> None:
+def test_chunks_exceed_the_requested_size_by_at_most_one_pair(engine: MemoryEngine, chunk_bytes: int) -> None:
     found = chunks(source_of(engine, chunk_bytes))
 
     for chunk in found:
@@ -63,7 +63,7 @@ def test_chunks_are_as_large_as_asked_and_a_pair_more(engine: MemoryEngine, chun
         assert sum(sizes) >= chunk_bytes or chunk is found[-1]
 
 
-def test_numbers_and_checksums_say_what_was_read(engine: MemoryEngine) -> None:
+def test_totals_and_checksums_match_what_was_read(engine: MemoryEngine) -> None:
     source = source_of(engine)
     found = chunks(source)
 

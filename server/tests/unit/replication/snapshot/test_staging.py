@@ -1,4 +1,4 @@
-"""What is staged is what was sent, or it is refused."""
+"""Staging accepts exactly what was sent, and rejects anything else."""
 
 from __future__ import annotations
 
@@ -72,7 +72,7 @@ def test_a_chunk_that_comes_twice_counts_once() -> None:
     at.staging.end(at.source.totals)
 
 
-def test_a_chunk_out_of_turn_is_refused() -> None:
+def test_an_out_of_order_chunk_is_rejected() -> None:
     at = Fixture()
     at.staging.add(at.chunk(0))
 
@@ -95,7 +95,7 @@ def test_a_flipped_bit_is_noticed_and_the_chunk_can_be_sent_again(position: int)
     at.staging.end(at.source.totals)
 
 
-def test_without_the_checksum_of_a_chunk_that_of_the_whole_still_notices() -> None:
+def test_the_total_checksum_catches_what_a_chunk_checksum_misses() -> None:
     # The first checker broken on purpose: a letter in a document is another, and the checksum fits it.
     at = Fixture()
 
@@ -133,7 +133,7 @@ def test_the_last_chunk_is_missed() -> None:
         at.staging.end(at.source.totals)
 
 
-def test_keys_of_another_group_are_refused_whoever_sends_them() -> None:
+def test_keys_of_another_group_are_rejected() -> None:
     for group in (GROUP - 1, GROUP + 1, 0):
         for key in (keys.entity_prefix(group, 1) + bytes(16), keys.machine_state(group), keys.event(group, 1)):
             at = Fixture()

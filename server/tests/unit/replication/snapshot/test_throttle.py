@@ -6,7 +6,7 @@ from themis_server.clock import ManualClock
 from themis_server.replication.snapshot.throttle import Throttle
 
 
-def test_the_rate_is_kept_over_any_time() -> None:
+def test_the_rate_is_enforced_over_any_interval() -> None:
     clock = ManualClock()
     throttle = Throttle(1000, clock)
 
@@ -22,7 +22,7 @@ def test_what_one_takes_the_next_waits_behind() -> None:
     assert [throttle.take(500), throttle.take(500), throttle.take(1)] == [0.5, 1.0, 1.001]
 
 
-def test_time_in_which_nobody_sent_is_saved_up_for_a_moment_only() -> None:
+def test_idle_time_accumulates_only_up_to_the_burst() -> None:
     clock = ManualClock()
     throttle = Throttle(1000, clock, burst_s=0.5)
     clock.advance(1000)

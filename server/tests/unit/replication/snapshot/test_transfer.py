@@ -1,4 +1,4 @@
-"""Snapshots over the wires of nodes: tasks, threads and deadlines. The wires are given, and break on demand."""
+"""Snapshot transfers over a fake RPC layer that fails on demand: tasks, threads and deadlines."""
 
 from __future__ import annotations
 
@@ -151,7 +151,7 @@ async def test_a_snapshot_goes_from_one_node_to_the_other_and_is_installed(wires
     assert counts[1].received_bytes == staged.totals.size_bytes
 
 
-async def test_it_is_what_the_driver_asks_for(wires: Wires) -> None:
+async def test_it_implements_the_snapshot_manager_interface(wires: Wires) -> None:
     transfers: SnapshotManager = wires.nodes[1].transfers
 
     assert transfers.request(99, 2, 1, MEMBERS) is None
@@ -192,7 +192,7 @@ async def test_a_node_whose_place_is_not_known_is_given_up_too(wires: Wires) -> 
     assert here.sent == [(GROUP, 77, False)]
 
 
-async def test_a_state_that_nobody_asks_for_any_more_is_released_and_named(wires: Wires) -> None:
+async def test_an_idle_pin_is_released_and_reported(wires: Wires) -> None:
     here = wires.nodes[1]
 
     provided = here.send()
@@ -203,7 +203,7 @@ async def test_a_state_that_nobody_asks_for_any_more_is_released_and_named(wires
     assert here.state.views_held == 0
 
 
-async def test_a_state_that_was_asked_for_and_never_sent_is_released_too(wires: Wires) -> None:
+async def test_a_requested_but_unsent_pin_is_released_too(wires: Wires) -> None:
     here = wires.nodes[1]
 
     provided = here.provide()
@@ -277,7 +277,7 @@ async def test_no_more_are_sent_at_once_than_may_be(wires: Wires) -> None:
     assert wires.most == 2
 
 
-async def test_the_rate_is_kept(wires: Wires) -> None:
+async def test_the_rate_is_enforced(wires: Wires) -> None:
     here = wires.nodes[1] = Node(1, wires, TransferLimits(chunk_bytes=400, bytes_per_s=20_000))
     fill(here.state)
     clock = SystemClock()
