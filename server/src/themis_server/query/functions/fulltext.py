@@ -18,6 +18,7 @@ from themis_server.indexes.fulltext.analyzers import (
     strings_in,
     terms_by_position,
 )
+from themis_server.lru import LruCache
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.scan import scan_pages
 from themis_server.query.functions.arguments import warn_invalid
@@ -83,15 +84,13 @@ def words(run: Run, value: Any, analyzer: Any, with_unaccented: Any = True) -> l
         return list(_flatten(value))
     if not to_bool(with_unaccented):
         return [word for text in strings_in(value) for word in query_terms(text, check_analyzer(analyzer))]
-    cache = run.shared("words", dict[Any, list[str]])
+    cache = run.shared("words", lambda: LruCache[Any, list[str]](_CACHE_SIZE))
     key = (check_analyzer(analyzer), value) if value.__class__ is str else None
     found = cache.get(key)
     if found is None:
         found = [word for text in strings_in(value) for word in index_terms(text, check_analyzer(analyzer))]
         if key is not None:
-            if len(cache) >= _CACHE_SIZE:
-                cache.clear()
-            cache[key] = found
+            cache.put(key, found)
     return found
 
 

@@ -148,9 +148,9 @@ def test_invalid_scoring_is_rejected() -> None:
     with pytest.raises(QueryError, match="requires the variable of a FOR with a SEARCH") as raised:
         search("FOR d IN texts SORT BM25(d) RETURN d")
     assert raised.value.number == Number.FUNCTION_ARGUMENT_TYPE_MISMATCH
-    with pytest.raises(QueryError, match="there is no analyzer text_xx"):
+    with pytest.raises(QueryError, match="unknown analyzer text_xx"):
         search('FOR d IN texts SEARCH ANALYZER(d.a == "b", "text_xx") RETURN d')
-    with pytest.raises(QueryError, match="there is no analyzer text_xx"):
+    with pytest.raises(QueryError, match="unknown analyzer text_xx"):
         search('FOR d IN texts SEARCH PHRASE(d.a, "b", @name) RETURN d', name="text_xx")
     with pytest.raises(QueryError, match="NGRAM_MATCH with these arguments is not supported"):
         search('FOR d IN texts SEARCH NGRAM_MATCH(d.a, "b", 1) RETURN d')
