@@ -84,10 +84,10 @@ def parse_field(text: str) -> Field:
     """Parse a field path; raises `InvalidField`."""
     if len(text.encode("utf-8", "replace")) > FIELD_BYTES_MAX:
         raise InvalidField(f"an index field path must not exceed {FIELD_BYTES_MAX} bytes")
-    before, star, behind = text.partition(_STAR)
+    before, star, after = text.partition(_STAR)
     names = tuple(before.split("."))
-    inside = tuple(behind.removeprefix(".").split(".")) if behind else ()
-    if not all(names) or not all(inside) or _STAR in behind or (behind and not behind.startswith(".")):
+    inside = tuple(after.removeprefix(".").split(".")) if after else ()
+    if not all(names) or not all(inside) or _STAR in after or (after and not after.startswith(".")):
         raise InvalidField(f"invalid index field {text!r}: expected a name, a.path or an.array[*].name")
     if names[0] in _SYSTEM:
         raise InvalidField(f"{names[0]} cannot be indexed: lookups by key need no index")

@@ -65,19 +65,19 @@ def bit_negate(run: Run, number: Any, bits: Any) -> Any:
 @function("BIT_SHIFT_LEFT", examples={"BIT_SHIFT_LEFT(7, 1, 16)": "14"})
 def bit_shift_left(run: Run, number: Any, shift: Any, bits: Any) -> Any:
     """Shift a number left and keep the lowest `bits` bits."""
-    found, places, width = bits_of(number), bits_of(shift, _WIDTH), bits_of(bits, _WIDTH)
-    if found is None or places is None or width is None:
+    found, distance, width = bits_of(number), bits_of(shift, _WIDTH), bits_of(bits, _WIDTH)
+    if found is None or distance is None or width is None:
         return _warn_invalid_bits(run, "BIT_SHIFT_LEFT")
-    return found << places & ((1 << width) - 1)
+    return found << distance & ((1 << width) - 1)
 
 
 @function("BIT_SHIFT_RIGHT", examples={"BIT_SHIFT_RIGHT(33, 1, 16)": "16"})
 def bit_shift_right(run: Run, number: Any, shift: Any, bits: Any) -> Any:
     """Shift a number right and keep the lowest `bits` bits."""
-    found, places, width = bits_of(number), bits_of(shift, _WIDTH), bits_of(bits, _WIDTH)
-    if found is None or places is None or width is None:
+    found, distance, width = bits_of(number), bits_of(shift, _WIDTH), bits_of(bits, _WIDTH)
+    if found is None or distance is None or width is None:
         return _warn_invalid_bits(run, "BIT_SHIFT_RIGHT")
-    return found >> places & ((1 << width) - 1)
+    return found >> distance & ((1 << width) - 1)
 
 
 @function("BIT_POPCOUNT", examples={"BIT_POPCOUNT(255)": "8"})
@@ -90,17 +90,17 @@ def bit_popcount(run: Run, number: Any) -> Any:
 @function("BIT_TEST", examples={"BIT_TEST(5, 2)": "true", "BIT_TEST(5, 1)": "false"})
 def bit_test(run: Run, number: Any, position: Any) -> Any:
     """Return whether a number's bit at a position is set; the lowest is at 0."""
-    found, place = bits_of(number), bits_of(position, _WIDTH - 1)
-    return _warn_invalid_bits(run, "BIT_TEST") if found is None or place is None else bool(found >> place & 1)
+    found, bit = bits_of(number), bits_of(position, _WIDTH - 1)
+    return _warn_invalid_bits(run, "BIT_TEST") if found is None or bit is None else bool(found >> bit & 1)
 
 
 @function("BIT_CONSTRUCT", examples={"BIT_CONSTRUCT([1, 2, 3])": "14"})
 def bit_construct(run: Run, positions: Any) -> Any:
     """Make a number whose bits at the given positions are set."""
-    places = [bits_of(position, _WIDTH - 1) for position in positions] if positions.__class__ is list else [None]
-    if None in places:
+    bits = [bits_of(position, _WIDTH - 1) for position in positions] if positions.__class__ is list else [None]
+    if None in bits:
         return warn_invalid(run, "BIT_CONSTRUCT", f"expected an array of positions from 0 to {_WIDTH - 1}")
-    return reduce(or_, [1 << place for place in places if place is not None], 0)
+    return reduce(or_, [1 << bit for bit in bits if bit is not None], 0)
 
 
 @function("BIT_DECONSTRUCT", examples={"BIT_DECONSTRUCT(14)": "[1, 2, 3]"})
@@ -109,7 +109,7 @@ def bit_deconstruct(run: Run, number: Any) -> Any:
     found = bits_of(number)
     if found is None:
         return _warn_invalid_bits(run, "BIT_DECONSTRUCT")
-    return [place for place in range(found.bit_length()) if found >> place & 1]
+    return [bit for bit in range(found.bit_length()) if found >> bit & 1]
 
 
 @function("BIT_FROM_STRING", examples={'BIT_FROM_STRING("0111")': "7"})

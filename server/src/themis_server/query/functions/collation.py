@@ -57,8 +57,8 @@ def _sort_key_in(tag: str) -> SortKey:
 
 
 def _locale_error(locale: Any, problem: str) -> QueryError:
-    shown = to_json(locale)[:_TAG_CHARACTERS_MAX]
+    excerpt = to_json(locale)[:_TAG_CHARACTERS_MAX]
     return QueryError(
         Number.BAD_PARAMETER,
-        f'COLLATION_KEY: the locale {shown} {problem}. Use a tag such as "en", "sv-SE" or "de-u-co-phonebk"',
+        f'COLLATION_KEY: the locale {excerpt} {problem}. Use a tag such as "en", "sv-SE" or "de-u-co-phonebk"',
     )

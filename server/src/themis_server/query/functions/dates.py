@@ -67,8 +67,10 @@ def local_timestamp(run: Run, function: str, date: Any, timezone: Any) -> Any:
 
 def warn_invalid_date(run: Run, function: str, value: Any) -> Any:
     """Warn that a value is not a valid date; returns null."""
-    shown = f'"{value[:_EXCERPT_MAX]}"' if value.__class__ is str else typename(run, value)
-    return warn_invalid(run, function, f"{shown} is not a valid date in the years 0 to 9999", Number.INVALID_DATE_VALUE)
+    excerpt = f'"{value[:_EXCERPT_MAX]}"' if value.__class__ is str else typename(run, value)
+    return warn_invalid(
+        run, function, f"{excerpt} is not a valid date in the years 0 to 9999", Number.INVALID_DATE_VALUE
+    )
 
 
 def warn_out_of_range(run: Run, function: str) -> Any:

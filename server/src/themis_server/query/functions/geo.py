@@ -137,13 +137,15 @@ def is_in_polygon(run: Run, corners: Any, latitude: Any, longitude: Any = False)
     The point is a latitude and a longitude, or an array of both; pass true after that array if all arrays are
     [longitude, latitude].
     """
-    place, swaps = (latitude, not to_bool(longitude)) if latitude.__class__ is list else ([latitude, longitude], True)
+    coordinates, swaps = (
+        (latitude, not to_bool(longitude)) if latitude.__class__ is list else ([latitude, longitude], True)
+    )
     if corners.__class__ is not list:
         return warn_not_array(run, "IS_IN_POLYGON", corners)
     try:
         swapped = [corner[::-1] if swaps and corner.__class__ is list else corner for corner in corners]
         ring = geojson.ring(swapped + swapped[:1])
-        point = geojson.position(place[::-1] if swaps else place)
+        point = geojson.position(coordinates[::-1] if swaps else coordinates)
         return _prepare(Shape([], [], [Polygon([ring])])).contains(_prepare(Shape([point], [], [])))
     except InvalidShape as error:
         return _warn_invalid_shape(run, "IS_IN_POLYGON", error)

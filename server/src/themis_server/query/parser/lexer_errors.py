@@ -48,15 +48,15 @@ def invalid_character(text: str, at: int) -> QueryError:
 
 def malformed_number(word: str, at: int) -> QueryError:
     """Return the error for a malformed number."""
-    shown = truncate(word)
+    excerpt = truncate(word)
     if word[0] == ".":
-        detail = f"{shown} is not a number: access array elements with array[0]"
+        detail = f"{excerpt} is not a number: access array elements with array[0]"
     elif word.endswith(".") and word[:-1].isdigit():
-        detail = f"{shown} has no digits after the decimal point"
+        detail = f"{excerpt} has no digits after the decimal point"
     elif word[0] == "0" and word[:2].isdigit():
-        detail = f"{shown} has a leading zero: remove it, or put the value in quotes if it is a date or a code"
+        detail = f"{excerpt} has a leading zero: remove it, or put the value in quotes if it is a date or a code"
     else:
-        detail = f"{shown} is neither a number nor a name: put a string in quotes, or a name in backticks"
+        detail = f"{excerpt} is neither a number nor a name: put a string in quotes, or a name in backticks"
     return QueryError(Number.PARSE, detail, at)
 
 

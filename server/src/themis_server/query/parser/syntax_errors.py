@@ -135,10 +135,10 @@ def unexpected_as_name(kind: str, value: str | int | float, at: int, expected: s
 def _describe(kind: str, value: str | int | float) -> str:
     if kind == "end":
         return "the end of the query"
-    shown = truncate(str(value))
+    excerpt = truncate(str(value))
     if kind == "text":
-        return f"the string {shown!r}"
-    return {"bind": f"@{shown}", "collection": f"@@{shown}", "quoted": f"`{shown}`"}.get(kind, f'"{shown}"')
+        return f"the string {excerpt!r}"
+    return {"bind": f"@{excerpt}", "collection": f"@@{excerpt}", "quoted": f"`{excerpt}`"}.get(kind, f'"{excerpt}"')
 
 
 def _hint(
