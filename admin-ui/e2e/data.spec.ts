@@ -25,7 +25,7 @@ test("a collection from its making to its end: documents, an index, a schema", a
   await expect(user.cells("Indexes")).toContainText(["z", "persistent", "ready"]);
   expect(await user.barriers()).toEqual([]);
   await user.press("Verify z");
-  await user.sees("The index agrees with the documents.");
+  await user.sees("The index is consistent with the documents.");
   await user.confirm("Close");
   await user.press("Drop z");
   await user.confirm("Drop");
@@ -65,7 +65,7 @@ test("a conflict shows base, theirs and mine, and loses nobody's change", async 
   await user.press("Keep mine for /price", "radio");
   await cluster.ask("PUT", path, { name: "Sencha", price: 4.9, stock: 95 });
   await user.press("Save merged");
-  await user.sees("It was changed once more");
+  await user.sees("The document changed again");
   await user.press("Keep mine for /price", "radio");
   await user.confirm("Save merged");
   expect(await cluster.ask("GET", path)).toBe('{"name":"Sencha, first flush","price":5.2,"stock":95}');

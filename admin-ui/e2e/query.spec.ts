@@ -113,7 +113,7 @@ test("a query is stopped from its tab, and from the list of all running ones", a
   ).toBeVisible();
   await user.rows("Queries").filter({ hasText: ENDLESS }).getByRole("button", { name: "End" }).click();
   await user.confirm("End");
-  await user.sees("The query is ended.");
+  await user.sees("The query was stopped.");
   await user.press(/^Slow queries/, "tab");
   await expect(user.rows("Queries").filter({ hasText: ENDLESS }).first()).toContainText("stopped");
   await user.press("Query", "link");

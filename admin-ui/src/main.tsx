@@ -4,7 +4,7 @@ import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
 import { cache } from "@/api/cache";
 import { App } from "@/app/App";
-import { headStart } from "@/app/headStart";
+import { prefetch } from "@/app/prefetch";
 import { cyclePanes } from "@/app/panes";
 import { reloadIfUpgraded } from "@/app/upgrade";
 import { href } from "@/ui/route";
@@ -12,7 +12,7 @@ import { theme } from "@/ui/theme";
 
 // The first page has an address like all others, without a step of its own for the Back button.
 if (!location.hash) location.replace(href("query"));
-headStart();
+prefetch();
 addEventListener("vite:preloadError", () => void reloadIfUpgraded());
 addEventListener("keydown", cyclePanes, { capture: true });
 

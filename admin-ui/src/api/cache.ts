@@ -1,4 +1,4 @@
-/** What the page remembers of the node's answers. */
+/** The client-side cache of API responses. */
 
 import { MutationCache, QueryClient } from "@tanstack/react-query";
 import { problemOf } from "./errors";
@@ -22,7 +22,7 @@ export const cache = new QueryClient({
   },
 });
 
-/** After a write, all that is shown is asked for again. */
+/** Refetches everything on screen after a write. */
 export function refresh(): void {
   void cache.invalidateQueries();
 }

@@ -1,7 +1,7 @@
-/** Requests to the node that served the page, typed by the specification. No other host is ever asked. */
+/** Typed requests to the node that served the page. No other host is contacted. */
 
 import { parse, stringify } from "@/values/json";
-import { problemOf, Refused, Unanswered, Uncertain } from "./errors";
+import { problemOf, ApiError, NoResponseError, OutcomeUnknownError } from "./errors";
 import type { components, paths } from "./spec";
 
 export type Api = components["schemas"];
@@ -9,14 +9,16 @@ export type Api = components["schemas"];
 type Method = "get" | "put" | "post" | "delete";
 type Path<M extends Method> = { [P in keyof paths]: paths[P][M] extends object ? P : never }[keyof paths];
 type Json<T> = T extends { content: { "application/json": infer Body } } ? Body : never;
-type Answer<O> = O extends { responses: infer R } ? Json<R[keyof R & (200 | 201 | 202)]> : never;
-type Request<O> = O extends { parameters: infer P; requestBody?: infer B } ? P & Manner & { body?: Json<B> } : never;
+type ResponseBody<O> = O extends { responses: infer R } ? Json<R[keyof R & (200 | 201 | 202)]> : never;
+type Request<O> = O extends { parameters: infer P; requestBody?: infer B }
+  ? P & RequestOptions & { body?: Json<B> }
+  : never;
 
-interface Manner {
-  /** The body as it is to be sent, instead of `body`. */
+interface RequestOptions {
+  /** A raw body, instead of `body`. */
   raw?: string;
   signal?: AbortSignal;
-  /** When to give up; null for work that the user can stop. */
+  /** The timeout; null for work that the user can cancel. */
   deadlineMs?: number | null;
   /** Send an Idempotency-Key. */
   once?: boolean;
@@ -24,7 +26,7 @@ interface Manner {
   keepalive?: boolean;
 }
 
-interface AnyRequest extends Manner {
+interface AnyRequest extends RequestOptions {
   path?: Record<string, string | number>;
   query?: Record<string, string | number | boolean | undefined>;
   header?: Record<string, string>;
@@ -38,24 +40,24 @@ interface Reply {
 
 const DEADLINE_MS = 15_000;
 
-/** The last write, while nobody knows whether it happened. Repeated, it gets the same key. */
+/** The last write, while its outcome is unknown. A retry reuses its idempotency key. */
 let unsettled: { request: string; key: string } | undefined;
 
-/** Where a path of the API is; the page lives one level below it. */
+/** The URL of an API path; the page is served one level below the API. */
 export function address(path: string): URL {
   return new URL(`..${path}`, location.href);
 }
 
-/** Carries an operation out, and reads its answer. */
+/** Sends a request and parses its response. */
 export async function call<M extends Method, P extends Path<M>>(
   method: M,
   path: P,
   request: Request<paths[P][M]>,
-): Promise<Answer<paths[P][M]>> {
-  return parse((await send(method, path, request)).text) as Answer<paths[P][M]>;
+): Promise<ResponseBody<paths[P][M]>> {
+  return parse((await send(method, path, request)).text) as ResponseBody<paths[P][M]>;
 }
 
-/** The same for who needs the answer as it came. */
+/** Sends a request and returns the raw response. */
 export async function send<M extends Method, P extends Path<M>>(
   method: M,
   path: P,
@@ -78,11 +80,14 @@ export async function send<M extends Method, P extends Path<M>>(
     unsettled = undefined;
     return reply;
   } catch (error) {
-    if (!(error instanceof Unanswered) && problemOf(error)?.code !== "outcome_unknown") throw error;
+    if (!(error instanceof NoResponseError) && problemOf(error)?.code !== "outcome_unknown") throw error;
     unsettled = write;
-    throw new Uncertain("This may have been saved: no answer says so. Try again; it will not be done twice.", {
-      cause: error,
-    });
+    throw new OutcomeUnknownError(
+      "This may have been saved: the node did not confirm it. Try again; it will not be applied twice.",
+      {
+        cause: error,
+      },
+    );
   }
 }
 
@@ -99,7 +104,7 @@ function segment(value: string): string {
 async function exchange(
   url: URL,
   init: RequestInit,
-  { signal, keepalive, deadlineMs = DEADLINE_MS }: Manner,
+  { signal, keepalive, deadlineMs = DEADLINE_MS }: RequestOptions,
 ): Promise<Reply> {
   const deadline = deadlineMs === null ? undefined : AbortSignal.timeout(deadlineMs);
   const either = AbortSignal.any([signal, deadline].filter((one) => one !== undefined));
@@ -109,9 +114,9 @@ async function exchange(
     text = await response.text();
   } catch (cause) {
     signal?.throwIfAborted();
-    throw new Unanswered(`${url.host} does not answer${deadline?.aborted ? " in time" : ""}.`, { cause });
+    throw new NoResponseError(`${url.host} does not answer${deadline?.aborted ? " in time" : ""}.`, { cause });
   }
   if (response.ok) return { text, headers: response.headers };
-  if (response.headers.get("Content-Type")?.includes("problem+json")) throw new Refused(parse(text) as Api["Problem"]);
-  throw new Unanswered(`Something in front of ${url.host} has answered in its place, with status ${response.status}.`);
+  if (response.headers.get("Content-Type")?.includes("problem+json")) throw new ApiError(parse(text) as Api["Problem"]);
+  throw new NoResponseError(`A proxy in front of ${url.host} responded with status ${response.status}.`);
 }

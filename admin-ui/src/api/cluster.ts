@@ -1,9 +1,9 @@
-/** What several pages ask about the cluster. */
+/** Cluster status queries that several pages share. */
 
 import { queryOptions, useQuery } from "@tanstack/react-query";
 import { POLL_MS } from "./cache";
 import { call } from "./call";
-import { Unanswered } from "./errors";
+import { NoResponseError } from "./errors";
 
 export const statusQuery = queryOptions({
   queryKey: ["status"],
@@ -20,7 +20,7 @@ export const nodesQuery = queryOptions({
 /** Why nothing can be written through this node; undefined if it can. */
 export function useOutage(): string | undefined {
   const { data: status, error } = useQuery(statusQuery);
-  if (error instanceof Unanswered)
+  if (error instanceof NoResponseError)
     return `${status?.node_id ?? location.host}, which serves this page, does not answer.`;
   if (!status || status.metadata.available) return undefined;
   const silent = status.unreachable?.map((node) => node.node_id) ?? [];

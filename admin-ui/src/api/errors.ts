@@ -2,24 +2,24 @@ import type { components } from "./spec";
 
 type Problem = components["schemas"]["Problem"];
 
-/** The node has answered with a problem document. */
-export class Refused extends Error {
+/** The node responded with a problem document. */
+export class ApiError extends Error {
   constructor(readonly problem: Problem) {
     super(problem.detail);
   }
 }
 
-/** Nothing came from the node, or not in time. */
-export class Unanswered extends Error {}
+/** The node did not respond in time. */
+export class NoResponseError extends Error {}
 
-/** A write may or may not have happened. Sent again as it was, it happens once at most. */
-export class Uncertain extends Error {}
+/** A write has an unknown outcome. Retrying it unchanged applies it at most once. */
+export class OutcomeUnknownError extends Error {}
 
 export function problemOf(error: unknown): Problem | undefined {
-  return error instanceof Refused ? error.problem : undefined;
+  return error instanceof ApiError ? error.problem : undefined;
 }
 
-/** The answer, or null if the node refuses with this one code. */
+/** The response, or null if it fails with this error code. */
 export async function orNull<T>(answer: Promise<T>, code: string): Promise<T | null> {
   try {
     return await answer;

@@ -1,6 +1,6 @@
 import { Box, Typography } from "@mui/material";
 import { useEffect } from "react";
-import { Boundary } from "@/ui/Boundary";
+import { ErrorBoundary } from "@/ui/ErrorBoundary";
 import { Notices } from "@/ui/notices";
 import { useRoute } from "@/ui/route";
 import { useHomeNamespace } from "@/workspace/namespace";
@@ -18,7 +18,7 @@ export function App() {
         document.title = `${page?.title ?? "No such page"} · ThemisDB`;
     }, [page]);
     useEffect(() => {
-        // So that the other pages open even after the node has gone. One that fails says so when it is opened.
+        // Preloaded, so that the other pages open during an outage. One that fails to load reports it when opened.
         const timer = setTimeout(() => void Promise.allSettled(PAGES.map(({ load }) => load())), PRELOAD_AFTER_MS);
         return () => clearTimeout(timer);
     }, []);
@@ -27,9 +27,9 @@ export function App() {
             <Header path={path} namespace={namespace ?? "default"} />
             <Box component="main" sx={{ p: { xs: 1, sm: 2 } }}>
                 <Banner />
-                <Boundary key={path}>
+                <ErrorBoundary key={path}>
                     {page ? <page.Page /> : <Typography variant="h1">There is no such page.</Typography>}
-                </Boundary>
+                </ErrorBoundary>
                 <Notices />
             </Box>
         </>

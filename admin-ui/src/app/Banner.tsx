@@ -4,7 +4,7 @@ import { nodesQuery, statusQuery, useOutage } from "@/api/cluster";
 import { Row } from "@/ui/layout";
 import { href, useRoute } from "@/ui/route";
 
-/** Says on every page who does not answer, and where else to go if that is this node. */
+/** The outage banner: names unreachable nodes, and links to other nodes if this one is down. */
 export function Banner() {
     const outage = useOutage();
     const route = useRoute();

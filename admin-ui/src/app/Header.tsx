@@ -7,8 +7,8 @@ import { Icon, IconAction } from "@/ui/controls";
 import { Health } from "@/ui/Health";
 import { Hint, Row } from "@/ui/layout";
 import { href } from "@/ui/route";
-import { counted } from "@/values/words";
-import { GoTo } from "./GoTo";
+import { counted } from "@/values/format";
+import { CommandPalette } from "./CommandPalette";
 import logo from "./logo.svg";
 import { PAGES } from "./pages";
 
@@ -100,7 +100,7 @@ export function Header({ path, namespace }: { path: string; namespace: string })
                 <IconAction icon={mdiMagnify} label="Go to (Ctrl+K)" onClick={() => setSearching(true)} />
                 <SchemeSwitch />
             </Row>
-            {searching && <GoTo namespace={namespace} onClose={() => setSearching(false)} />}
+            {searching && <CommandPalette namespace={namespace} onClose={() => setSearching(false)} />}
         </Row>
     );
 }

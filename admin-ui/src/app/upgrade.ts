@@ -1,8 +1,8 @@
 const entry = (page: Document) => page.querySelector("script[src]")?.getAttribute("src");
 
 /**
- * A part of the page could not be fetched. If the node has another console by now, that one is loaded; drafts are kept.
- * If the node is down, a reload would take away what is still there, and the part says itself that it is missing.
+ * Handles a chunk that failed to load. If the node now serves a newer console, the page reloads and keeps its drafts.
+ * If the node is down, a reload would lose the page, so the chunk shows an error.
  */
 export async function reloadIfUpgraded(): Promise<void> {
   const answer = await fetch("./", { cache: "no-store" }).catch(() => undefined);

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { build, type Recipe } from "./build";
+import { build, type BuilderState } from "./build";
 
 const FIELDS = [
   { name: "zip", label: "zip", textual: true },
   { name: "`No.`", label: "No.", textual: false },
 ];
-const BLANK: Recipe = {
+const BLANK: BuilderState = {
   collection: "my-data",
   filter: { combinator: "and", rules: [] },
   columns: [],
@@ -16,7 +16,7 @@ const BLANK: Recipe = {
   descending: true,
   limit: 10,
 };
-const lines = (recipe: Partial<Recipe>) => build({ ...BLANK, ...recipe }, FIELDS, []).split("\n  ");
+const lines = (recipe: Partial<BuilderState>) => build({ ...BLANK, ...recipe }, FIELDS, []).split("\n  ");
 
 test.each([
   ["zip", "==", "10115", 'd.zip == "10115"'],

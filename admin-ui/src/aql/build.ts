@@ -1,20 +1,20 @@
-/** Writes the query that was put together in the builder. */
+/** Generates AQL from the query builder's state. */
 
 import type { RuleGroupType, RuleType } from "react-querybuilder";
 import { fromTyped, stringify } from "@/values/json";
-import { listed } from "@/values/words";
+import { listed } from "@/values/format";
 import { quoted } from "./text";
 
 export interface Field {
   /** Its path as AQL spells it, by which a recipe names it. */
   name: string;
-  /** Its path for people, and as a column of the rows. */
+  /** Its path as a label and a result column. */
   label: string;
-  /** It holds texts only, so that `007` or `42` typed for it is a text. */
+  /** It holds only strings, so that input such as `007` stays a string. */
   textual: boolean;
 }
 
-export interface Recipe {
+export interface BuilderState {
   collection: string;
   filter: RuleGroupType;
   /** Empty for whole documents. */
@@ -58,7 +58,7 @@ function comparison({ field, operator, value }: RuleType, fields: readonly Field
       return `${operator}(${left}, ${stringify(typed)})`;
     case "<":
     case "<=":
-      // In AQL null is less than everything, which nobody means here.
+      // In AQL null is less than everything, which the user does not intend here.
       return `(${left} != null AND ${left} ${operator} ${literal(typed)})`;
     default:
       return `${left} ${operator} ${literal(typed)}`;
@@ -74,7 +74,7 @@ function condition(group: RuleGroupType, fields: readonly Field[]): string {
   return parts.filter(Boolean).join(` ${group.combinator.toUpperCase()} `);
 }
 
-export function build(recipe: Recipe, fields: readonly Field[], keywords: readonly string[] | undefined): string {
+export function build(recipe: BuilderState, fields: readonly Field[], keywords: readonly string[] | undefined): string {
   const { columns, groupBy, measure, aggregate, sortBy } = recipe;
   const label = (field: string) => fields.find(({ name }) => name === field)?.label ?? field;
   const object = (members: [string, string][]) =>

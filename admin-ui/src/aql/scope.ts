@@ -1,4 +1,4 @@
-/** What may be meant where the cursor stands. */
+/** The names in scope at the cursor, for completion. */
 
 import { tokens, unquoted } from "./text";
 

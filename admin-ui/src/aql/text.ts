@@ -1,10 +1,10 @@
-/** As much of AQL's spelling as an editor needs. Parsing is the server's work. */
+/** A minimal AQL tokenizer for the editor. The server does the parsing. */
 
 import { fromTyped, type JsonObject, member } from "@/values/json";
 
 const TOKEN = /\/\/.*|\/\*[^]*?(?:\*\/|$)|(["'`´])(?:\\[^]|(?!\1)[^\\])*\1?|@{0,2}[\w$]+|\S/g;
 
-/** The words, strings and signs of a query, without its comments. */
+/** The tokens of a query, without comments. */
 export function tokens(query: string): string[] {
   return (query.match(TOKEN) ?? []).filter((token) => !/^\/[/*]/.test(token));
 }
@@ -24,7 +24,7 @@ export function parameterValues(query: string, typed: Readonly<Record<string, st
   );
 }
 
-/** A name as it may stand in a query. Where the keywords are not known, every name is quoted. */
+/** Quotes an identifier if needed; always, while the keywords are not loaded. */
 export function quoted(name: string, keywords: readonly string[] | undefined): string {
   const bare = /^_*[A-Za-z]\w*$/.test(name) && keywords?.includes(name.toUpperCase()) === false;
   return bare ? name : `\`${name.replace(/[\\`]/g, "\\$&")}\``;

@@ -1,4 +1,4 @@
-/** An editor for AQL and JSON: a plain field at once, and Monaco as soon as it is there. */
+/** An editor for AQL and JSON: a textarea until Monaco has loaded. */
 
 import { styled, useColorScheme } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
@@ -11,7 +11,7 @@ import { monacoQuery } from "./load";
 interface Props {
     label: string;
     value: string;
-    /** Without it the text can only be read. */
+    /** Without it the editor is read-only. */
     onChange?: (value: string) => void;
     /** Ctrl+Enter. */
     onSubmit?: () => void;
@@ -19,11 +19,11 @@ interface Props {
     namespace?: string;
     fault?: { line?: number; column?: number; detail: string };
     height: number | string;
-    /** It becomes higher with its lines, up to a part of the window. */
+    /** It grows with its content, up to a fraction of the window. */
     grows?: boolean;
 }
 
-// A browser needs longer to lay out more in a plain field than Monaco needs to come.
+// Laying out more in a textarea takes longer than loading Monaco.
 const PLAIN_MAX = 100_000;
 const LINE = 18;
 

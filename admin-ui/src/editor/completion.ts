@@ -1,13 +1,13 @@
-/** Proposes what the server says there is: keywords, functions, collections and their sampled fields. */
+/** Autocompletion from the server: keywords, functions, collections and their sampled fields. */
 
 import type { languages } from "monaco-editor/editor/editor.api";
 import { cache } from "@/api/cache";
-import { collectionsQuery, fieldsQuery, languageQuery } from "@/api/catalogue";
+import { collectionsQuery, fieldsQuery, languageQuery } from "@/api/catalog";
 import { openPath, variables } from "@/aql/scope";
 import { quoted } from "@/aql/text";
 import type { Monaco } from "./load";
 
-interface Proposal {
+interface Suggestion {
   label: string;
   kind: "Keyword" | "Function" | "Struct" | "Field" | "Variable";
   detail?: string;
@@ -15,15 +15,15 @@ interface Proposal {
   documentation?: string;
 }
 
-/** What is known now, while it is asked for again: typing does not wait for a node in trouble. */
+/** Returns cached data and revalidates it, so that typing never waits for the node. */
 function collections(namespace: string) {
   return cache.getQueryData(collectionsQuery(namespace).queryKey) ?? [];
 }
 
-async function fields(namespace: string, collection: string | undefined, above: string[]): Promise<Proposal[]> {
+async function fields(namespace: string, collection: string | undefined, above: string[]): Promise<Suggestion[]> {
   if (!collection || !collections(namespace).some(({ name }) => name === collection)) return [];
   const sample = await cache.query(fieldsQuery({ namespace, collection }));
-  const found = sample.fields.flatMap(({ names = [], types }): Proposal[] => {
+  const found = sample.fields.flatMap(({ names = [], types }): Suggestion[] => {
     const [label, ...deeper] = names.slice(above.length);
     const fits = label !== undefined && !deeper.length && above.every((name, at) => names[at] === name);
     return fits ? [{ label, kind: "Field", detail: Object.keys(types).join(", ") }] : [];
@@ -31,16 +31,16 @@ async function fields(namespace: string, collection: string | undefined, above: 
   return above.length ? found : [...found, { label: "_key", kind: "Field" }, { label: "_id", kind: "Field" }];
 }
 
-async function words(namespace: string, known: Iterable<string>): Promise<Proposal[]> {
+async function words(namespace: string, known: Iterable<string>): Promise<Suggestion[]> {
   const { keywords, operations, functions } = await cache.query(languageQuery);
   return [
-    ...Array.from(known, (label): Proposal => ({ label, kind: "Variable" })),
-    ...collections(namespace).map(({ name, model }): Proposal => ({ label: name, kind: "Struct", detail: model })),
-    ...Array.from(new Set([...operations.map(({ word }) => word), ...keywords]), (label): Proposal => {
+    ...Array.from(known, (label): Suggestion => ({ label, kind: "Variable" })),
+    ...collections(namespace).map(({ name, model }): Suggestion => ({ label: name, kind: "Struct", detail: model })),
+    ...Array.from(new Set([...operations.map(({ word }) => word), ...keywords]), (label): Suggestion => {
       const operation = operations.find(({ word }) => word === label);
       return { label, kind: "Keyword", detail: operation?.syntax[0], documentation: operation?.summary };
     }),
-    ...functions.map(({ name, parameters, summary, examples }): Proposal => ({
+    ...functions.map(({ name, parameters, summary, examples }): Suggestion => ({
       label: name,
       kind: "Function",
       detail: `(${parameters.join(", ")})`,

@@ -1,10 +1,10 @@
-/** Fetches Monaco, and teaches it AQL, JSON and our colours. */
+/** Loads Monaco, and registers AQL, JSON and the theme. */
 
 import { queryOptions } from "@tanstack/react-query";
 import type { languages } from "monaco-editor/editor/editor.api";
 import { cache } from "@/api/cache";
 import type { Api } from "@/api/call";
-import { languageQuery } from "@/api/catalogue";
+import { languageQuery } from "@/api/catalog";
 import { PALETTES } from "@/ui/theme";
 import type * as Module from "./monaco";
 

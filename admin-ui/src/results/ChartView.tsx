@@ -3,9 +3,9 @@ import { Chart, type Point } from "@/ui/Chart";
 import { Choice } from "@/ui/controls";
 import { Hint, Row } from "@/ui/layout";
 import { usePage } from "@/ui/Pager";
-import { Several } from "@/ui/Several";
+import { MultiSelect } from "@/ui/MultiSelect";
 import { isNumber } from "@/values/json";
-import { brief } from "@/values/words";
+import { abbreviate } from "@/values/format";
 import type { Result } from "@/workspace/runs";
 import { attributes, scaleOf } from "./shapes";
 
@@ -34,7 +34,7 @@ export default function ChartView({ result }: { result: Result }) {
     const points = rows.flatMap((row, at): Point[] => {
         const x = along ? along.value(row) : at + 1;
         const values = series.map(({ value }) => (isNumber(value(row)) ? Number(value(row)) : null));
-        if (axis === "category") return [{ x: brief(x), values }];
+        if (axis === "category") return [{ x: abbreviate(x), values }];
         return x === null || x === undefined ? [] : [{ x: typeof x === "string" ? Date.parse(x) : Number(x), values }];
     });
     if (axis !== "category") points.sort((a, b) => Number(a.x) - Number(b.x));
@@ -47,7 +47,7 @@ export default function ChartView({ result }: { result: Result }) {
                     options={[["", "(row)"], ...all.map(({ name }) => name)]}
                     onChange={(name) => want({ ...wanted, along: name })}
                 />
-                <Several
+                <MultiSelect
                     label="Values"
                     options={numbers.map(({ name }) => name)}
                     value={names}

@@ -5,10 +5,10 @@ import { address, call } from "@/api/call";
 import { Choice } from "@/ui/controls";
 import { type Closable, Sheet } from "@/ui/dialogs";
 import { download, downloadJson } from "@/ui/download";
-import { Failure } from "@/ui/Failure";
+import { ErrorAlert } from "@/ui/ErrorAlert";
 import { stringify } from "@/values/json";
 import { requestOf } from "@/workspace/runs";
-import type { Question } from "@/workspace/tabs";
+import type { QueryDraft } from "@/workspace/tabs";
 
 const FORMATS = {
     CSV: { format: "csv" },
@@ -20,7 +20,7 @@ type Format = keyof typeof FORMATS;
 
 interface Props extends Closable {
     /** A query, or a whole collection. */
-    source: Question | { namespace: string; collection: string };
+    source: QueryDraft | { namespace: string; collection: string };
     name: string;
     /** What the page has: the only way to the rows of a query that writes. */
     loaded?: unknown[];
@@ -56,7 +56,7 @@ export function ExportDialog({ source, name, loaded, onClose }: Props) {
                 value={format}
                 options={Object.keys(FORMATS) as Format[]}
                 onChange={setFormat}
-                helperText="The node reads the rows anew and sends them straight into a file, however many they are."
+                helperText="The node reads all rows again and streams them into a file."
             />
             {loaded && (
                 <Button sx={{ alignSelf: "start" }} onClick={() => downloadJson(stringify(loaded), `${name}.json`)}>
@@ -68,7 +68,7 @@ export function ExportDialog({ source, name, loaded, onClose }: Props) {
                     {note}
                 </Alert>
             ))}
-            <Failure error={error} />
+            <ErrorAlert error={error} />
         </Sheet>
     );
 }

@@ -1,18 +1,18 @@
 import { Button, Link } from "@mui/material";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { type ReactNode, useMemo, useState } from "react";
-import { Asked } from "@/ui/Asked";
+import { RemoteData } from "@/ui/RemoteData";
 import { Check, Choice } from "@/ui/controls";
 import { DataTable } from "@/ui/DataTable";
 import { Hint, Row } from "@/ui/layout";
 import { go, href } from "@/ui/route";
 import { INK, seriesColour } from "@/ui/theme";
 import { member } from "@/values/json";
-import { brief, count, counted } from "@/values/words";
+import { abbreviate, count, counted } from "@/values/format";
 import type { Result } from "@/workspace/runs";
 import { network, type Network, type Vertex } from "./network";
 import { attributes, captionOf, type Edge, edgesOf, within } from "./shapes";
-import { Stage } from "./Stage";
+import { Viewport } from "./Viewport";
 
 const VERTICES_STEP = 300;
 const VERTICES_MAX = 1500;
@@ -28,7 +28,7 @@ function Drawing({ vertices, links, caption, onOpen, controls }: DrawingProps) {
     const [xs, ys] = [vertices.map(({ x }) => x), vertices.map(({ y }) => y)];
     const extent = { left: Math.min(...xs), right: Math.max(...xs), top: Math.min(...ys), bottom: Math.max(...ys) };
     return (
-        <Stage
+        <Viewport
             label={`Graph of ${counted(vertices.length, "vertex", "vertices")}`}
             extent={extent}
             scaleMax={1.3}
@@ -74,12 +74,12 @@ function Drawing({ vertices, links, caption, onOpen, controls }: DrawingProps) {
                             strokeWidth={4}
                             paintOrder="stroke"
                         >
-                            {brief(caption(vertex), 20)}
+                            {abbreviate(caption(vertex), 20)}
                         </text>
                     </g>
                 );
             })}
-        </Stage>
+        </Viewport>
     );
 }
 
@@ -95,13 +95,14 @@ function Graph({ result, edges }: { result: Result; edges: Edge[] }) {
         staleTime: "static",
         placeholderData: keepPreviousData,
     });
-    const caption = ({ labels }: Vertex) => (labels ? brief(member(labels, label)) || captionOf(labels) : "(missing)");
+    const caption = ({ labels }: Vertex) =>
+        labels ? abbreviate(member(labels, label)) || captionOf(labels) : "(missing)";
     const route = ({ id, collection, labels }: Vertex) => [
         "data",
         namespace,
         collection,
         "documents",
-        brief(labels?._key ?? id.slice(collection.length + 1), Infinity),
+        abbreviate(labels?._key ?? id.slice(collection.length + 1), Infinity),
     ];
     const end = (name: string, side: "source" | "target") => ({
         name,
@@ -115,7 +116,7 @@ function Graph({ result, edges }: { result: Result; edges: Edge[] }) {
     });
     const isPart = part.edges.length < edges.length;
     return (
-        <Asked query={query}>
+        <RemoteData query={query}>
             {({ vertices, links }) => {
                 const names = attributes(vertices.map(({ labels }) => labels ?? {})).map(({ name }) => name);
                 return (
@@ -160,7 +161,7 @@ function Graph({ result, edges }: { result: Result; edges: Edge[] }) {
                     </>
                 );
             }}
-        </Asked>
+        </RemoteData>
     );
 }
 

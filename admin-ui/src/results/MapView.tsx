@@ -7,10 +7,10 @@ import outline from "world-atlas/countries-110m.json?raw";
 import { Hint } from "@/ui/layout";
 import { usePage } from "@/ui/Pager";
 import { INK } from "@/ui/theme";
-import { count, counted } from "@/values/words";
+import { count, counted } from "@/values/format";
 import type { Result } from "@/workspace/runs";
 import { captionOf, partsOf, placeOf } from "./shapes";
-import { Stage } from "./Stage";
+import { Viewport } from "./Viewport";
 import { ValueSheet } from "./ValueSheet";
 
 const PLACES_MAX = 5000;
@@ -77,7 +77,7 @@ export default function MapView({ result }: { result: Result }) {
     );
     return (
         <>
-            <Stage
+            <Viewport
                 label={`Map of ${counted(places.length, "place")}`}
                 extent={{ left, top, right, bottom }}
                 scaleMax={left === right && top === bottom ? 1 : 1000}
@@ -102,7 +102,7 @@ export default function MapView({ result }: { result: Result }) {
                         <Place key={at} geometry={geometry} caption={captionOf(row)} onClick={() => open(row)} />
                     ))}
                 </g>
-            </Stage>
+            </Viewport>
             {pager}
             {opened !== undefined && (
                 <ValueSheet title={captionOf(opened) || "Place"} value={opened} onClose={() => open(undefined)} />

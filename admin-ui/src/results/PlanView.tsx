@@ -3,7 +3,7 @@ import type { Api } from "@/api/call";
 import { type Column, DataTable, figures } from "@/ui/DataTable";
 import { Hint } from "@/ui/layout";
 import { INK } from "@/ui/theme";
-import { brief, count, duration } from "@/values/words";
+import { abbreviate, count, duration } from "@/values/format";
 
 type Step = Api["QueryStep"];
 
@@ -22,7 +22,7 @@ function Branch({ depth, operation, text }: Step) {
         >
             <span className="unseen">Level {depth + 1}: </span>
             <code>
-                <b style={{ color: INK.accent }}>{operation}</b> {brief(text, 400)}
+                <b style={{ color: INK.accent }}>{operation}</b> {abbreviate(text, 400)}
             </code>
         </Box>
     );
@@ -50,7 +50,7 @@ export function PlanView({ plan: { steps, rules, collections } }: { plan: Api["Q
         <>
             <DataTable label="Plan" columns={COLUMNS} rows={steps} sortable={false} />
             <Hint>
-                {rules.length > 0 && `Rules of the optimiser: ${rules.join(", ")}. `}
+                {rules.length > 0 && `Optimizer rules: ${rules.join(", ")}. `}
                 {written.length > 0
                     ? `When it is run, this query writes to ${written.join(", ")}.`
                     : steps.every(({ rows }) => rows === undefined) &&

@@ -1,11 +1,11 @@
 import { Alert, Button, Tab as TabButton, Tabs } from "@mui/material";
 import { lazy, memo } from "react";
-import { Since } from "@/ui/Asked";
-import { Boundary } from "@/ui/Boundary";
-import { Opens } from "@/ui/dialogs";
+import { Since } from "@/ui/RemoteData";
+import { ErrorBoundary } from "@/ui/ErrorBoundary";
+import { DialogButton } from "@/ui/dialogs";
 import { Hint } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
-import { catalogueName, count, counted, duration } from "@/values/words";
+import { toCatalogName, count, counted, duration } from "@/values/format";
 import { BATCH, fetchUpTo, isFull, type Result, ROWS_MAX, type Run } from "@/workspace/runs";
 import { changeTab, type Tab } from "@/workspace/tabs";
 import { ExportDialog } from "./ExportDialog";
@@ -26,11 +26,11 @@ const TITLES = ["Table", "JSON", "Graph", "Map", "Chart", "Plan"];
 const Rows = memo(function Rows({ view, result }: { view: keyof typeof VIEWS; result: Result }) {
     const View = VIEWS[view];
     return result.rows.length === 0 ? (
-        <Hint>The query has given no rows.</Hint>
+        <Hint>The query returned no rows.</Hint>
     ) : (
-        <Boundary key={`${view} ${result.id}`}>
+        <ErrorBoundary key={`${view} ${result.id}`}>
             <View result={result} />
-        </Boundary>
+        </ErrorBoundary>
     );
 });
 
@@ -81,19 +81,19 @@ export function Results({ tab, run: { result, plan, failure } }: { tab: Tab; run
                         </Button>
                     </>
                 ))}
-            <Opens
+            <DialogButton
                 reads
                 dialog={(close) => (
                     <ExportDialog
                         source={result.question}
-                        name={catalogueName(tab.title) || "rows"}
+                        name={toCatalogName(tab.title) || "rows"}
                         loaded={result.rows}
                         onClose={close}
                     />
                 )}
             >
                 Export
-            </Opens>
+            </DialogButton>
         </>
     );
     return (

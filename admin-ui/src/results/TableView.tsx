@@ -1,7 +1,7 @@
 import { Box, Link } from "@mui/material";
 import { useMemo, useState } from "react";
 import { type Column, DataTable } from "@/ui/DataTable";
-import { count } from "@/values/words";
+import { count } from "@/values/format";
 import type { Result } from "@/workspace/runs";
 import { attributes } from "./shapes";
 import { ValueSheet } from "./ValueSheet";

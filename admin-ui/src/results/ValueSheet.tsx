@@ -2,7 +2,7 @@ import { Editor } from "@/editor/Editor";
 import { type Closable, Sheet } from "@/ui/dialogs";
 import { indented, stringify } from "@/values/json";
 
-/** One value, whole, however long it is. */
+/** Shows one value in full. */
 export function ValueSheet({ title, value, onClose }: Closable & { title: string; value: unknown }) {
     return (
         <Sheet title={title} width="md" onClose={onClose}>

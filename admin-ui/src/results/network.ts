@@ -1,4 +1,4 @@
-/** The vertices at the ends of some edges: what the node knows of them, and where they are drawn. */
+/** Loads the vertices of some edges and computes their layout. */
 
 import { forceCollide, forceLink, forceManyBody, forceSimulation, forceX, forceY } from "d3-force";
 import { call } from "@/api/call";

@@ -1,8 +1,8 @@
-/** What there is to draw in the rows of a query, which may be any values. */
+/** Finds attributes, edges and geometries in query results, for the chart, graph and map views. */
 
 import type { Geometry } from "geojson";
 import { isNumber, isObject, member } from "@/values/json";
-import { brief } from "@/values/words";
+import { abbreviate } from "@/values/format";
 
 export interface Attribute {
   name: string;
@@ -126,5 +126,5 @@ export function captionOf(row: unknown): string {
   const texts = isObject(row)
     ? Object.entries(row).filter(([name, value]) => !name.startsWith("_") && typeof value === "string")
     : [];
-  return brief(texts[0]?.[1] ?? member(row, "_key"), 60);
+  return abbreviate(texts[0]?.[1] ?? member(row, "_key"), 60);
 }

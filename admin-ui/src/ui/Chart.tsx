@@ -1,5 +1,5 @@
 import { Bar, CartesianGrid, ComposedChart, Legend, Line, Tooltip, XAxis, YAxis } from "recharts";
-import { brief, count, moment } from "@/values/words";
+import { abbreviate, count, moment } from "@/values/format";
 import { INK, seriesColour } from "./theme";
 
 export interface Point {
@@ -55,7 +55,7 @@ export function Chart({ label, series, points, axis, bars, height, words = count
                 tick={TICK}
                 stroke={INK.faint}
                 minTickGap={16}
-                tickFormatter={(x: number) => time?.format(x) ?? brief(x, 18)}
+                tickFormatter={(x: number) => time?.format(x) ?? abbreviate(x, 18)}
             />
             <YAxis
                 width={72}

@@ -1,10 +1,10 @@
-/** The one table of the console. However many rows and columns it is given, it draws a page of each. */
+/** The console's table, which paginates both rows and columns. */
 
 import { styled } from "@mui/material";
 import { type ReactNode, useMemo, useState } from "react";
 import { isNumber } from "@/values/json";
 import { compare } from "@/values/order";
-import { brief } from "@/values/words";
+import { abbreviate } from "@/values/format";
 import { Input } from "./controls";
 import { Hint, Row } from "./layout";
 import { usePage } from "./Pager";
@@ -63,7 +63,7 @@ const Frame = styled("div")({
 
 /** A value in a cell. Null looks unlike the text "null". */
 export function shown(value: unknown): ReactNode {
-    return value === null ? <i style={{ color: INK.faint }}>null</i> : brief(value);
+    return value === null ? <i style={{ color: INK.faint }}>null</i> : abbreviate(value);
 }
 
 export function DataTable<T>({
@@ -108,7 +108,7 @@ export function DataTable<T>({
                         <tr>
                             {visible.map(({ name, value, at, look }) => {
                                 const sign = order?.at === at ? order.sign : 0;
-                                const words = name.trim() ? brief(name, 60) : "(no name)";
+                                const words = name.trim() ? abbreviate(name, 60) : "(no name)";
                                 return (
                                     <th
                                         key={at}
@@ -155,7 +155,7 @@ export function DataTable<T>({
     );
 }
 
-/** A column of figures: sorted as numbers, shown in words, empty where there is none. */
+/** A numeric column: sorted as numbers, formatted, and empty for missing values. */
 export function figures<T>(
     name: string,
     value: (row: T) => number | null | undefined,

@@ -1,10 +1,10 @@
 import { mdiChevronLeft, mdiChevronRight, mdiPageFirst, mdiPageLast } from "@mdi/js";
 import { type ReactNode, useState } from "react";
-import { count } from "@/values/words";
+import { count } from "@/values/format";
 import { IconAction } from "./controls";
 import { Hint, Row } from "./layout";
 
-/** One page of many items, and the control that turns it; no control if one page has them all. */
+/** Paginates items; the control is absent if they fit on one page. */
 export function usePage<T>(items: readonly T[], size: number, what: string): [T[], ReactNode] {
     const [wanted, turn] = useState(0);
     const last = Math.max(0, Math.ceil(items.length / size) - 1);

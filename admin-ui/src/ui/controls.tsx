@@ -27,7 +27,7 @@ export function IconAction({ icon, label, ...rest }: { icon: string; label: stri
     );
 }
 
-/** A button that changes something. It is off while the node cannot write; the banner says why. */
+/** A button for a write. It is disabled during an outage, which the banner explains. */
 export function WriteButton({ disabled, ...rest }: ButtonProps) {
     const outage = useOutage();
     return <Button disabled={Boolean(outage) || disabled} aria-describedby={outage && "outage"} {...rest} />;
@@ -39,7 +39,7 @@ export function Input({ onChange, ...rest }: FieldProps<string>) {
     return <TextField onChange={(event) => onChange(event.target.value)} spellCheck={false} {...rest} />;
 }
 
-/** One of several values, each given alone or with its words. */
+/** A select; each option is a value, or a value and its label. */
 export function Choice<T extends string>({
     options,
     onChange,

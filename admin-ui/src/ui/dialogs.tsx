@@ -3,7 +3,7 @@ import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
 import { flushSync } from "react-dom";
 import { WriteButton } from "./controls";
-import { Failure } from "./Failure";
+import { ErrorAlert } from "./ErrorAlert";
 import { notify } from "./notices";
 
 export interface Closable {
@@ -16,7 +16,7 @@ interface SheetProps extends Closable {
     children: ReactNode;
 }
 
-/** A dialog that shows something. */
+/** A read-only dialog. */
 export function Sheet({ title, width = "sm", action, onClose, children }: SheetProps & { action?: ReactNode }) {
     return (
         <Dialog
@@ -44,16 +44,16 @@ interface ActionProps extends SheetProps {
     verb: string;
     danger?: boolean;
     ready?: boolean;
-    /** Does it, and returns the words that say so. */
+    /** Performs the action and returns the success message. */
     act: () => Promise<string>;
 }
 
-/** A dialog that changes something. If that fails it stays open, with what was typed. */
+/** A dialog for a write. After a failure it stays open with its input. */
 export function ActionDialog({ verb, danger, ready = true, act, children, ...sheet }: ActionProps) {
     const { mutate, isPending, error } = useMutation({
         mutationFn: act,
         onSuccess: (words) => {
-            // Gone before the words are there: when it goes it moves the focus, whatever the user has begun since.
+            // Closed before the notice appears, because closing moves the focus.
             flushSync(sheet.onClose);
             notify(words);
         },
@@ -75,13 +75,13 @@ export function ActionDialog({ verb, danger, ready = true, act, children, ...she
             }
         >
             {children}
-            <Failure error={error} />
+            <ErrorAlert error={error} />
         </Sheet>
     );
 }
 
-/** A button and its dialog, which begins afresh each time. Unless it only `reads`, it is off while nothing can be written. */
-export function Opens({
+/** A button that opens a fresh dialog. Unless it only `reads`, it is disabled during an outage. */
+export function DialogButton({
     dialog,
     reads,
     ...button

@@ -1,4 +1,4 @@
-/** Has the browser fetch an address into a file. */
+/** Downloads a URL as a file. */
 export function download(href: string, name = ""): void {
   Object.assign(document.createElement("a"), { href, download: name }).click();
 }

@@ -3,7 +3,7 @@ import { create } from "zustand";
 
 const useNotice = create<{ text?: string; severity?: "success" | "warning" }>(() => ({}));
 
-/** Says that something is done. A warning stays until it is closed. */
+/** Shows a toast. A warning stays until it is closed. */
 export function notify(text: string, severity: "success" | "warning" = "success"): void {
     useNotice.setState({ text, severity });
 }

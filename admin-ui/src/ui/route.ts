@@ -1,4 +1,4 @@
-/** Where the user is: the segments behind `#/`. */
+/** The current route: the segments after `#/`. */
 
 import { useSyncExternalStore } from "react";
 

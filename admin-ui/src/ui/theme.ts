@@ -1,4 +1,4 @@
-/** Colours and the manner of controls. Every colour of text has a contrast of 4.5 on both backgrounds of its scheme. */
+/** The theme. Every text colour has a contrast ratio of 4.5 on both backgrounds of its scheme. */
 
 import { createTheme } from "@mui/material";
 

@@ -25,7 +25,7 @@ export function member(value: unknown, name: string): unknown {
   return isObject(value) && Object.hasOwn(value, name) ? value[name] : undefined;
 }
 
-/** What somebody means who types into a field: JSON if it is JSON, else the text. */
+/** Parses user input: as JSON if it is valid, else as a string. */
 export function fromTyped(text: string): unknown {
   try {
     const value = parse(text);
@@ -36,7 +36,7 @@ export function fromTyped(text: string): unknown {
   }
 }
 
-/** What has to be typed to mean this value. */
+/** The input that parses to this value. */
 export function toTyped(value: unknown): string {
   const bare = typeof value === "string" && /^.+$/.test(value) && fromTyped(value) === value;
   return bare ? value : stringify(value);
@@ -61,7 +61,7 @@ export function indented(text: string): string {
   }).join("");
 }
 
-/** An object that somebody has typed, ready to be sent. Throws with the place of a mistake in it. */
+/** Validates a typed JSON object. Throws with the position of a syntax error. */
 export function checked(text: string): string {
   if (!isObject(JSON.parse(text))) throw new Error("This has to be a JSON object, in braces.");
   return compact(text);

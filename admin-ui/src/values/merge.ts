@@ -1,4 +1,4 @@
-/** Two changes of one document made one. It works on texts, so `1.0` and the order of members survive. */
+/** Three-way merge of JSON documents. It works on text, so `1.0` and the order of attributes survive. */
 
 import { parseTree } from "jsonc-parser";
 import { compact } from "./json";
@@ -13,7 +13,7 @@ export interface Change {
   base: Text;
   theirs: Text;
   mine: Text;
-  /** Both have changed it, and not alike. */
+  /** Both sides changed it differently. */
   clashes: boolean;
   /** Whose value the result has; undefined while a clash is undecided. */
   taken: Side | undefined;

@@ -1,9 +1,9 @@
-/** What was asked in this browser, the latest first. */
+/** The queries run in this browser, the latest first. */
 
-import { kept } from "./kept";
-import { isSame, type Question } from "./tabs";
+import { persistedStore } from "./persistedStore";
+import { isSame, type QueryDraft } from "./tabs";
 
-export interface Entry extends Question {
+export interface Entry extends QueryDraft {
   at: number;
   outcome: string;
 }
@@ -12,9 +12,9 @@ const ENTRIES_MAX = 200;
 // The tabs need room in the same storage.
 const CHARACTERS_MAX = 1_000_000;
 
-export const useHistory = kept<{ entries: Entry[] }>("history", "browser", { entries: [] });
+export const useHistory = persistedStore<{ entries: Entry[] }>("history", "browser", { entries: [] });
 
-export function remember({ namespace, query, typed }: Question, outcome: string): void {
+export function remember({ namespace, query, typed }: QueryDraft, outcome: string): void {
   const entry = { namespace, query, typed, outcome, at: Date.now() };
   const all = [entry, ...useHistory.getState().entries.filter((old) => !isSame(old, entry))];
   let room = CHARACTERS_MAX;
@@ -27,6 +27,6 @@ export function remember({ namespace, query, typed }: Question, outcome: string)
   useHistory.setState({ entries });
 }
 
-export function isRemembered(question: Question): boolean {
+export function isInHistory(question: QueryDraft): boolean {
   return useHistory.getState().entries.some((entry) => isSame(entry, question));
 }

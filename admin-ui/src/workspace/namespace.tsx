@@ -1,11 +1,11 @@
 import { useQuery } from "@tanstack/react-query";
-import { namespacesQuery } from "@/api/catalogue";
+import { namespacesQuery } from "@/api/catalog";
 import { Choice } from "@/ui/controls";
-import { kept } from "./kept";
+import { persistedStore } from "./persistedStore";
 
-const useLast = kept("namespace", "window", { name: "default" });
+const useLast = persistedStore("namespace", "window", { name: "default" });
 
-/** Where the user works unless a tab or a link says otherwise; undefined until the node has named its namespaces. */
+/** The default namespace; undefined until the list of namespaces has loaded. */
 export function useHomeNamespace(): string | undefined {
     const { name } = useLast();
     const { data: names, isFetched } = useQuery(namespacesQuery);

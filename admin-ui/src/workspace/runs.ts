@@ -1,19 +1,19 @@
-/** What each tab has asked, and got. A query goes on while the user looks at another tab or page. */
+/** The running query and the results of each tab. A query keeps running in the background. */
 
 import { create } from "zustand";
 import { cache, refresh } from "@/api/cache";
 import { type Api, call, send } from "@/api/call";
-import { languageQuery, type Place } from "@/api/catalogue";
+import { languageQuery, type Place } from "@/api/catalog";
 import { problemOf } from "@/api/errors";
 import { parameterValues, quoted } from "@/aql/text";
 import { parse, toTyped } from "@/values/json";
-import { counted, duration } from "@/values/words";
-import { isRemembered, remember } from "./history";
-import { changeTab, openTab, type Question, removeTab, type Tab } from "./tabs";
+import { counted, duration } from "@/values/format";
+import { isInHistory, remember } from "./history";
+import { changeTab, openTab, type QueryDraft, removeTab, type Tab } from "./tabs";
 
 export interface Result {
   id: string;
-  question: Question;
+  question: QueryDraft;
   rows: unknown[];
   characters: number;
   cursor?: string;
@@ -46,11 +46,11 @@ const change = (id: string, part: Run) => useRuns.setState({ [id]: { ...runOf(id
 
 export const useRun = (id: string): Run => useRuns((runs) => runs[id] ?? NOTHING);
 
-/** Whether the page holds as much of a result as it should. */
+/** Whether the result has reached the page's limit. */
 export const isFull = ({ rows, characters }: Result): boolean =>
   rows.length >= ROWS_MAX || characters >= CHARACTERS_MAX;
 
-export function requestOf({ namespace, query, typed }: Question) {
+export function requestOf({ namespace, query, typed }: QueryDraft) {
   return { namespace, query, params: parameterValues(query, typed) };
 }
 
@@ -133,7 +133,7 @@ export function explain(tab: Tab, profile: boolean): Promise<void> {
 }
 
 export async function stop({ queryId, abort }: Work): Promise<void> {
-  // Asked to stop, the node answers the query with what it had written. To hang up ends it too, without that.
+  // A stop request reports what the query had written; closing the connection also ends it, without that.
   const asked = call("delete", "/query/running/{query_id}", { path: { query_id: queryId }, deadlineMs: 3000 });
   const stopped = await asked.then(
     (answer) => answer.stopped,
@@ -164,7 +164,7 @@ export function browse({ namespace, collection }: Place): Promise<void> {
 }
 
 export function closeTab(tab: Tab): void {
-  if (tab.query.trim() && !isRemembered(tab)) remember(tab, "Not run");
+  if (tab.query.trim() && !isInHistory(tab)) remember(tab, "Not run");
   runOf(tab.id).work?.abort.abort();
   closeCursor(tab.id);
   useRuns.setState({ [tab.id]: undefined });

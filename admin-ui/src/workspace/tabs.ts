@@ -1,24 +1,24 @@
-/** The queries that are open. Whatever is opened gets a tab of its own: nothing typed is ever replaced. */
+/** The open query tabs. Opening a query never overwrites one. */
 
 import type { Api } from "@/api/call";
 import { go } from "@/ui/route";
-import { kept } from "./kept";
+import { persistedStore } from "./persistedStore";
 
-export interface Question {
+export interface QueryDraft {
   namespace: string;
   query: string;
   /** What was typed for each bind parameter. */
   typed: Record<string, string>;
 }
 
-export interface Tab extends Question {
+export interface Tab extends QueryDraft {
   id: string;
   title: string;
   view: Api["QueryView"] | "plan";
 }
 
-const useOpen = kept<{ tabs: Tab[] }>("tabs", "browser", { tabs: [] });
-const useActive = kept("place", "window", { id: "" });
+const useOpen = persistedStore<{ tabs: Tab[] }>("tabs", "browser", { tabs: [] });
+const useActive = persistedStore("place", "window", { id: "" });
 
 export function useTabs(): { tabs: Tab[]; active: Tab | undefined } {
   const { tabs } = useOpen();
@@ -58,6 +58,6 @@ export function removeTab(id: string): void {
   useOpen.setState(({ tabs }) => ({ tabs: tabs.filter((tab) => tab.id !== id) }));
 }
 
-export function isSame(a: Question, b: Question): boolean {
+export function isSame(a: QueryDraft, b: QueryDraft): boolean {
   return a.namespace === b.namespace && a.query === b.query && JSON.stringify(a.typed) === JSON.stringify(b.typed);
 }

@@ -1,12 +1,12 @@
 import { Button, Chip, Link, Stack, Tab, Tabs, Typography } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
-import { collectionsQuery, type Place } from "@/api/catalogue";
+import { collectionsQuery, type Place } from "@/api/catalog";
 import { ExportDialog } from "@/results/ExportDialog";
-import { Opens } from "@/ui/dialogs";
+import { DialogButton } from "@/ui/dialogs";
 import { Hint, Row } from "@/ui/layout";
 import { go, href } from "@/ui/route";
 import { browse } from "@/workspace/runs";
-import { DropCollection } from "./catalogueDialogs";
+import { DropCollection } from "./catalogDialogs";
 import { Count } from "./Count";
 import { Documents } from "./documents/Documents";
 import { Fields } from "./Fields";
@@ -45,12 +45,15 @@ export function CollectionView({
                 <Row>
                     <Button onClick={() => void browse(place)}>Ask in AQL</Button>
                     <Button href={href("data", namespace, "+import", collection)}>Import</Button>
-                    <Opens reads dialog={(close) => <ExportDialog source={place} name={collection} onClose={close} />}>
+                    <DialogButton
+                        reads
+                        dialog={(close) => <ExportDialog source={place} name={collection} onClose={close} />}
+                    >
                         Export
-                    </Opens>
-                    <Opens color="error" dialog={(close) => <DropCollection place={place} onClose={close} />}>
+                    </DialogButton>
+                    <DialogButton color="error" dialog={(close) => <DropCollection place={place} onClose={close} />}>
                         Drop collection
-                    </Opens>
+                    </DialogButton>
                 </Row>
             </Row>
             <Tabs

@@ -1,10 +1,10 @@
 import { useQuery } from "@tanstack/react-query";
 import { call } from "@/api/call";
-import type { Place } from "@/api/catalogue";
-import { Since } from "@/ui/Asked";
-import { count } from "@/values/words";
+import type { Place } from "@/api/catalog";
+import { Since } from "@/ui/RemoteData";
+import { count } from "@/values/format";
 
-/** How many documents a collection has. Shards keep that figure, and any replica tells it, also without a leader. */
+/** The document count of a collection. Any replica can serve it, even without a leader. */
 export function Count({ place: path }: { place: Place }) {
     const { data, error, dataUpdatedAt } = useQuery({
         queryKey: ["count", path],

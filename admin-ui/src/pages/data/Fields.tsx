@@ -1,11 +1,11 @@
 import { useQuery } from "@tanstack/react-query";
 import type { Api } from "@/api/call";
-import { fieldsQuery, type Place } from "@/api/catalogue";
-import { Asked } from "@/ui/Asked";
+import { fieldsQuery, type Place } from "@/api/catalog";
+import { RemoteData } from "@/ui/RemoteData";
 import { DataTable, figures } from "@/ui/DataTable";
 import { Hint } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
-import { count, counted, percent } from "@/values/words";
+import { count, counted, percent } from "@/values/format";
 
 function typesOf({ types }: Api["SampledField"]): string {
     return Object.entries(types)
@@ -20,7 +20,7 @@ export function Fields({ place }: { place: Place }) {
             title="Fields"
             actions={sample.data && <Hint>In a sample of {counted(sample.data.sampled, "document")}</Hint>}
         >
-            <Asked query={sample}>
+            <RemoteData query={sample}>
                 {({ fields, sampled }) => (
                     <DataTable
                         label="Fields"
@@ -37,7 +37,7 @@ export function Fields({ place }: { place: Place }) {
                         ]}
                     />
                 )}
-            </Asked>
+            </RemoteData>
         </Panel>
     );
 }

@@ -3,20 +3,20 @@ import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { POLL_MS } from "@/api/cache";
 import { type Api, call } from "@/api/call";
-import type { Place } from "@/api/catalogue";
-import { Asked, Missing } from "@/ui/Asked";
+import type { Place } from "@/api/catalog";
+import { RemoteData, Missing } from "@/ui/RemoteData";
 import { Check, Choice, Input } from "@/ui/controls";
 import { type Column, DataTable, figures } from "@/ui/DataTable";
-import { ActionDialog, type Closable, Opens, Sheet } from "@/ui/dialogs";
+import { ActionDialog, type Closable, DialogButton, Sheet } from "@/ui/dialogs";
 import { Health } from "@/ui/Health";
 import { Panel } from "@/ui/Panel";
-import { count, duration, listed, percent } from "@/values/words";
+import { count, duration, listed, percent } from "@/values/format";
 
 const INDEXES = "/namespaces/{namespace}/collections/{collection}/indexes";
 const TYPES = [
     ["persistent", "persistent: finds values and ranges"],
     ["geo", "geo: finds places"],
-    ["ttl", "ttl: deletes documents when their time has come"],
+    ["ttl", "ttl: deletes documents when they expire"],
 ] as const;
 
 function NewIndex({ place, onClose }: Closable & { place: Place }) {
@@ -53,12 +53,12 @@ function NewIndex({ place, onClose }: Closable & { place: Place }) {
             />
             <Choice label="Type" value={type} options={TYPES} onChange={setType} />
             {type === "persistent" && (
-                <Check label="Leave out documents that lack a field" value={sparse} onChange={setSparse} />
+                <Check label="Sparse: skip documents that lack a field" value={sparse} onChange={setSparse} />
             )}
             {expires && (
                 <Input
-                    label="Seconds after the moment in the field"
-                    helperText="Documents whose time has passed are deleted at once."
+                    label="Seconds after the timestamp in the field"
+                    helperText="Documents that have already expired are deleted at once."
                     value={seconds}
                     onChange={setSeconds}
                 />
@@ -85,19 +85,19 @@ function Verification({ path, onClose }: Closable & { path: Place & { index: str
     });
     return (
         <Sheet title={`Verify ${path.index}`} onClose={onClose}>
-            <Asked query={query}>
+            <RemoteData query={query}>
                 {({ sound, nodes, missing }) => (
                     <>
                         <Alert severity={sound ? "success" : "error"}>
                             {sound
-                                ? "The index agrees with the documents."
+                                ? "The index is consistent with the documents."
                                 : "The index is wrong. Drop it and create it again."}
                         </Alert>
                         <Missing nodes={missing} />
                         <DataTable label="By node" columns={VERIFIED} rows={nodes} />
                     </>
                 )}
-            </Asked>
+            </RemoteData>
         </Sheet>
     );
 }
@@ -109,14 +109,14 @@ function Actions({ path }: { path: Place & { index: string } }) {
     }
     return (
         <>
-            <Opens
+            <DialogButton
                 reads
                 aria-label={`Verify ${path.index}`}
                 dialog={(close) => <Verification path={path} onClose={close} />}
             >
                 Verify
-            </Opens>
-            <Opens
+            </DialogButton>
+            <DialogButton
                 color="error"
                 aria-label={`Drop ${path.index}`}
                 dialog={(close) => (
@@ -126,7 +126,7 @@ function Actions({ path }: { path: Place & { index: string } }) {
                 )}
             >
                 Drop
-            </Opens>
+            </DialogButton>
         </>
     );
 }
@@ -159,12 +159,12 @@ export function Indexes({ place }: { place: Place }) {
         <Panel
             title="Indexes"
             actions={
-                <Opens variant="contained" dialog={(close) => <NewIndex place={place} onClose={close} />}>
+                <DialogButton variant="contained" dialog={(close) => <NewIndex place={place} onClose={close} />}>
                     New index
-                </Opens>
+                </DialogButton>
             }
         >
-            <Asked query={query}>
+            <RemoteData query={query}>
                 {(indexes) => (
                     <DataTable
                         label="Indexes"
@@ -174,7 +174,7 @@ export function Indexes({ place }: { place: Place }) {
                         empty="No indexes. Documents are found by their keys without one."
                     />
                 )}
-            </Asked>
+            </RemoteData>
         </Panel>
     );
 }

@@ -2,17 +2,17 @@ import { Button, Link, Stack, Typography } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import type { Api } from "@/api/call";
-import { collectionsQuery } from "@/api/catalogue";
-import { Asked } from "@/ui/Asked";
+import { collectionsQuery } from "@/api/catalog";
+import { RemoteData } from "@/ui/RemoteData";
 import { Input } from "@/ui/controls";
 import { type Column, DataTable } from "@/ui/DataTable";
-import { Opens } from "@/ui/dialogs";
+import { DialogButton } from "@/ui/dialogs";
 import { Row } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
 import { go, href } from "@/ui/route";
-import { moment } from "@/values/words";
+import { moment } from "@/values/format";
 import { NamespaceChoice } from "@/workspace/namespace";
-import { DropNamespace, NewCollection, NewNamespace } from "./catalogueDialogs";
+import { DropNamespace, NewCollection, NewNamespace } from "./catalogDialogs";
 import { Count } from "./Count";
 
 const COLUMNS: Column<Api["Collection"]>[] = [
@@ -33,7 +33,9 @@ export function NamespaceView({ namespace }: { namespace: string }) {
     const actions = (
         <>
             <Input label="Find a collection" type="search" value={search} onChange={setSearch} />
-            <Opens dialog={(close) => <NewCollection namespace={namespace} onClose={close} />}>New collection</Opens>
+            <DialogButton dialog={(close) => <NewCollection namespace={namespace} onClose={close} />}>
+                New collection
+            </DialogButton>
             <Button variant="contained" href={href("data", namespace, "+import")}>
                 Import a file
             </Button>
@@ -46,15 +48,18 @@ export function NamespaceView({ namespace }: { namespace: string }) {
                     Data
                 </Typography>
                 <NamespaceChoice value={namespace} onChange={(name) => go("data", name)} />
-                <Opens dialog={(close) => <NewNamespace onClose={close} />}>New namespace</Opens>
+                <DialogButton dialog={(close) => <NewNamespace onClose={close} />}>New namespace</DialogButton>
                 {collections.data?.length === 0 && (
-                    <Opens color="error" dialog={(close) => <DropNamespace namespace={namespace} onClose={close} />}>
+                    <DialogButton
+                        color="error"
+                        dialog={(close) => <DropNamespace namespace={namespace} onClose={close} />}
+                    >
                         Drop namespace
-                    </Opens>
+                    </DialogButton>
                 )}
             </Row>
             <Panel title="Collections" actions={actions}>
-                <Asked query={collections}>
+                <RemoteData query={collections}>
                     {(all) => (
                         <DataTable
                             label="Collections"
@@ -64,7 +69,7 @@ export function NamespaceView({ namespace }: { namespace: string }) {
                             empty="No collections."
                         />
                     )}
-                </Asked>
+                </RemoteData>
             </Panel>
         </Stack>
     );

@@ -2,17 +2,17 @@ import { Alert, Link } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { type Api, call } from "@/api/call";
-import type { Place } from "@/api/catalogue";
+import type { Place } from "@/api/catalog";
 import { orNull } from "@/api/errors";
 import { Editor } from "@/editor/Editor";
-import { Asked } from "@/ui/Asked";
+import { RemoteData } from "@/ui/RemoteData";
 import { DataTable } from "@/ui/DataTable";
-import { ActionDialog, type Closable, Opens } from "@/ui/dialogs";
+import { ActionDialog, type Closable, DialogButton } from "@/ui/dialogs";
 import { Hint } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
 import { href } from "@/ui/route";
 import { checked, indented, stringify } from "@/values/json";
-import { counted } from "@/values/words";
+import { counted } from "@/values/format";
 import { keyOf } from "./documents/stored";
 
 type Rules = Api["CollectionSchema"];
@@ -78,7 +78,7 @@ export function Schema({ place }: { place: Place }) {
     const actions = data !== undefined && (
         <>
             {data && (
-                <Opens
+                <DialogButton
                     color="error"
                     dialog={(close) => (
                         <ActionDialog danger title="Drop the schema?" verb="Drop" act={drop} onClose={close}>
@@ -87,16 +87,19 @@ export function Schema({ place }: { place: Place }) {
                     )}
                 >
                     Drop schema
-                </Opens>
+                </DialogButton>
             )}
-            <Opens variant="contained" dialog={(close) => <EditSchema place={place} rules={data} onClose={close} />}>
+            <DialogButton
+                variant="contained"
+                dialog={(close) => <EditSchema place={place} rules={data} onClose={close} />}
+            >
                 {data ? "Change schema" : "Set a schema"}
-            </Opens>
+            </DialogButton>
         </>
     );
     return (
         <Panel title="Schema" actions={actions}>
-            <Asked query={query}>
+            <RemoteData query={query}>
                 {(rules) =>
                     rules ? (
                         <>
@@ -107,7 +110,7 @@ export function Schema({ place }: { place: Place }) {
                         <Hint>No schema: this collection takes any document.</Hint>
                     )
                 }
-            </Asked>
+            </RemoteData>
         </Panel>
     );
 }

@@ -2,15 +2,15 @@ import { Alert, Stack, Typography } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { lazy } from "react";
 import { nodesQuery, statusQuery } from "@/api/cluster";
-import { Asked } from "@/ui/Asked";
-import { Boundary } from "@/ui/Boundary";
+import { RemoteData } from "@/ui/RemoteData";
+import { ErrorBoundary } from "@/ui/ErrorBoundary";
 import { Panel } from "@/ui/Panel";
-import { counted, figure } from "@/values/words";
+import { counted, figure } from "@/values/format";
 import { findingsOf, mixedReleases, requestsPerSecond } from "./findings";
 import { historyQuery, LIVE_MINUTES } from "./history";
 import { Queries } from "./Queries";
 
-const Figures = lazy(() => import("./Figures"));
+const MetricCharts = lazy(() => import("./MetricCharts"));
 
 function Findings() {
     const status = useQuery(statusQuery);
@@ -18,7 +18,7 @@ function Findings() {
     const { data: history } = useQuery(historyQuery(LIVE_MINUTES));
     return (
         <Panel title="Findings">
-            <Asked query={status}>
+            <RemoteData query={status}>
                 {({ findings, nodes, shards, unreachable = [] }) => {
                     const all = [...findings, ...mixedReleases(members), ...(history ? findingsOf(history) : [])];
                     return (
@@ -42,7 +42,7 @@ function Findings() {
                         </>
                     );
                 }}
-            </Asked>
+            </RemoteData>
         </Panel>
     );
 }
@@ -53,9 +53,9 @@ export default function MetricsPage() {
             <Typography variant="h1">Metrics</Typography>
             <Findings />
             <Queries />
-            <Boundary>
-                <Figures />
-            </Boundary>
+            <ErrorBoundary>
+                <MetricCharts />
+            </ErrorBoundary>
         </Stack>
     );
 }

@@ -3,12 +3,12 @@ import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { POLL_MS } from "@/api/cache";
 import { type Api, call } from "@/api/call";
-import { Asked, Missing } from "@/ui/Asked";
+import { RemoteData, Missing } from "@/ui/RemoteData";
 import { WriteButton } from "@/ui/controls";
 import { type Column, DataTable, figures } from "@/ui/DataTable";
 import { ActionDialog } from "@/ui/dialogs";
 import { Panel } from "@/ui/Panel";
-import { brief, count, duration, moment } from "@/values/words";
+import { abbreviate, count, duration, moment } from "@/values/format";
 import { openTab } from "@/workspace/tabs";
 
 type Info = Api["QueryInfo"];
@@ -18,7 +18,7 @@ const WHOLE_BELOW = 4096;
 
 async function end({ query_id }: Info): Promise<string> {
     const { stopped } = await call("delete", "/query/running/{query_id}", { path: { query_id } });
-    return stopped ? "The query is ended." : "The query had ended by itself.";
+    return stopped ? "The query was stopped." : "The query had already finished.";
 }
 
 /** The running and the slow queries of all nodes. */
@@ -36,7 +36,7 @@ export function Queries() {
         refetchInterval: POLL_MS,
     });
     const columns: Column<Info>[] = [
-        { name: "Query", wraps: true, cell: ({ query }) => <code>{brief(query, 160)}</code> },
+        { name: "Query", wraps: true, cell: ({ query }) => <code>{abbreviate(query, 160)}</code> },
         { name: "Namespace", value: ({ namespace }) => namespace },
         { name: "Node", value: ({ node_id }) => node_id },
         { name: "Started", value: ({ started_at }) => started_at, cell: ({ started_at }) => moment(started_at) },
@@ -70,7 +70,7 @@ export function Queries() {
     );
     return (
         <Panel title="Queries" head={head}>
-            <Asked key={kind} query={kind === "running" ? running : slow}>
+            <RemoteData key={kind} query={kind === "running" ? running : slow}>
                 {({ items, missing }) => (
                     <>
                         <Missing nodes={missing} />
@@ -84,7 +84,7 @@ export function Queries() {
                         />
                     </>
                 )}
-            </Asked>
+            </RemoteData>
             {doomed && (
                 <ActionDialog
                     danger
@@ -93,8 +93,8 @@ export function Queries() {
                     act={() => end(doomed)}
                     onClose={() => doom(undefined)}
                 >
-                    <pre>{brief(doomed.query, 600)}</pre>
-                    Whoever waits for it gets an error. What it has written stays.
+                    <pre>{abbreviate(doomed.query, 600)}</pre>
+                    Its client gets an error. Writes that it has made are not rolled back.
                 </ActionDialog>
             )}
         </Panel>

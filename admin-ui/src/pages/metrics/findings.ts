@@ -1,7 +1,7 @@
-/** What the figures of the last minute say, in words. */
+/** Derives warnings from the metrics of the last minute. */
 
 import type { Api } from "@/api/call";
-import { figure } from "@/values/words";
+import { figure } from "@/values/format";
 import { valuesOf } from "./history";
 
 const RULES: { name: string; above: number; says: (value: string) => string }[] = [
@@ -20,7 +20,7 @@ const RULES: { name: string; above: number; says: (value: string) => string }[] 
   {
     name: "p99_ms",
     above: 1000,
-    says: (value) => `takes ${value} ms for the slowest of a hundred requests: look at the slow queries`,
+    says: (value) => `takes ${value} ms at p99: look at the slow queries`,
   },
 ];
 
@@ -30,7 +30,7 @@ function lastMinute(node: Api["NodeHistory"], name: string): number[] {
   return node.timestamps.flatMap((at, row) => (at > begin ? (values[row] ?? 0) : []));
 }
 
-/** The median, so that one bad moment is no finding. */
+/** The median, so that a single spike raises no warning. */
 function typical(values: number[]): number {
   return values.toSorted((a, b) => a - b)[Math.floor((values.length - 1) / 2)] ?? 0;
 }
@@ -54,7 +54,7 @@ export function requestsPerSecond(history: Api["AdminHistory"]): number {
   return shares.reduce((sum, share) => sum + share, 0);
 }
 
-/** Explains why older nodes may be missing from the figures. */
+/** Explains why older nodes may be missing from the metrics. */
 export function mixedReleases(nodes: readonly Pick<Api["ClusterNode"], "node_id" | "version">[]): string[] {
   const releases = [...new Set(nodes.map(({ version }) => version))].map((release) => {
     const names = nodes.filter(({ version }) => version === release).map(({ node_id }) => node_id);

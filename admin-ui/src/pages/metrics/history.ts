@@ -1,4 +1,4 @@
-/** The figures that nodes keep of themselves. */
+/** The metrics history that each node keeps. */
 
 import { queryOptions } from "@tanstack/react-query";
 import { POLL_MS } from "@/api/cache";
@@ -23,7 +23,7 @@ export function valuesOf(node: Api["NodeHistory"], name: string): (number | null
   return (node.figures[name] as (number | null)[] | undefined) ?? [];
 }
 
-/** A node that falls silent takes its history along. What it did just before is what one wants to see, so that is kept. */
+/** Keeps the last known history of an unreachable node, which shows what led to its failure. */
 export function withLastKnown(
   now: Api["AdminHistory"],
   before: Api["AdminHistory"] | undefined,
@@ -42,7 +42,7 @@ export function withLastKnown(
   return { ...now, nodes: [...now.nodes, ...silent].sort((a, b) => a.node_id.localeCompare(b.node_id)) };
 }
 
-/** One figure of all nodes on one axis of time. Where a node has no rows, its line has a gap. */
+/** One metric of all nodes on one time axis. Where a node has no samples, its line has a gap. */
 export function pointsOf({ nodes, step_ms }: Api["AdminHistory"], name: string): Point[] {
   const slots = new Map<number, (number | null)[]>();
   const slot = (at: number) => {

@@ -1,22 +1,22 @@
-/** Puts a query together from choices. One way: what is changed in the editor afterwards does not come back here. */
+/** The visual query builder. It is one-way: later edits of the AQL do not update it. */
 
 import { Button, Paper } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import type { Api } from "@/api/call";
-import { fieldsQuery, languageQuery } from "@/api/catalogue";
-import { build, type Field, type Recipe } from "@/aql/build";
+import { fieldsQuery, languageQuery } from "@/api/catalog";
+import { build, type Field, type BuilderState } from "@/aql/build";
 import { quoted } from "@/aql/text";
-import { Asked } from "@/ui/Asked";
+import { RemoteData } from "@/ui/RemoteData";
 import { Check, Choice } from "@/ui/controls";
 import { type Closable, Sheet } from "@/ui/dialogs";
 import { Row } from "@/ui/layout";
-import { Several } from "@/ui/Several";
+import { MultiSelect } from "@/ui/MultiSelect";
 import { run } from "@/workspace/runs";
 import { openTab } from "@/workspace/tabs";
 import { Conditions } from "./Conditions";
 
-function blank(collection = ""): Recipe {
+function blank(collection = ""): BuilderState {
     return {
         collection,
         filter: { combinator: "and", rules: [] },
@@ -51,9 +51,9 @@ export default function Builder({
     const keywords = useQuery(languageQuery).data?.keywords;
     const fields = fieldsOf(sample.data?.fields ?? [], keywords);
     const query = build(recipe, fields, keywords);
-    const bound = <K extends keyof Recipe>(key: K) => ({
+    const bound = <K extends keyof BuilderState>(key: K) => ({
         value: recipe[key],
-        onChange: (value: Recipe[K]) => setRecipe((before) => ({ ...before, [key]: value })),
+        onChange: (value: BuilderState[K]) => setRecipe((before) => ({ ...before, [key]: value })),
     });
     const optional = [["", "(nothing)"] as const, ...fields.map(({ name, label }) => [name, label] as const)];
     const submit = () => {
@@ -78,9 +78,9 @@ export default function Builder({
                 options={collections}
                 onChange={(name) => setRecipe(blank(name))}
             />
-            <Asked query={sample}>
+            <RemoteData query={sample}>
                 {() => <Conditions key={recipe.collection} fields={fields} {...bound("filter")} />}
-            </Asked>
+            </RemoteData>
             <Row sx={{ rowGap: 2 }}>
                 <Choice label="Group by" options={optional} {...bound("groupBy")} />
                 {recipe.groupBy ? (
@@ -100,7 +100,7 @@ export default function Builder({
                 />
             </Row>
             {!recipe.groupBy && (
-                <Several
+                <MultiSelect
                     label="Columns"
                     hint="Without any, whole documents."
                     options={fields.map(({ name }) => name)}

@@ -1,20 +1,20 @@
-/** Where a query is written and sent. */
+/** The query editor with its tabs and Run button. */
 
 import { mdiClose, mdiPlay, mdiPlus, mdiStop } from "@mdi/js";
 import { Button, Tab as TabButton, Tabs } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { lazy } from "react";
-import { collectionsQuery } from "@/api/catalogue";
-import { problemOf, Unanswered } from "@/api/errors";
+import { collectionsQuery } from "@/api/catalog";
+import { problemOf, NoResponseError } from "@/api/errors";
 import { Editor } from "@/editor/Editor";
-import { Since } from "@/ui/Asked";
-import { Boundary } from "@/ui/Boundary";
+import { Since } from "@/ui/RemoteData";
+import { ErrorBoundary } from "@/ui/ErrorBoundary";
 import { Icon, IconAction } from "@/ui/controls";
-import { Opens } from "@/ui/dialogs";
-import { Failure } from "@/ui/Failure";
+import { DialogButton } from "@/ui/dialogs";
+import { ErrorAlert } from "@/ui/ErrorAlert";
 import { Hint, Row } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
-import { brief } from "@/values/words";
+import { abbreviate } from "@/values/format";
 import { NamespaceChoice } from "@/workspace/namespace";
 import { closeTab, explain, run, stop, useRun } from "@/workspace/runs";
 import { activate, changeTab, openTab, type Tab } from "@/workspace/tabs";
@@ -33,7 +33,7 @@ function TabBar({ tabs, tab }: { tabs: Tab[]; tab: Tab }) {
                 onChange={(_, id: string) => activate(id)}
             >
                 {tabs.map(({ id, title }) => (
-                    <TabButton key={id} value={id} label={brief(title, 30)} />
+                    <TabButton key={id} value={id} label={abbreviate(title, 30)} />
                 ))}
             </Tabs>
             <IconAction icon={mdiPlus} label="New tab" onClick={() => openTab({ namespace: tab.namespace })} />
@@ -89,24 +89,24 @@ export function Composer({ tabs, tab }: { tabs: Tab[]; tab: Tab }) {
                 <Button disabled={empty} onClick={() => void explain(tab, true)}>
                     Profile
                 </Button>
-                <Opens disabled={empty} dialog={(close) => <SaveDialog tab={tab} onClose={close} />}>
+                <DialogButton disabled={empty} dialog={(close) => <SaveDialog tab={tab} onClose={close} />}>
                     Save
-                </Opens>
-                <Opens
+                </DialogButton>
+                <DialogButton
                     reads
                     disabled={collections.length === 0}
                     dialog={(close) => (
-                        <Boundary>
+                        <ErrorBoundary>
                             <Builder
                                 namespace={tab.namespace}
                                 collections={collections.map(({ name }) => name)}
                                 onClose={close}
                             />
-                        </Boundary>
+                        </ErrorBoundary>
                     )}
                 >
                     Build
-                </Opens>
+                </DialogButton>
                 <Hint sx={{ ml: "auto" }}>
                     {work ? (
                         <span role="status">
@@ -117,8 +117,8 @@ export function Composer({ tabs, tab }: { tabs: Tab[]; tab: Tab }) {
                     )}
                 </Hint>
             </Row>
-            <Failure error={failure?.error} />
-            {failure?.error instanceof Unanswered && (
+            <ErrorAlert error={failure?.error} />
+            {failure?.error instanceof NoResponseError && (
                 <Hint>If the query writes, it may have done so: look before you run it again.</Hint>
             )}
         </Panel>

@@ -1,19 +1,19 @@
-/** Queries to come back to: those saved in the cluster, and those asked in this browser. */
+/** Saved queries, stored in the cluster, and this browser's query history. */
 
 import { mdiDeleteOutline } from "@mdi/js";
 import { Button, List, ListItem, ListItemButton, ListItemText, Tab, Tabs } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { type Api, call } from "@/api/call";
-import { savedQuery } from "@/api/catalogue";
-import { Asked } from "@/ui/Asked";
+import { savedQuery } from "@/api/catalog";
+import { RemoteData } from "@/ui/RemoteData";
 import { IconAction, Input } from "@/ui/controls";
 import { ActionDialog } from "@/ui/dialogs";
 import { downloadJson } from "@/ui/download";
 import { Hint, Row } from "@/ui/layout";
 import { usePage } from "@/ui/Pager";
 import { Panel } from "@/ui/Panel";
-import { brief, moment } from "@/values/words";
+import { abbreviate, moment } from "@/values/format";
 import { useHistory } from "@/workspace/history";
 import { openSaved } from "@/workspace/runs";
 import { openTab } from "@/workspace/tabs";
@@ -37,7 +37,7 @@ function Saved({ namespace, matches }: { namespace: string; matches: Matches }) 
     }
     return (
         <>
-            <Asked query={query}>
+            <RemoteData query={query}>
                 {() =>
                     page.length === 0 ? (
                         <Hint>No saved queries.</Hint>
@@ -58,7 +58,7 @@ function Saved({ namespace, matches }: { namespace: string; matches: Matches }) 
                         </List>
                     )
                 }
-            </Asked>
+            </RemoteData>
             {pager}
             {doomed && (
                 <ActionDialog
@@ -90,7 +90,7 @@ function History({ matches }: { matches: Matches }) {
                     <ListItem key={place} disablePadding divider>
                         <ListItemButton onClick={() => openTab(question)}>
                             <ListItemText
-                                primary={<code>{brief(question.query, 90)}</code>}
+                                primary={<code>{abbreviate(question.query, 90)}</code>}
                                 secondary={`${outcome} · ${question.namespace} · ${moment(at)}`}
                             />
                         </ListItemButton>
@@ -105,8 +105,7 @@ function History({ matches }: { matches: Matches }) {
                 <Button
                     color="error"
                     onClick={() => {
-                        if (confirm("Forget all queries of this browser's history?"))
-                            useHistory.setState({ entries: [] });
+                        if (confirm("Clear this browser's query history?")) useHistory.setState({ entries: [] });
                     }}
                 >
                     Clear

@@ -13,7 +13,7 @@ function kindOf(value: unknown): string {
     return typeof value === "string" ? "text" : typeof value;
 }
 
-/** A field for each bind parameter of the query, which says what its content is taken for. */
+/** An input for each bind parameter, which shows the type of its value. */
 export function Parameters({ tab, onSubmit }: { tab: Tab; onSubmit: () => void }) {
     const names = parameterNames(tab.query);
     const values = parameterValues(tab.query, tab.typed);

@@ -1,10 +1,10 @@
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { call } from "@/api/call";
-import { savedQuery } from "@/api/catalogue";
+import { savedQuery } from "@/api/catalog";
 import { Input } from "@/ui/controls";
 import { ActionDialog, type Closable } from "@/ui/dialogs";
-import { catalogueName } from "@/values/words";
+import { toCatalogName } from "@/values/format";
 import { requestOf } from "@/workspace/runs";
 import { changeTab, type Tab } from "@/workspace/tabs";
 
@@ -17,7 +17,7 @@ export function SaveDialog({ tab, onClose }: Closable & { tab: Tab }) {
 
     async function save() {
         const { namespace, query, params } = requestOf(tab);
-        const name = replaced?.name ?? `${catalogueName(title).slice(0, 50)}_${suffix}`;
+        const name = replaced?.name ?? `${toCatalogName(title).slice(0, 50)}_${suffix}`;
         const body = { title, query, params, view: tab.view === "plan" ? "table" : tab.view } as const;
         await call("put", "/namespaces/{namespace}/queries/{name}", { path: { namespace, name }, body, once: true });
         changeTab(tab.id, { title });

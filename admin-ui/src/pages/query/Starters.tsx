@@ -1,8 +1,8 @@
 import { mdiChartLine, mdiCodeJson, mdiGraphOutline, mdiMapOutline, mdiTable } from "@mdi/js";
 import { Button, Link } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
-import { collectionsQuery, savedQuery } from "@/api/catalogue";
-import { Asked } from "@/ui/Asked";
+import { collectionsQuery, savedQuery } from "@/api/catalog";
+import { RemoteData } from "@/ui/RemoteData";
 import { Icon } from "@/ui/controls";
 import { Hint, Row, Tiles } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
@@ -12,7 +12,7 @@ import { browse, openSaved } from "@/workspace/runs";
 const ICONS = { table: mdiTable, json: mdiCodeJson, graph: mdiGraphOutline, map: mdiMapOutline, chart: mdiChartLine };
 const SHOWN = 12;
 
-/** What can be asked with one click, until there are results to show. */
+/** One-click example queries, shown until there are results. */
 export function Starters({ namespace }: { namespace: string }) {
     const { data: saved = [] } = useQuery(savedQuery(namespace));
     const collections = useQuery(collectionsQuery(namespace));
@@ -33,7 +33,7 @@ export function Starters({ namespace }: { namespace: string }) {
                     </Button>
                 ))}
             </Tiles>
-            <Asked query={collections}>
+            <RemoteData query={collections}>
                 {(all) =>
                     all.length === 0 ? (
                         <Hint>
@@ -51,7 +51,7 @@ export function Starters({ namespace }: { namespace: string }) {
                         </Row>
                     )
                 }
-            </Asked>
+            </RemoteData>
         </Panel>
     );
 }

@@ -2,7 +2,7 @@ import { Box, Chip, Paper, Stack, Typography } from "@mui/material";
 import type { UseQueryResult } from "@tanstack/react-query";
 import { useState } from "react";
 import type { Api } from "@/api/call";
-import { Asked } from "@/ui/Asked";
+import { RemoteData } from "@/ui/RemoteData";
 import { Check } from "@/ui/controls";
 import { type Column, DataTable, figures } from "@/ui/DataTable";
 import { Health } from "@/ui/Health";
@@ -10,7 +10,7 @@ import { Hint, Row, Tiles } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
 import { INK } from "@/ui/theme";
 import { compare } from "@/values/order";
-import { bytes, count, counted, moment } from "@/values/words";
+import { bytes, count, counted, moment } from "@/values/format";
 import { DrainButton } from "./actions";
 
 type Node = Api["ClusterNode"];
@@ -104,7 +104,7 @@ export function Nodes({ query, shards }: { query: UseQueryResult<Node[]>; shards
     const [asTable, setAsTable] = useState(false);
     return (
         <Panel title="Nodes" actions={<Check label="As a table" value={asTable} onChange={setAsTable} />}>
-            <Asked query={query}>
+            <RemoteData query={query}>
                 {(nodes) =>
                     asTable ? (
                         <DataTable label="Nodes" columns={COLUMNS} rows={nodes} rowKey={(node) => node.node_id} />
@@ -135,7 +135,7 @@ export function Nodes({ query, shards }: { query: UseQueryResult<Node[]>; shards
                         ))
                     )
                 }
-            </Asked>
+            </RemoteData>
         </Panel>
     );
 }

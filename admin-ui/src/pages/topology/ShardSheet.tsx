@@ -1,9 +1,9 @@
 import { useQuery } from "@tanstack/react-query";
 import { type Api, call } from "@/api/call";
-import { Asked } from "@/ui/Asked";
+import { RemoteData } from "@/ui/RemoteData";
 import { type Column, DataTable, figures } from "@/ui/DataTable";
 import { type Closable, Sheet } from "@/ui/dialogs";
-import { count, counted, figure } from "@/values/words";
+import { count, counted, figure } from "@/values/format";
 
 const REPLICAS: Column<Api["ReplicaStatus"]>[] = [
     { name: "Node", value: ({ node_id }) => node_id },
@@ -39,13 +39,13 @@ export function ShardSheet({ shard, onClose }: Closable & { shard: Api["ClusterS
     return (
         <Sheet title={shard.shard_id} onClose={onClose}>
             <DataTable label="Replicas" columns={REPLICAS} rows={shard.replicas} />
-            <Asked query={ring}>
+            <RemoteData query={ring}>
                 {({ shards }) =>
                     shards
                         .filter(({ shard_id }) => shard_id === shard.shard_id)
                         .map((own) => <Ownership key={own.shard_id} {...own} />)
                 }
-            </Asked>
+            </RemoteData>
         </Sheet>
     );
 }

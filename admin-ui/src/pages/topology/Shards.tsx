@@ -2,12 +2,12 @@ import { Link } from "@mui/material";
 import type { UseQueryResult } from "@tanstack/react-query";
 import { useState } from "react";
 import type { Api } from "@/api/call";
-import { Asked, Missing } from "@/ui/Asked";
+import { RemoteData, Missing } from "@/ui/RemoteData";
 import { Check, Input, WriteButton } from "@/ui/controls";
 import { type Column, DataTable, figures } from "@/ui/DataTable";
 import { Health } from "@/ui/Health";
 import { Panel } from "@/ui/Panel";
-import { count } from "@/values/words";
+import { count } from "@/values/format";
 import { ReplaceDialog, TransferDialog } from "./actions";
 import { ShardSheet } from "./ShardSheet";
 
@@ -81,13 +81,13 @@ export function Shards({
         [shard_id, ...replicas.map(({ node_id }) => node_id)].some((id) => id.includes(search.trim()));
     const filters = (
         <>
-            <Check label="Only those in trouble" value={troubled} onChange={setTroubled} />
+            <Check label="Only unhealthy shards" value={troubled} onChange={setTroubled} />
             <Input label="Find a shard or node" type="search" value={search} onChange={setSearch} />
         </>
     );
     return (
         <Panel title="Shards" actions={filters}>
-            <Asked query={query}>
+            <RemoteData query={query}>
                 {({ items, unreachable = [] }) => (
                     <>
                         <Missing nodes={unreachable.map(({ node_id }) => node_id)} />
@@ -101,7 +101,7 @@ export function Shards({
                         />
                     </>
                 )}
-            </Asked>
+            </RemoteData>
             {Dialog && shard && <Dialog shard={shard} nodes={nodes} onClose={() => open(undefined)} />}
         </Panel>
     );

@@ -2,10 +2,10 @@ import { Stack, Typography } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { call } from "@/api/call";
 import { nodesQuery, statusQuery } from "@/api/cluster";
-import { Asked } from "@/ui/Asked";
+import { RemoteData } from "@/ui/RemoteData";
 import { Hint, Row } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
-import { brief, counted } from "@/values/words";
+import { abbreviate, counted } from "@/values/format";
 import { Nodes } from "./Nodes";
 import { Shards } from "./Shards";
 
@@ -35,15 +35,15 @@ export default function TopologyPage() {
             <Nodes query={nodes} shards={shards.data?.items ?? []} />
             <Shards query={shards} nodes={nodes.data ?? []} />
             <Panel title="Rebalancing">
-                <Asked query={status}>
+                <RemoteData query={status}>
                     {({ unsettled }) => (
                         <span>
                             {unsettled.length
-                                ? `Replicas are not yet where they belong: ${brief(unsettled.join(", "), 300)}`
+                                ? `Replicas are being moved: ${abbreviate(unsettled.join(", "), 300)}`
                                 : "No replica is being moved."}
                         </span>
                     )}
-                </Asked>
+                </RemoteData>
                 <Hint>
                     The cluster places replicas and spreads leaders by itself. This release cannot split shards or move
                     data between them.

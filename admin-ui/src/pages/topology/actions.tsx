@@ -1,10 +1,10 @@
-/** What an operator does to nodes and shards. Each says first what will happen. */
+/** Operator actions on nodes and shards. Each dialog explains the effect first. */
 
 import { Alert } from "@mui/material";
 import { useState } from "react";
 import { type Api, call } from "@/api/call";
 import { Choice } from "@/ui/controls";
-import { ActionDialog, type Closable, Opens } from "@/ui/dialogs";
+import { ActionDialog, type Closable, DialogButton } from "@/ui/dialogs";
 
 type Node = Api["ClusterNode"];
 
@@ -28,8 +28,8 @@ function DrainDialog({ node: { node_id, state }, onClose }: Closable & { node: N
     return (
         <ActionDialog title={`${verb} ${node_id}?`} verb={verb} act={act} onClose={onClose}>
             {undoes
-                ? "It takes replicas and leads again."
-                : "It hands its leaders over, and its replicas are made anew on other nodes, as far as there are nodes for them. It serves meanwhile."}
+                ? "It can host replicas and lead shards again."
+                : "It transfers its leaderships, and its replicas move to other nodes where possible. It keeps serving meanwhile."}
         </ActionDialog>
     );
 }
@@ -37,9 +37,12 @@ function DrainDialog({ node: { node_id, state }, onClose }: Closable & { node: N
 export function DrainButton({ node }: { node: Node }) {
     const verb = node.state === "leaving" ? "Undrain" : "Drain";
     return (
-        <Opens aria-label={`${verb} ${node.node_id}`} dialog={(close) => <DrainDialog node={node} onClose={close} />}>
+        <DialogButton
+            aria-label={`${verb} ${node.node_id}`}
+            dialog={(close) => <DrainDialog node={node} onClose={close} />}
+        >
             {verb}
-        </Opens>
+        </DialogButton>
     );
 }
 

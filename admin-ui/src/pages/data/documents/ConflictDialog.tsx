@@ -3,11 +3,11 @@ import { useMemo, useState } from "react";
 import { orNull } from "@/api/errors";
 import { ValueSheet } from "@/results/ValueSheet";
 import { type Column, DataTable } from "@/ui/DataTable";
-import { ActionDialog, type Closable, Opens } from "@/ui/dialogs";
+import { ActionDialog, type Closable, DialogButton } from "@/ui/dialogs";
 import { Hint } from "@/ui/layout";
 import { parse } from "@/values/json";
 import { type Change, merge, type Side } from "@/values/merge";
-import { brief, counted } from "@/values/words";
+import { abbreviate, counted } from "@/values/format";
 import { type Draft, setDraft } from "./drafts";
 import { type Address, read, type Version, write } from "./stored";
 
@@ -17,20 +17,20 @@ function Value({ text }: { text: string | undefined }) {
     if (text === undefined) return <Hint>not there</Hint>;
     return (
         <>
-            <code>{brief(text, SHOWN)}</code>
+            <code>{abbreviate(text, SHOWN)}</code>
             {text.length > SHOWN && (
-                <Opens
+                <DialogButton
                     reads
                     dialog={(close) => <ValueSheet title="The whole value" value={parse(text)} onClose={close} />}
                 >
                     Show all
-                </Opens>
+                </DialogButton>
             )}
         </>
     );
 }
 
-/** Somebody has saved first: base, theirs and mine side by side. Changes to different members are both kept. */
+/** Resolves a write conflict with a three-way merge. Changes to different attributes are both kept. */
 export function ConflictDialog({
     address,
     mine,
@@ -48,7 +48,7 @@ export function ConflictDialog({
         if (!(await orNull(write(address, merged?.text ?? mine.text, theirs), "precondition_failed"))) {
             setTheirs(await read(address));
             setChosen({});
-            throw new Error("It was changed once more, and nothing is saved. Above is how it is now.");
+            throw new Error("The document changed again, so nothing was saved. Its current version is shown above.");
         }
         setDraft(address, undefined);
         return "The document is saved.";
@@ -57,7 +57,7 @@ export function ConflictDialog({
     if (!merged) {
         return (
             <ActionDialog
-                title="Somebody has deleted this document"
+                title="This document was deleted by another client"
                 verb="Create it again"
                 act={save}
                 onClose={onClose}
@@ -94,7 +94,7 @@ export function ConflictDialog({
     const undecided = merged.changes.filter(({ taken }) => !taken).length;
     return (
         <ActionDialog
-            title="Somebody has changed this document meanwhile"
+            title="This document was changed by another client"
             width="lg"
             verb="Save merged"
             ready={undecided === 0}
@@ -104,7 +104,7 @@ export function ConflictDialog({
             <span role="status">
                 {undecided
                     ? `Both of you have changed ${counted(undecided, "member")}: choose what to keep.`
-                    : "The changes go together."}
+                    : "The changes do not conflict."}
             </span>
             <Box
                 sx={{

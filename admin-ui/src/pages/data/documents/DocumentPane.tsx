@@ -4,15 +4,15 @@ import { useMutation, useQuery } from "@tanstack/react-query";
 import { useEffect, useMemo, useRef, useState } from "react";
 import { orNull } from "@/api/errors";
 import { Editor } from "@/editor/Editor";
-import { Asked } from "@/ui/Asked";
+import { RemoteData } from "@/ui/RemoteData";
 import { IconAction, WriteButton } from "@/ui/controls";
-import { ActionDialog, type Closable, Opens } from "@/ui/dialogs";
-import { Failure } from "@/ui/Failure";
+import { ActionDialog, type Closable, DialogButton } from "@/ui/dialogs";
+import { ErrorAlert } from "@/ui/ErrorAlert";
 import { Hint, Row } from "@/ui/layout";
 import { notify } from "@/ui/notices";
 import { Panel } from "@/ui/Panel";
 import { indented } from "@/values/json";
-import { bytes } from "@/values/words";
+import { bytes } from "@/values/format";
 import { ConflictDialog } from "./ConflictDialog";
 import { type Draft, setDraft, settle, useDraft } from "./drafts";
 import { type Address, documentQuery, read, remove, type Version, write } from "./stored";
@@ -80,16 +80,16 @@ function Editing({ address, base, draft, onClose }: Closable & { address: Addres
                     {bytes(size)}
                     {draft && ", not saved"}
                 </Hint>
-                <Opens
+                <DialogButton
                     color="error"
                     dialog={(close) => (
                         <DeleteDialog address={address} version={base} onDeleted={onClose} onClose={close} />
                     )}
                 >
                     Delete
-                </Opens>
+                </DialogButton>
             </Row>
-            <Failure error={error} />
+            <ErrorAlert error={error} />
             {conflict && <ConflictDialog address={address} {...conflict} onClose={() => setConflict(undefined)} />}
         </>
     );
@@ -110,7 +110,7 @@ export function DocumentPane({ address, onClose }: Closable & { address: Address
                 title={address.key}
                 actions={<IconAction icon={mdiClose} label="Close the document" onClick={onClose} />}
             >
-                <Asked query={stored}>{(found) => !found && <Hint>No document has this key.</Hint>}</Asked>
+                <RemoteData query={stored}>{(found) => !found && <Hint>No document has this key.</Hint>}</RemoteData>
                 {base && <Editing address={address} base={base} draft={draft} onClose={onClose} />}
             </Panel>
         </div>

@@ -2,17 +2,17 @@ import { Box, Button, Link } from "@mui/material";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { type Api, call } from "@/api/call";
-import type { Place } from "@/api/catalogue";
+import type { Place } from "@/api/catalog";
 import { attributes } from "@/results/shapes";
-import { Asked } from "@/ui/Asked";
+import { RemoteData } from "@/ui/RemoteData";
 import { Input } from "@/ui/controls";
 import { type Column, DataTable, shown } from "@/ui/DataTable";
-import { Opens } from "@/ui/dialogs";
+import { DialogButton } from "@/ui/dialogs";
 import { Hint, Row } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
 import { go, href } from "@/ui/route";
 import { member } from "@/values/json";
-import { brief, bytes } from "@/values/words";
+import { abbreviate, bytes } from "@/values/format";
 import { DocumentPane } from "./DocumentPane";
 import { useDraft } from "./drafts";
 import { NewDocument } from "./NewDocument";
@@ -28,7 +28,7 @@ function KeyCell({ place, item }: { place: Place; item: Item }) {
     return (
         <>
             <Link href={href("data", place.namespace, place.collection, "documents", key)} title={key}>
-                {brief(key, item.name ? 40 : 8)}
+                {abbreviate(key, item.name ? 40 : 8)}
             </Link>
             {draft && <Hint> (edited)</Hint>}
         </>
@@ -43,7 +43,7 @@ function columnsOf(place: Place, items: Item[]): Column<Item>[] {
             const size = member(cut, name);
             return typeof size === "number" ? (
                 <>
-                    {brief(member(doc, name), 40)} <Hint>({bytes(size)})</Hint>
+                    {abbreviate(member(doc, name), 40)} <Hint>({bytes(size)})</Hint>
                 </>
             ) : (
                 shown(member(doc, name))
@@ -81,12 +81,12 @@ export function Documents({ place, documentKey }: { place: Place; documentKey?: 
     const actions = (
         <>
             <OpenByKey onOpen={open} />
-            <Opens
+            <DialogButton
                 variant="contained"
                 dialog={(close) => <NewDocument place={place} onCreated={open} onClose={close} />}
             >
                 New document
-            </Opens>
+            </DialogButton>
         </>
     );
     return (
@@ -99,7 +99,7 @@ export function Documents({ place, documentKey }: { place: Place; documentKey?: 
             }}
         >
             <Panel title="Documents" actions={actions}>
-                <Asked query={listing}>
+                <RemoteData query={listing}>
                     {({ items }) => (
                         <DataTable
                             label="Documents"
@@ -112,7 +112,7 @@ export function Documents({ place, documentKey }: { place: Place; documentKey?: 
                             empty="No documents."
                         />
                     )}
-                </Asked>
+                </RemoteData>
                 {(cursor ?? next) && (
                     <Row sx={{ justifyContent: "end" }}>
                         <Hint aria-live="polite">Page {cursors.length + 1}</Hint>

@@ -1,6 +1,6 @@
 import { useState } from "react";
 import { call } from "@/api/call";
-import type { Place } from "@/api/catalogue";
+import type { Place } from "@/api/catalog";
 import { orNull } from "@/api/errors";
 import { Editor } from "@/editor/Editor";
 import { Input } from "@/ui/controls";

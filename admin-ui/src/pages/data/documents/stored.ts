@@ -1,9 +1,9 @@
-/** A document as the node has it. It stays text from there and back, so what nobody edits does not change. */
+/** Reads and writes a document as JSON text, so that unedited values keep their exact form. */
 
 import { queryOptions } from "@tanstack/react-query";
 import { cache } from "@/api/cache";
 import { send } from "@/api/call";
-import type { Place } from "@/api/catalogue";
+import type { Place } from "@/api/catalog";
 import { orNull } from "@/api/errors";
 import { checked } from "@/values/json";
 

@@ -2,12 +2,12 @@ import { Box, Button, LinearProgress, Link, Stack, Typography } from "@mui/mater
 import { useMutation } from "@tanstack/react-query";
 import { useRef, useState } from "react";
 import { WriteButton } from "@/ui/controls";
-import { Failure } from "@/ui/Failure";
+import { ErrorAlert } from "@/ui/ErrorAlert";
 import { Hint } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
 import { href } from "@/ui/route";
-import { catalogueName } from "@/values/words";
-import { Importing } from "./Importing";
+import { toCatalogName } from "@/values/format";
+import { ImportJob } from "./ImportJob";
 import { upload, useJob } from "./job";
 
 interface Props {
@@ -29,7 +29,7 @@ function Upload({ namespace, into }: Props) {
                 job: {
                     import_id,
                     namespace,
-                    collection: into ?? catalogueName(file.name.replace(/(\.[a-z]\w*)+$/i, "")),
+                    collection: into ?? toCatalogName(file.name.replace(/(\.[a-z]\w*)+$/i, "")),
                     options: {},
                 },
             });
@@ -84,11 +84,11 @@ function Upload({ namespace, into }: Props) {
                     </WriteButton>
                 )}
                 <Hint>
-                    Or drop it here: CSV, a workbook, JSON or JSON Lines, packed or not. You see what it becomes before
+                    Or drop it here: CSV, a workbook, JSON or JSON Lines, compressed or not. You see a preview before
                     anything is written.
                 </Hint>
             </Box>
-            <Failure error={error} />
+            <ErrorAlert error={error} />
         </Panel>
     );
 }
@@ -101,7 +101,7 @@ export function ImportView(props: Props) {
             <Typography variant="h1">
                 Import into <Link href={href("data", namespace)}>{namespace}</Link>
             </Typography>
-            {job ? <Importing key={job.import_id} job={job} /> : <Upload {...props} />}
+            {job ? <ImportJob key={job.import_id} job={job} /> : <Upload {...props} />}
         </Stack>
     );
 }

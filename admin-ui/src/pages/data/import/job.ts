@@ -1,9 +1,9 @@
-/** The import of this window. The node does the work, so it goes on while the user looks elsewhere, or reloads. */
+/** The import job of this window. It runs on the node, so it survives navigation and reloads. */
 
 import { type Api, call } from "@/api/call";
 import { orNull } from "@/api/errors";
 import { isObject } from "@/values/json";
-import { kept } from "@/workspace/kept";
+import { persistedStore } from "@/workspace/persistedStore";
 
 export type Settings = Api["ImportSettings"];
 
@@ -14,7 +14,7 @@ export interface Job {
   options: Settings;
 }
 
-export const useJob = kept<{ job?: Job }>("import", "window", {});
+export const useJob = persistedStore<{ job?: Job }>("import", "window", {});
 
 async function base64(blob: Blob): Promise<string> {
   return btoa(Array.from(new Uint8Array(await blob.arrayBuffer()), (byte) => String.fromCharCode(byte)).join(""));
@@ -24,7 +24,7 @@ export async function forget(import_id: string): Promise<void> {
   await orNull(call("delete", "/imports/{import_id}", { path: { import_id } }), "import_not_found");
 }
 
-/** Sends a file part by part, and has the node begin its preview. */
+/** Uploads a file in parts, and starts its preview. */
 export async function upload(file: File, progress: (share: number) => void, signal: AbortSignal): Promise<string> {
   if (file.size === 0) throw new Error(`${file.name} is empty.`);
   const { import_id, parts, part_bytes } = await call("post", "/imports", {
@@ -46,19 +46,19 @@ export async function upload(file: File, progress: (share: number) => void, sign
   }
 }
 
-/** The options with one of them set; without it for an empty value, so that the node finds it out. */
-export function having(options: Settings, name: string, value: unknown): Settings {
+/** Sets an option; an empty value removes it, so that the node detects it. */
+export function withOption(options: Settings, name: string, value: unknown): Settings {
   const others = Object.entries(options).filter(([other]) => other !== name);
   const empty = value === "" || (Array.isArray(value) && value.length === 0);
   return Object.fromEntries(empty ? others : [...others, [name, value]]);
 }
 
-/** The options with the answer to one of the reader's questions. */
+/** Sets the option that resolves an ambiguity of the file. */
 export function answered(options: Settings, { option, value }: Api["ImportChoice"]): Settings {
-  if (option === "types" && isObject(value)) return having(options, option, { ...options.types, ...value });
+  if (option === "types" && isObject(value)) return withOption(options, option, { ...options.types, ...value });
   if (option === "nulls" && Array.isArray(value))
-    return having(options, option, [...(options.nulls ?? []), ...(value as string[])]);
-  return having(options, option, value);
+    return withOption(options, option, [...(options.nulls ?? []), ...(value as string[])]);
+  return withOption(options, option, value);
 }
 
 export async function allRejects(import_id: string, cursor?: string): Promise<Api["RejectedRow"][]> {

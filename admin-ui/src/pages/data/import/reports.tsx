@@ -1,15 +1,15 @@
-/** What the node's reader says of a file. */
+/** The preview, ambiguities and progress of an import. */
 
 import { Alert, Button, NativeSelect } from "@mui/material";
 import { useMutation } from "@tanstack/react-query";
 import type { Api } from "@/api/call";
 import { type Column, DataTable } from "@/ui/DataTable";
 import { downloadJson } from "@/ui/download";
-import { Failure } from "@/ui/Failure";
+import { ErrorAlert } from "@/ui/ErrorAlert";
 import { Hint, Row } from "@/ui/layout";
 import { member } from "@/values/json";
-import { count, counted } from "@/values/words";
-import { allRejects, having } from "./job";
+import { count, counted } from "@/values/format";
+import { allRejects, withOption } from "./job";
 import type { SettingsProps } from "./settings";
 
 const TYPES = ["text", "number", "fraction", "boolean", "date", "json"];
@@ -19,7 +19,7 @@ const REJECTED: Column<Api["RejectedRow"]>[] = [
     { name: "Content", wraps: true, value: ({ record }) => record },
 ];
 
-export function Questions({
+export function Ambiguities({
     questions,
     onAnswer,
 }: {
@@ -56,7 +56,7 @@ export function Preview({
                     sx={{ minWidth: 104 }}
                     inputProps={{ "aria-label": `Type of ${name}` }}
                     value={member(types, name) ?? ""}
-                    onChange={({ target }) => set("types", having(types, name, target.value))}
+                    onChange={({ target }) => set("types", withOption(types, name, target.value))}
                 >
                     <option value="">{member(types, name) ? "(find out)" : type}</option>
                     {TYPES.map((one) => (
@@ -138,7 +138,7 @@ export function Progress({
                             Download the rejected rows
                         </Button>
                     </Row>
-                    <Failure error={rejects.error} />
+                    <ErrorAlert error={rejects.error} />
                 </>
             )}
         </>

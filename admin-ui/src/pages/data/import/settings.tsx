@@ -3,8 +3,8 @@
 import { useState } from "react";
 import { Check, Choice, Input } from "@/ui/controls";
 import { Hint, Tiles } from "@/ui/layout";
-import { Several } from "@/ui/Several";
-import { listed } from "@/values/words";
+import { MultiSelect } from "@/ui/MultiSelect";
+import { listed } from "@/values/format";
 import type { Settings } from "./job";
 
 export interface SettingsProps {
@@ -19,8 +19,8 @@ const DUPLICATES = [
     ["merge", "merge the row into it"],
 ] as const;
 
-/** A field whose text counts when the user leaves it or presses Enter. */
-function Settled({
+/** A text field that commits on blur or Enter. */
+function CommittedInput({
     label,
     placeholder,
     value = "",
@@ -53,7 +53,7 @@ function Settled({
 export function StoringOptions({ columns, options, set }: SettingsProps & { columns: string[] }) {
     return (
         <>
-            <Several
+            <MultiSelect
                 label="Key"
                 hint="The columns that name a document."
                 options={columns}
@@ -73,13 +73,13 @@ export function StoringOptions({ columns, options, set }: SettingsProps & { colu
                 onChange={(model) => set("model", model)}
             />
             <Tiles least={130}>
-                <Settled
+                <CommittedInput
                     label="Edges from"
                     placeholder="airports/origin"
                     value={options.edge_from}
                     onChange={(end) => set("edge_from", end)}
                 />
-                <Settled
+                <CommittedInput
                     label="Edges to"
                     placeholder="airports/dest"
                     value={options.edge_to}
@@ -106,12 +106,12 @@ export function ReadingOptions({ options, set }: SettingsProps) {
     });
     return (
         <>
-            <Hint>What you leave empty is found out.</Hint>
+            <Hint>Empty options are detected automatically.</Hint>
             <Tiles least={130}>
-                <Settled label="Encoding" placeholder="cp1250" {...text("encoding")} />
-                <Settled label="Separator" placeholder="; or tab" {...text("separator")} />
-                <Settled label="Header row" placeholder="0 for none" {...row("header")} />
-                <Settled label="Last row" {...row("last_row")} />
+                <CommittedInput label="Encoding" placeholder="cp1250" {...text("encoding")} />
+                <CommittedInput label="Separator" placeholder="; or tab" {...text("separator")} />
+                <CommittedInput label="Header row" placeholder="0 for none" {...row("header")} />
+                <CommittedInput label="Last row" {...row("last_row")} />
                 <Choice
                     label="Decimal mark"
                     value={options.decimal ?? ""}
@@ -124,8 +124,8 @@ export function ReadingOptions({ options, set }: SettingsProps) {
                     options={["", "day-first", "month-first", "year-first"]}
                     onChange={(order) => set("dates", order)}
                 />
-                <Settled label="Sheet" {...text("sheet")} />
-                <Settled
+                <CommittedInput label="Sheet" {...text("sheet")} />
+                <CommittedInput
                     label="No value"
                     placeholder="NA, -"
                     value={options.nulls?.join(", ")}

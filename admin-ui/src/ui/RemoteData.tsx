@@ -2,10 +2,10 @@ import { Alert, LinearProgress } from "@mui/material";
 import type { UseQueryResult } from "@tanstack/react-query";
 import { type ReactNode, useEffect, useState } from "react";
 import { useOutage } from "@/api/cluster";
-import { duration } from "@/values/words";
-import { Failure } from "./Failure";
+import { duration } from "@/values/format";
+import { ErrorAlert } from "./ErrorAlert";
 
-/** How long ago something was, counting on. */
+/** A live relative time. */
 export function Since({ at }: { at: number }) {
     const [now, setNow] = useState(Date.now);
     useEffect(() => {
@@ -15,11 +15,11 @@ export function Since({ at }: { at: number }) {
     return <span aria-live="off">{duration(Math.max(0, Math.round((now - at) / 1000)))}</span>;
 }
 
-/** Shows what the node was asked. If it stops answering, the last answer stays, with its age. */
-export function Asked<T>({ query, children }: { query: UseQueryResult<T>; children: (data: T) => ReactNode }) {
+/** Renders a request's loading, error or data state. During an outage the last response stays, with its age. */
+export function RemoteData<T>({ query, children }: { query: UseQueryResult<T>; children: (data: T) => ReactNode }) {
     const outage = useOutage();
     if (query.data === undefined)
-        return query.error ? <Failure error={query.error} /> : <LinearProgress aria-label="Loading" />;
+        return query.error ? <ErrorAlert error={query.error} /> : <LinearProgress aria-label="Loading" />;
     return (
         <>
             {(query.error ?? outage) && (
@@ -32,7 +32,7 @@ export function Asked<T>({ query, children }: { query: UseQueryResult<T>; childr
     );
 }
 
-/** Names the nodes that have no part in an answer. */
+/** Names the nodes that are missing from a response. */
 export function Missing({ nodes }: { nodes: readonly string[] }) {
     return (
         nodes.length > 0 && (

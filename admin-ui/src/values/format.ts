@@ -1,4 +1,4 @@
-/** Figures as people read them. */
+/** Formats numbers, sizes, durations and values for display. */
 
 import { stringify } from "./json";
 
@@ -28,20 +28,20 @@ export function duration(seconds: number): string {
   return seconds < 172_800 ? `${Math.round(seconds / 3600)} h` : `${Math.round(seconds / 86_400)} days`;
 }
 
-/** Any value in a few characters: texts bare, all else as JSON. */
-export function brief(value: unknown, length = 120): string {
+/** Abbreviates a value: strings without quotes, all else as JSON. */
+export function abbreviate(value: unknown, length = 120): string {
   if (value === undefined) return "";
   const text = typeof value === "string" ? value : stringify(value);
   return text.length > length ? `${text.slice(0, length).toWellFormed()}…` : text;
 }
 
-/** A name that the catalogue takes, as near to the text as can be; empty if nothing of it is left. */
-export function catalogueName(text: string): string {
+/** The nearest valid catalog name; empty if nothing of the text is usable. */
+export function toCatalogName(text: string): string {
   const plain = text.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase();
   return (plain.match(/[a-z0-9]+/g) ?? []).join("_").slice(0, 63);
 }
 
-/** What somebody has typed with commas between. */
+/** Splits comma-separated input. */
 export function listed(text: string): string[] {
   return text
     .split(",")

@@ -4,8 +4,8 @@ import { notify } from "@/ui/notices";
 
 const PAUSE_MS = 1000;
 
-/** State that outlives a reload: of this window alone, or of all windows of the browser, which see each other's changes. */
-export function kept<T>(name: string, scope: "window" | "browser", initial: T) {
+/** A store that survives reloads: per window, or shared and synchronized between windows. */
+export function persistedStore<T>(name: string, scope: "window" | "browser", initial: T) {
   const key = `themis.${name}`;
   const place = () => (scope === "window" ? sessionStorage : localStorage);
   let unwritten: StorageValue<T> | undefined;
@@ -18,7 +18,7 @@ export function kept<T>(name: string, scope: "window" | "browser", initial: T) {
       place().setItem(key, JSON.stringify(unwritten));
       [unwritten, warned] = [undefined, false];
     } catch {
-      if (!warned) notify(`The browser has no room for your ${name}: a reload would lose the latest.`, "warning");
+      if (!warned) notify(`Browser storage is full: a reload would lose your latest ${name}.`, "warning");
       warned = true;
     }
   }
@@ -29,7 +29,7 @@ export function kept<T>(name: string, scope: "window" | "browser", initial: T) {
     setItem: (_, value) => {
       unwritten = value;
       clearTimeout(timer);
-      // What no other window reads can wait for a pause: a draft may have megabytes, and changes with every key.
+      // Per-window state is saved after a pause: a draft may have megabytes, and changes with every key.
       if (scope === "window") timer = window.setTimeout(write, PAUSE_MS);
       else write();
     },

@@ -1,13 +1,13 @@
 import { Alert, AlertTitle } from "@mui/material";
-import { problemOf, Uncertain } from "@/api/errors";
-import { counted } from "@/values/words";
+import { problemOf, OutcomeUnknownError } from "@/api/errors";
+import { counted } from "@/values/format";
 
-/** An error, with all that the node has said of it. */
-export function Failure({ error }: { error: Error | null | undefined }) {
+/** Shows an error with the details of its problem document. */
+export function ErrorAlert({ error }: { error: Error | null | undefined }) {
     if (!error) return null;
     const problem = problemOf(error);
     return (
-        <Alert severity={error instanceof Uncertain ? "warning" : "error"}>
+        <Alert severity={error instanceof OutcomeUnknownError ? "warning" : "error"}>
             {problem && <AlertTitle>{problem.title}</AlertTitle>}
             {problem?.line !== undefined && `Line ${problem.line}, column ${problem.column ?? 1}: `}
             {problem?.violations?.map(({ pointer, message, rule }, at) => (

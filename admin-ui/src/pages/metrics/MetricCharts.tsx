@@ -2,13 +2,13 @@ import { Stack, Typography } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { memo, useState } from "react";
 import type { Api } from "@/api/call";
-import { Asked, Missing } from "@/ui/Asked";
+import { RemoteData, Missing } from "@/ui/RemoteData";
 import { Chart, type Point } from "@/ui/Chart";
 import { Check, Choice } from "@/ui/controls";
 import { DataTable, figures } from "@/ui/DataTable";
 import { Hint, Tiles } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
-import { bytes, duration, figure, moment } from "@/values/words";
+import { bytes, duration, figure, moment } from "@/values/format";
 import { historyQuery, LIVE_MINUTES, pointsOf } from "./history";
 
 const SPANS = [
@@ -21,7 +21,7 @@ const SPANS = [
 
 const milliseconds = (value: number) => duration(value / 1000);
 
-/** By subject: the title of each figure, its name in the history, and its unit. */
+/** By subject: the title of each metric, its name in the history, and its unit. */
 const SUBJECTS = {
     Requests: [
         ["Requests a second", "requests_per_s", figure],
@@ -59,7 +59,11 @@ const Board = memo(function Board({
 }) {
     const series = history.nodes.map(({ node_id }) => node_id);
     if (history.nodes.every(({ timestamps }) => timestamps.length === 0))
-        return <Hint>No figures yet. For this span a node notes them every {duration(history.step_ms / 1000)}.</Hint>;
+        return (
+            <Hint>
+                No metrics yet. For this time range a node samples them every {duration(history.step_ms / 1000)}.
+            </Hint>
+        );
     return (
         <Tiles least={400}>
             {SUBJECTS[subject].map(([title, name, words]) => {
@@ -90,7 +94,7 @@ const Board = memo(function Board({
     );
 });
 
-export default function Figures() {
+export default function MetricCharts() {
     const [minutes, setMinutes] = useState<string>(SPANS[0][0]);
     const [subject, setSubject] = useState<Subject>("Requests");
     const [asTables, setAsTables] = useState(false);
@@ -115,14 +119,14 @@ export default function Figures() {
     );
     return (
         <Panel title="Figures" actions={actions}>
-            <Asked query={query}>
+            <RemoteData query={query}>
                 {(history) => (
                     <>
                         <Missing nodes={history.missing} />
                         <Board history={paused ?? history} subject={subject} asTables={asTables} />
                     </>
                 )}
-            </Asked>
+            </RemoteData>
         </Panel>
     );
 }

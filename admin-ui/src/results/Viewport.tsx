@@ -1,4 +1,4 @@
-/** A picture that can be moved and zoomed: by dragging and the wheel, and by buttons for who cannot. */
+/** An SVG viewport with pan and zoom, by mouse or by buttons. */
 
 import {
     mdiArrowDown,
@@ -42,7 +42,7 @@ const MOVES = [
     ["down", mdiArrowDown, 0, -1],
 ] as const;
 
-export function Stage({ label, extent: { left, top, right, bottom }, scaleMax, controls, children }: Props) {
+export function Viewport({ label, extent: { left, top, right, bottom }, scaleMax, controls, children }: Props) {
     const svg = useRef<SVGSVGElement>(null);
     const [view, setView] = useState<ZoomTransform>(zoomIdentity);
     const [fits, fitAgain] = useState(0);

@@ -1,30 +1,30 @@
-/** A file that the node has: from its preview to its last row. */
+/** An uploaded file, from its preview to the end of its import. */
 
 import { Alert, Box, Button, LinearProgress, Stack } from "@mui/material";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { cache } from "@/api/cache";
 import { type Api, call } from "@/api/call";
-import { Asked } from "@/ui/Asked";
+import { RemoteData } from "@/ui/RemoteData";
 import { Input, WriteButton } from "@/ui/controls";
-import { Failure } from "@/ui/Failure";
+import { ErrorAlert } from "@/ui/ErrorAlert";
 import { Row } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
 import { go } from "@/ui/route";
-import { answered, forget, having, type Job, type Settings, useJob } from "./job";
-import { Preview, Progress, Questions } from "./reports";
+import { answered, forget, withOption, type Job, type Settings, useJob } from "./job";
+import { Preview, Progress, Ambiguities } from "./reports";
 import { ReadingOptions, StoringOptions } from "./settings";
 
 const isBusy = (found?: Api["FileImport"]) => found?.state === "reading" || found?.state === "loading";
 
-export function Importing({ job }: { job: Job }) {
+export function ImportJob({ job }: { job: Job }) {
     const { import_id, namespace, collection, options } = job;
     const path = { import_id };
     const queryKey = ["import", import_id];
     const query = useQuery({
         queryKey,
         queryFn: () => call("get", "/imports/{import_id}", { path }),
-        // Asking also tells the node that somebody still wants the file.
+        // Polling also keeps the upload from expiring.
         refetchInterval: ({ state }) => (isBusy(state.data) ? 400 : 30_000),
     });
     const step = useMutation({
@@ -48,13 +48,16 @@ export function Importing({ job }: { job: Job }) {
     const cancel = () => step.mutate(() => call("post", "/imports/{import_id}/cancel", { path }));
     const leave = () => {
         useJob.setState({ job: undefined });
-        // A file that stays behind is deleted by the node in its own time.
+        // The node deletes an abandoned upload when it expires.
         forget(import_id).catch(console.warn);
     };
 
     const state = query.data?.state;
     const begun = state === "loading" || state === "done";
-    const settings = { options, set: (name: keyof Settings, value: unknown) => change(having(options, name, value)) };
+    const settings = {
+        options,
+        set: (name: keyof Settings, value: unknown) => change(withOption(options, name, value)),
+    };
     return (
         <Box
             sx={{
@@ -76,8 +79,8 @@ export function Importing({ job }: { job: Job }) {
                     )
                 }
             >
-                <Failure error={step.error} />
-                <Asked query={query}>
+                <ErrorAlert error={step.error} />
+                <RemoteData query={query}>
                     {(found) => (
                         <>
                             {isBusy(found) && (
@@ -93,7 +96,7 @@ export function Importing({ job }: { job: Job }) {
                                     Stopped. The rows that are stored stay; Import stores the others.
                                 </Alert>
                             )}
-                            <Questions
+                            <Ambiguities
                                 questions={found.questions}
                                 onAnswer={(choice) => change(answered(options, choice))}
                             />
@@ -105,7 +108,7 @@ export function Importing({ job }: { job: Job }) {
                             )}
                         </>
                     )}
-                </Asked>
+                </RemoteData>
                 {state === "done" && (
                     <Row>
                         <Button
@@ -141,10 +144,7 @@ export function Importing({ job }: { job: Job }) {
                             Import
                         </WriteButton>
                     </Panel>
-                    <Panel
-                        title="How the file is written"
-                        actions={<Button onClick={() => change({})}>Reset all</Button>}
-                    >
+                    <Panel title="File format" actions={<Button onClick={() => change({})}>Reset all</Button>}>
                         <ReadingOptions {...settings} />
                     </Panel>
                 </Stack>

@@ -1,4 +1,4 @@
-/** What several pages ask about the data and its language. */
+/** Catalog and AQL reference queries that several pages share. */
 
 import { queryOptions } from "@tanstack/react-query";
 import { call } from "./call";
@@ -8,7 +8,7 @@ export type Place = Record<"namespace" | "collection", string>;
 
 type Page<T> = (query: { limit: number; cursor?: string }) => Promise<{ items: T[]; cursor?: string }>;
 
-/** All pages of a listing. A namespace comes to be with its first write: until then it is empty. */
+/** Fetches all pages of a listing. A namespace is created by its first write, so a missing one is empty. */
 async function all<T>(page: Page<T>, cursor?: string): Promise<T[]> {
   const found = await orNull(page({ limit: 1000, cursor }), "namespace_not_found");
   if (!found) return [];

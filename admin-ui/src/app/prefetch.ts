@@ -1,10 +1,10 @@
 import { cache } from "@/api/cache";
-import { collectionsQuery, namespacesQuery, savedQuery } from "@/api/catalogue";
+import { collectionsQuery, namespacesQuery, savedQuery } from "@/api/catalog";
 import { segmentsOf } from "@/ui/route";
 import { PAGES } from "./pages";
 
-/** Fetches what the first page needs while the frame is drawn. If something does not come, the page says so itself. */
-export function headStart(): void {
+/** Prefetches the first page's data while the frame renders. The page itself reports failures. */
+export function prefetch(): void {
   const [path, namespace] = segmentsOf(location.hash);
   void Promise.allSettled([
     PAGES.find((page) => page.path === path)?.load(),

@@ -1,6 +1,6 @@
 import { Autocomplete, createFilterOptions, Dialog, TextField } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
-import { collectionsQuery, namespacesQuery, savedQuery } from "@/api/catalogue";
+import { collectionsQuery, namespacesQuery, savedQuery } from "@/api/catalog";
 import type { Closable } from "@/ui/dialogs";
 import { Hint } from "@/ui/layout";
 import { go } from "@/ui/route";
@@ -15,8 +15,8 @@ interface Target {
 
 const firstMatches = createFilterOptions<Target>({ limit: 8 });
 
-/** Finds a page, a collection, a saved query or a namespace by some of its letters. */
-export function GoTo({ namespace, onClose }: Closable & { namespace: string }) {
+/** The command palette: searches pages, collections, saved queries and namespaces. */
+export function CommandPalette({ namespace, onClose }: Closable & { namespace: string }) {
     const { data: namespaces = [] } = useQuery(namespacesQuery);
     const { data: collections = [] } = useQuery(collectionsQuery(namespace));
     const { data: saved = [] } = useQuery(savedQuery(namespace));

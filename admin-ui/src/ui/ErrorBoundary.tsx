@@ -1,8 +1,8 @@
 import { Alert, Button, LinearProgress } from "@mui/material";
 import { Component, type ReactNode, Suspense } from "react";
 
-/** Around what is loaded on demand: if that fails, the rest of the page stays. */
-export class Boundary extends Component<{ children: ReactNode }, { error?: Error }> {
+/** An error boundary around lazily loaded content. */
+export class ErrorBoundary extends Component<{ children: ReactNode }, { error?: Error }> {
     override state: { error?: Error } = {};
 
     static getDerivedStateFromError(error: Error) {

@@ -1,6 +1,6 @@
 import { useState } from "react";
 import { type Api, call } from "@/api/call";
-import type { Place } from "@/api/catalogue";
+import type { Place } from "@/api/catalog";
 import { Choice, Input } from "@/ui/controls";
 import { ActionDialog, type Closable } from "@/ui/dialogs";
 import { go } from "@/ui/route";

@@ -8,8 +8,8 @@ interface Props {
     onChange: (value: string[]) => void;
 }
 
-/** Some of many names, in the order in which they are chosen. */
-export function Several({ label, hint, onChange, ...rest }: Props) {
+/** A multi-select that keeps the order of selection. */
+export function MultiSelect({ label, hint, onChange, ...rest }: Props) {
     return (
         <Autocomplete
             multiple
