@@ -34,7 +34,9 @@ class GeneratedQueries:
         self._cluster = cluster
         self._settings = settings
 
-    async def rows(self, text: str, params: Mapping[str, Any], namespace: str) -> list[Any]:
+    async def rows(
+        self, text: str, params: Mapping[str, Any], namespace: str, *, prefer_inline: bool = False
+    ) -> list[Any]:
         """Return all rows of a query. User input belongs in `params` only. Raises `ThemisServerError`."""
         settings = self._settings
         request = QueryRequest(
@@ -46,7 +48,7 @@ class GeneratedQueries:
             memory_bytes_max=settings.memory_bytes_max,
             idle_ttl_s=_IDLE_TTL_S,
             use_cache=True,
-            is_generated=True,
+            prefer_inline=prefer_inline,
         )
         batch = _batch.decode((await self._manager.run(request)).body)
         rows = batch.results

@@ -101,13 +101,15 @@ class InlineExecutor:
         return None
 
     def _eligible(self, request: QueryRequest) -> CachedStatement | None:
+        if len(request.params) > _PARAMS_BYTES_MAX or request.explain or request.profile or request.fragment_shards:
+            return None
+        if request.prefer_inline and len(request.text) <= _TEXT_MAX:
+            return self._statements.get_or_add(request.text)
         statement = self._statements.get(request.text)
         if statement is None or not statement.can_inline:
             return None
         if statement.inline_skips:
             statement.inline_skips -= 1
-            return None
-        if len(request.params) > _PARAMS_BYTES_MAX or request.explain or request.profile or request.fragment_shards:
             return None
         return statement
 

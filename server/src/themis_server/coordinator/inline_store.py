@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from itertools import islice
 from typing import Final, NamedTuple, NoReturn
 
 from themis_server.cache.entities import EntityCache
@@ -13,11 +14,13 @@ from themis_server.gateway.snapshot import LocalView
 from themis_server.indexes.secondary.entries import EntrySpan, Span
 from themis_server.indexes.secondary.lookup import Pairs, lookup_documents
 from themis_server.query.store import Collection, VectorQuery
+from themis_server.storage.pages import Pair
+from themis_server.worker.neighbor_search import BudgetExceeded
 
 _BUDGET: Final = (32, 32 << 10)
 """The documents and bytes that an inline query may read. They may be parsed while other requests wait."""
-_GENERATED_BUDGET: Final = (128, 512 << 10)
-"""The same for server-generated queries, which copy no document twice. Fits ten vectors of 1,536 dimensions."""
+_PREFERRED_BUDGET: Final = (128, 512 << 10)
+"""The same with `prefer_inline`: those plans copy no document twice. Fits ten vectors of 1,536 dimensions."""
 _UUID: Final = slice(-16, None)
 
 Prefetched = dict[tuple[int, bytes], bytes | None]
@@ -57,7 +60,7 @@ class InlineStore:
         self._sources = sources
         self._reads = reads
         self._prefetched = prefetched
-        self._documents_left, self._bytes_left = _GENERATED_BUDGET if request.is_generated else _BUDGET
+        self._documents_left, self._bytes_left = _PREFERRED_BUDGET if request.prefer_inline else _BUDGET
 
     def collection(self, name: str, namespace: str | None = None) -> Collection | None:
         """Find a collection in the local catalog."""
@@ -103,19 +106,26 @@ class InlineStore:
         return iter([found])
 
     def vector_search(self, collection: Collection, near: VectorQuery) -> Iterator[Pairs]:
-        """Read the entities whose vectors are nearest to the target."""
+        """Read entities in order of vector similarity. Each page is a separate guarded read."""
+        pages: Iterator[Iterator[Pair]] | None = None
+        installs: object = None
 
-        def read(local: LocalView) -> tuple[list[Pairs], bool] | None:
-            return self._sources.vectors.nearest(collection.id, near, local, self._documents_left)
+        def read_page(local: LocalView) -> list[Pairs] | None:
+            """Return a list with the next page, or an empty one at the end."""
+            nonlocal pages, installs
+            try:
+                if pages is None:
+                    pages, installs = self._sources.vectors.nearest(collection.id, near, local), local.shards
+                if pages is None or installs != local.shards:
+                    return None
+                return [list(islice(page, self._documents_left + 1)) for page in islice(pages, 1)]
+            except BudgetExceeded:
+                return None
 
-        found = self._reads.read_local(collection, read)
+        while found := self._reads.read_local(collection, read_page):
+            self._charge([stored for _, stored in found[0]])
+            yield found[0]
         if found is None:
-            raise NeedsWorker
-        pages, is_exhausted = found
-        for page in pages:
-            self._charge([stored for _, stored in page])
-            yield page
-        if not is_exhausted:
             raise NeedsWorker
 
     def _charge(self, documents: Sequence[bytes | None]) -> None:

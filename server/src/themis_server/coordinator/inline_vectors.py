@@ -2,18 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from itertools import islice
+from collections.abc import Iterator, Sequence
 from typing import Final
 
 from themis_server.derived.registry import DerivedFileRegistry, ShardInstalls
 from themis_server.gateway.snapshot import LocalView
 from themis_server.indexes.columnar.column_file import ColumnFile
-from themis_server.indexes.secondary.lookup import Pairs
 from themis_server.indexes.vector.vector_file import VectorFile, VectorReader
 from themis_server.query.store import VectorQuery
+from themis_server.storage.pages import Pair
 from themis_server.worker.columns import MergedColumns
-from themis_server.worker.neighbor_search import BudgetExceeded, NeighborSearch
+from themis_server.worker.neighbor_search import NeighborSearch
 from themis_server.worker.open_files import OpenFiles
 from themis_server.worker.vectors import vector_file_names
 
@@ -34,28 +33,16 @@ class InlineVectorSearch:
         self._vectors = OpenFiles(VectorFile)
         self._columns = OpenFiles(ColumnFile)
 
-    def nearest(
-        self, collection: int, near: VectorQuery, local: LocalView, count_max: int
-    ) -> tuple[list[Pairs], bool] | None:
-        """Return pages with at least the requested number of nearest entities, and whether they are all that exist.
+    def nearest(self, collection: int, near: VectorQuery, local: LocalView) -> Iterator[Iterator[Pair]] | None:
+        """Return pages of entities, nearest first and read lazily; raises `BudgetExceeded`.
 
-        None if a worker must search: there is no file, too much has changed, or the budget is exceeded.
+        None if a worker must search: there is no file, or too much has changed since it was built.
         """
         try:
             search = self._search(collection, near, local)
-            if search is None:
-                return None
-            found, count = list[Pairs](), 0
-            for page in search.pages(near):
-                found.append(list(islice(page, count_max + 1 - count)))
-                count += len(found[-1])
-                if count > count_max:
-                    return None
-                if count >= near.limit:
-                    return found, False
-        except (BudgetExceeded, OSError):
+        except OSError:
             return None
-        return found, True
+        return None if search is None else search.pages(near)
 
     def _search(self, collection: int, near: VectorQuery, local: LocalView) -> NeighborSearch | None:
         """Return a search of all shards with a small budget; None if a worker must run it.

@@ -40,8 +40,8 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True):
     """Whether the result cache and column files may be used."""
     is_index_build: bool = False
     """Whether it runs only to build the derived files that it reads."""
-    is_generated: bool = False
-    """Whether the server wrote the text (`generated_queries`)."""
+    prefer_inline: bool = False
+    """Always try inline execution first, with a larger budget. Only for vector searches that the server wrote."""
     consistency: Consistency = STRONG
     fragment_shards: tuple[int, ...] = ()
     """For a fragment of a distributed query, the numbers of the shards that it reads."""

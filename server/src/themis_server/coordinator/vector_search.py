@@ -158,8 +158,9 @@ class VectorSearch:
         filters, params = as_aql(conditions)
         measure, direction, score = _MEASURES[near.metric]
         text = _VECTOR_QUERY.format(filters=filters, measure=measure, direction=direction, score=score)
+        params |= _common_params(collection, near) | {"embedding": near.target, "recall": near.recall}
         try:
-            return await self._rows(text, params | {"embedding": near.target, "recall": near.recall}, collection, near)
+            return await self._queries.rows(text, params, collection.namespace, prefer_inline=True)
         except ThemisServerError as error:
             if error.fields.get("error_num") != Number.VECTOR_SEARCH_NOT_APPLIED:
                 raise
@@ -170,10 +171,7 @@ class VectorSearch:
     ) -> list[Any]:
         filters, params = as_aql(conditions)
         text = _TEXT_QUERY.format(filters=filters, analyzer=words.analyzer)
-        return await self._rows(text, params | {"within": words.attribute, "text": words.text}, collection, near)
-
-    async def _rows(self, text: str, params: Mapping[str, Any], collection: Collection, near: VectorQuery) -> list[Any]:
-        params = {**params, "@where": collection.name, "by": near.attribute, "k": near.limit}
+        params |= _common_params(collection, near) | {"within": words.attribute, "text": words.text}
         return await self._queries.rows(text, params, collection.namespace)
 
     async def _collections(self, namespace: str, name: str | None) -> list[Collection]:
@@ -185,6 +183,10 @@ class VectorSearch:
             detail = f"the namespace {namespace!r} has no collection of model vector: name the collection to search"
             raise ThemisServerError(ErrorCode.COLLECTION_NOT_FOUND, detail)
         return found
+
+
+def _common_params(collection: Collection, near: VectorQuery) -> dict[str, Any]:
+    return {"@where": collection.name, "by": near.attribute, "k": near.limit}
 
 
 def _names(collections: Sequence[Collection]) -> str:

@@ -152,23 +152,28 @@ def mixed(shop: Asking) -> None:
 
 @pytest.mark.usefixtures("mixed")
 @pytest.mark.parametrize("metric", ["cosine", "dot", "l2"])
-def test_the_node_answers_as_the_query_would(shop: Asking, metric: str) -> None:
-    filters: list[dict[str, Any]] = [{}, {"x": "few"}, {"x": "nothing"}, {"x": 1, "y": {"$ne": None}}]
-    filters += [{"x": {how: value}} for how in ("$eq", "$ne", "$gt", "$gte", "$lte") for value in (None, True, 1, "1")]
-    filters += [{"x": {"$lt": 1}}, {"x": {"$in": [True, 0, "é"]}}, {"x": {"$nin": [None, 1]}}, {"y.a": None}]
-    filters += [{"x": {"$nin": "é"}}, {"$and": [{"x": {"$gte": 0}}, {"y": {"$lt": "z"}}]}]
+def test_an_inline_search_finds_what_a_worker_finds(shop: Asking, metric: str) -> None:
+    filters: list[dict[str, Any]] = [{}, {"x": "few"}, {"x": 1, "y": {"$ne": None}}, {"x": {"$gt": None}}]
+    filters += [{"x": {how: value}} for how in ("$eq", "$ne") for value in (None, True, 1, "1")]
+    filters += [{"x": {how: value}} for how in ("$gte", "$lte") for value in (None, True)]
+    filters += [{"x": {"$in": [True, 0, "é"]}}, {"x": {"$nin": [None, 1]}}, {"y.a": None}, {"x": {"$nin": "é"}}]
+    # After an empty result or a warning (a number is compared with "1"), a worker checks that there are vectors.
+    by_worker: list[dict[str, Any]] = [{"x": "nothing"}, {"x": {"$gt": True}}, {"x": {"$lt": 1}}]
+    by_worker += [{"x": {how: value}} for how in ("$gt", "$gte", "$lte") for value in (1, "1")]
+    by_worker += [{"$and": [{"x": {"$gte": 0}}, {"y": {"$lt": "z"}}]}]
 
     def found(where: dict[str, Any], to: list[float]) -> Any:
         asked = {"namespace": NAMESPACE, "collection": "mixed", "attribute": "v", "metric": metric, "k": 5}
         return shop.client.call("vectorSearch", {**asked, "embedding": to, "filter": where}, expect=200).json()
 
+    too_long_to_inline = {"$or": [{"_key": {"$ne": ""}}] * 80}
     for _ in range(3):  # the first ones have files made
         found({"x": 1, "y": 1}, vector())
-    for where in filters:
+    for where in filters + by_worker:
         to, before = vector(), shop.answered_by_node()
         directly = found(where, to)
-        assert shop.answered_by_node() == before + 1, where
-        assert directly == found({**where, "_key": {"$ne": ""}}, to), where  # only a query looks at _key
+        assert where in by_worker or shop.answered_by_node() == before + 1, where
+        assert directly == found({**where, **too_long_to_inline}, to), where
 
 
 def test_the_node_answers_for_vectors_as_long_as_those_of_large_models(shop: Asking) -> None:

@@ -124,8 +124,9 @@ async def test_misses_large_documents_and_errors_are_not_answered_at_once(node: 
     assert node.run(BY_KEY, params) is None
 
 
-async def test_generated_queries_have_a_larger_budget(node: _Node) -> None:
-    assert len(node.run(BY_KEY, {"key": "large"}, is_generated=True)) == 1
+async def test_prefer_inline_has_a_larger_budget_and_is_never_skipped(node: _Node) -> None:
+    assert node.run(BY_KEY, {"key": "large"}) is None
+    assert len(node.run(BY_KEY, {"key": "large"}, prefer_inline=True)) == 1
 
 
 async def test_a_text_that_exceeded_its_budget_is_retried_later(node: _Node) -> None:
