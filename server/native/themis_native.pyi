@@ -137,7 +137,7 @@ class ConfState:
         learners_next: Sequence[int] = (),
         auto_leave: bool = False,
     ) -> ConfState:
-        """Build a membership. Raises `StepError` when it contradicts itself (a node twice, a learner who votes)."""
+        """Build a membership. Raises `StepError` when it contradicts itself (a node twice, a voting learner)."""
     @staticmethod
     def decode(data: bytes) -> ConfState:
         """Decode what `encode`, `Group.apply_conf_change` or a `Snapshot` gave. Raises `StepError`."""
@@ -414,7 +414,7 @@ class Group:
 
         Part of a general binding of Raft; the server batches its own ReadIndex across all groups (ADR 0029).
 
-        The context must be unique among the reads under way (at most 1 KiB). A request may get lost with a message
+        The context must be unique among the pending reads (at most 1 KiB). A request may get lost with a message
         or a leader: ask again after a while. Works on a follower too (one message to the leader).
         Raises `ProposalDropped`: `no_leader`; `not_ready` (the leader has not committed in its term yet);
         `too_much_in_flight`.

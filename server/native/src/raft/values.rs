@@ -118,20 +118,20 @@ pub struct Ready {
 }
 
 impl Ready {
-    pub fn new(py: Python<'_>, turn: &ReadyBatch, leader: u64, term: u64, role: StateRole) -> PyResult<Self> {
-        let snapshot = match &turn.snapshot {
+    pub fn new(py: Python<'_>, batch: &ReadyBatch, leader: u64, term: u64, role: StateRole) -> PyResult<Self> {
+        let snapshot = match &batch.snapshot {
             None => None,
             Some(snapshot) => Some(Py::new(py, Snapshot::new(py, snapshot)?)?),
         };
         Ok(Ready {
-            hard_state: turn.hard_state.as_ref().map(|hs| (hs.term, hs.vote, hs.commit)),
-            entries: entries_list(py, &turn.entries)?,
-            messages: messages_list(py, &turn.messages)?,
-            persisted_messages: messages_list(py, &turn.persisted_messages)?,
-            committed: committed_list(py, &turn.committed)?,
-            read_states: read_states_list(py, &turn.read_states)?,
+            hard_state: batch.hard_state.as_ref().map(|hs| (hs.term, hs.vote, hs.commit)),
+            entries: entries_list(py, &batch.entries)?,
+            messages: messages_list(py, &batch.messages)?,
+            persisted_messages: messages_list(py, &batch.persisted_messages)?,
+            committed: committed_list(py, &batch.committed)?,
+            read_states: read_states_list(py, &batch.read_states)?,
             snapshot,
-            must_sync: turn.must_sync,
+            must_sync: batch.must_sync,
             leader,
             term,
             role: role_name(role),

@@ -4,7 +4,7 @@
 //! recursion (a few kilobytes overflow the stack, which no unwinding catches), keeps unknown fields in memory, turns
 //! unknown enum values into zero, and lets a packed list or empty elements blow up to many times their wire size.
 //! Here only what the schema names passes, and everything that repeats has a limit. A single value is there once: of
-//! several the generated code takes the last, while who looks into a message without decoding it sees the first, and
+//! several the generated code takes the last, while code that peeks at the raw bytes sees the first, and
 //! would let a snapshot pass for something else.
 
 /// What a field of a message may hold.

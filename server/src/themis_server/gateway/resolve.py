@@ -114,7 +114,7 @@ class Resolver:
 
     async def await_revision(self, revision: int) -> None:
         """Wait until this node's catalog includes a revision."""
-        await self._catalog.reached(revision)
+        await self._catalog.wait_for_revision(revision)
 
     def _has(self, collection: Collection) -> bool:
         current = self._catalog.by_prefix.get(collection.prefix.text)
