@@ -263,8 +263,8 @@ class MergedColumns:
         for shard, (first, end) in self._columns.shards.items():
             delta = self._delta(shard, first, end, builder.encode)
             rows = np.delete(np.arange(first, end), delta.replaced - first)
-            places = np.searchsorted(2 * rows + 1, delta.orders) + np.arange(len(delta.orders))
-            builder.merge(shard, rows, delta.uuids, delta.read, places)
+            positions = np.searchsorted(2 * rows + 1, delta.orders) + np.arange(len(delta.orders))
+            builder.merge(shard, rows, delta.uuids, delta.read, positions)
 
     def _delta(self, shard: int, first: int, end: int, read: ReadStored) -> _Delta:
         changed = self._changed.get(keys.entity_prefix(shard, self._collection), [])

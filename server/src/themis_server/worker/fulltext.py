@@ -75,8 +75,8 @@ class MergedTextIndex:
         self.parts.append((build_segment(list(file.fields), delta), np.ones(0, np.bool_)))
         self.parts[1] = (self.parts[1][0], np.ones(len(self.parts[1][0].uuids), np.bool_))
 
-    def _read(self, values: Sequence[bytes]) -> Iterator[Pairs]:
-        return paged(entities_at(self._view, list(values)))
+    def _read(self, storage_keys: Sequence[bytes]) -> Iterator[Pairs]:
+        return paged(entities_at(self._view, list(storage_keys)))
 
     def counts(self, field: Field) -> FieldStatistics:
         """Return the term statistics of a field."""
@@ -112,13 +112,15 @@ class MergedTextIndex:
                 lengths = words.lengths[postings.rows].astype(np.float64)
                 added[postings.rows] += formula.score(weight, postings.counts.astype(np.float64), lengths, average)
         of_found = np.concatenate([added[rows] for added, rows in zip(scores, found, strict=True)])
-        part = np.repeat(np.arange(len(found)), [len(rows) for rows in found])
+        segment_of = np.repeat(np.arange(len(found)), [len(rows) for rows in found])
         rows = np.concatenate(found)
         ranking = Ranking(_FIRST_BATCH)
         ranking.add(of_found, _SCORE_TOLERANCE * float(np.abs(of_found).max(initial=0)))
-        for places in pages(ranking):
-            values = [key for at in range(len(found)) for key in self._keys(at, rows[places[part[places] == at]])]
-            yield entities_at(self._view, sorted(values))
+        for positions in pages(ranking):
+            page_keys = [
+                key for at in range(len(found)) for key in self._keys(at, rows[positions[segment_of[positions] == at]])
+            ]
+            yield entities_at(self._view, sorted(page_keys))
 
     def _keys(self, part: int, rows: Any) -> list[bytes]:
         """Return the keys of rows of a segment."""

@@ -54,11 +54,11 @@ _encode = msgspec.json.Encoder().encode
 class Engine(Protocol):
     """The query engine (`query.engine`); tests substitute their own."""
 
-    def execute_query(self, question: Statement, store: Store, *, now_ms: int, random: Random) -> QueryExecution:
+    def execute_query(self, statement: Statement, store: Store, *, now_ms: int, random: Random) -> QueryExecution:
         """Plan and start a query; raises `QueryError`."""
         ...
 
-    def explain(self, question: Statement, store: Store, *, now_ms: int, random: Random) -> Explanation:
+    def explain(self, statement: Statement, store: Store, *, now_ms: int, random: Random) -> Explanation:
         """Plan a query and describe the plan; raises `QueryError`."""
         ...
 
@@ -159,12 +159,12 @@ class _Execution:
             has_all_data=request.has_all_shards,
             runtime_s=request.runtime_s,
         )
-        question, now_ms = _statement(request), time.time_ns() // _NS_PER_MS
+        statement, now_ms = _statement(request), time.time_ns() // _NS_PER_MS
         if request.explain:
-            explanation = _encode(query_plan(engine.explain(question, store, now_ms=now_ms, random=Random())))
+            explanation = _encode(query_plan(engine.explain(statement, store, now_ms=now_ms, random=Random())))
             channel.send(Rows(explanation, 1, False, b"{}", private_bytes=self._memory.private_bytes()))
             return
-        execution = engine.execute_query(question, store, now_ms=now_ms, random=Random())
+        execution = engine.execute_query(statement, store, now_ms=now_ms, random=Random())
         self._is_planned = True
         batches = Batcher(execution.rows, request.bytes_max)
         count = batches.materialize() if request.materialize else None
