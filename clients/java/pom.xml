@@ -11,7 +11,6 @@
 
   <name>themis-java</name>
   <description>The Java SDK of ThemisDB: synchronous and asynchronous, aware of where data is.</description>
-  <url>https://themisdb.dev</url>
   <inceptionYear>2026</inceptionYear>
   <licenses>
     <license>
@@ -25,8 +24,6 @@
     </developer>
   </developers>
   <scm>
-    <connection>scm:git:https://themisdb.dev/themisdb.git</connection>
-    <url>https://themisdb.dev/themisdb.git</url>
     <!-- `./themis package` writes the commit here. -->
     <tag>HEAD</tag>
   </scm>

@@ -1,8 +1,8 @@
 - name: one-retry-too-many
   about: "The limit of retries is passed by one."
   file: core.ts
-  find: "if (course.retries >= (call.retriesMax ?? policy.retriesMax)) {"
-  replace: "if (course.retries > (call.retriesMax ?? policy.retriesMax)) {"
+  find: "if (state.retries >= (call.retriesMax ?? policy.retriesMax)) {"
+  replace: "if (state.retries > (call.retriesMax ?? policy.retriesMax)) {"
   cases:
   - scenarios/retry-limits/retries-end-at-their-number[none]
   - scenarios/retry-limits/retries-end-at-their-number[three]
@@ -28,7 +28,7 @@
 - name: another-request-id-for-the-error
   about: "The error names another request id than the wire."
   file: core.ts
-  find: "\"X-Request-Id\": course.requestId,"
+  find: "\"X-Request-Id\": state.requestId,"
   replace: "\"X-Request-Id\": newId(),"
   cases:
   - scenarios/request-ids/the-error-of-a-lost-call-has-its-id[lost]
@@ -197,8 +197,8 @@
 - name: abort-ignored-while-waiting
   about: "A call that waits for its next attempt cannot be aborted."
   file: core.ts
-  find: "await core.world.sleep(nextWait(core, call, course, judged), call.signal);"
-  replace: "await core.world.sleep(nextWait(core, call, course, judged), undefined);"
+  find: "await core.world.sleep(nextWait(core, call, state, judged), call.signal);"
+  replace: "await core.world.sleep(nextWait(core, call, state, judged), undefined);"
   cases:
   - scenarios/cancellation/a-call-that-waits-for-its-next-attempt-can-be-cancelled
 

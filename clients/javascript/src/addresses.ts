@@ -1,9 +1,11 @@
 /**
- * What a caller may call an entity by, and what it stands for.
+ * Resolves the ways to address an entity.
  *
- * Where the collection is known, a *key* does: its name (`alice`), its uuid, its id as AQL has it (`users/alice`), or its
- * URN. Where it is not, an *address*: a URN or an id. An id does not tell the model, which a URN has: the collection does,
- * which is asked once and remembered until a server says that it has another model.
+ * Within a collection a *key* suffices: its name (`alice`), its uuid, its AQL id (`users/alice`), or its URN. Elsewhere
+ * an
+ * *address* is needed: a URN or an id. An id lacks the model, so the collection's model is fetched once and cached
+ * until
+ * a server reports a mismatch.
  */
 
 import { isCollection } from "./_generated/shapes.js";

@@ -1,6 +1,6 @@
-/** One attempt of a call: where it goes, what of the session it carries, and what its answer teaches. */
+/** One attempt of a call: choosing its endpoint, adding the session token, and learning from the response. */
 
-import type { Call, Core, Course } from "./core.js";
+import type { Call, Core, CallState } from "./core.js";
 import type { ApiError } from "./errors.js";
 import { STRONG } from "./freshness.js";
 import { SESSION_BYTES_MAX, SESSION_HEADER } from "./session.js";
@@ -21,7 +21,7 @@ const ABOUT_ITS_STATE: ReadonlySet<string> = new Set(["lag_exceeded", "session_n
 const MOVING_CODES: ReadonlySet<string> = new Set(["shutting_down", "no_leader", "node_unreachable", "stale_epoch"]);
 
 /** The node to ask: the one that was thought of (for a batch, or the rows of a query), first; then the router's choice. */
-export function chosen(core: Core, { hash, first }: Call, { anyReplica, attempts, avoid }: Course): Endpoint {
+export function chosen(core: Core, { hash, first }: Call, { anyReplica, attempts, avoid }: CallState): Endpoint {
   const isAny = anyReplica || hash === undefined;
   const isFree = first !== undefined && attempts === 0 && isAny && !core.router.isOut(first);
   return isFree ? first : core.router.choose({ hash, anyReplica, avoid });
@@ -32,7 +32,7 @@ export function chosen(core: Core, { hash, first }: Call, { anyReplica, attempts
  *
  * A session that is too large for a header is never cut: the read becomes a strong one, which sees everything.
  */
-export function withSession(core: Core, call: Call, course: Course, headers: Record<string, string>): string {
+export function withSession(core: Core, call: Call, state: CallState, headers: Record<string, string>): string {
   const { router, session } = core;
   if (session === null) {
     return call.target;
@@ -41,7 +41,7 @@ export function withSession(core: Core, call: Call, course: Course, headers: Rec
   const seen = shardId === null ? session.token() : session.entry(shardId);
   Reflect.deleteProperty(headers, SESSION_HEADER);
   if (seen.length > SESSION_BYTES_MAX) {
-    course.anyReplica = false;
+    state.anyReplica = false;
     return (call.read ?? STRONG).strengthened(call.target);
   }
   if (seen !== "") {
@@ -71,7 +71,7 @@ export function learn(core: Core, call: Call, { headers }: TransportResponse): v
  *
  * @returns Whether another node may serve at once: how long to wait is told to those who have nobody else to ask.
  */
-export function heed(core: Core, call: Call, course: Course, refusal: ApiError): boolean {
+export function applyErrorHints(core: Core, call: Call, state: CallState, refusal: ApiError): boolean {
   // A HEAD that says nothing but its status, as a node of an earlier release answers it.
   const isUnsaid = refusal.status === 503 && call.operation.method === "HEAD" && refusal.code === "";
   const code = isUnsaid ? UNSAID : refusal.code;
@@ -80,7 +80,7 @@ export function heed(core: Core, call: Call, course: Course, refusal: ApiError):
     core.topology.refreshWanted();
   }
   if (ABOUT_ITS_STATE.has(code)) {
-    course.anyReplica = false;
+    state.anyReplica = false;
   }
-  return ABOUT_THE_NODE.has(code) && core.router.hasAnother(course.asked);
+  return ABOUT_THE_NODE.has(code) && core.router.hasAnother(state.asked);
 }

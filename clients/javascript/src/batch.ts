@@ -1,19 +1,20 @@
 /**
- * Many entities with few requests.
+ * Batch reads and writes.
  *
- * Items are grouped by the node that leads their shard (for a read that may lag: by a near one that has a replica of it),
- * packed into requests that stay below the server's limits, sent side by side, and put back into the order asked. A batch
- * is no transaction: each item succeeds or fails on its own, and no item's failure is thrown: `BatchResult` tells what
- * became of each.
+ * Items are grouped by the leader of their shard (for follower reads: by a near replica), packed into requests below
+ * the
+ * server's limits, sent concurrently, and returned in request order. A batch is not a transaction: each item succeeds
+ * or
+ * fails on its own, and `BatchResult` reports failures instead of throwing them.
  *
- * Items that failed for a passing reason (no leader just now, moved to another shard, answer too large) are sent again,
- * within the same deadline. A write whose outcome is unknown is not: it would need the whole request's key.
+ * Items with transient errors (no leader, moved to another shard, response too large) are retried within the same
+ * deadline. A write with an unknown outcome is not, because that needs the idempotency key of the whole request.
  */
 
 import type { BatchItem } from "./_generated/models.js";
 import { type Operation, OPERATIONS } from "./_generated/operations.js";
 import type { Address, Locate } from "./addresses.js";
-import { cutRequests, inTurn, type Item, type Job, type Outcome, type Sent } from "./batch_requests.js";
+import { splitRequests, inSequence, type Item, type Job, type Outcome, type Sent } from "./batch_requests.js";
 import { BatchFailure, BatchGetResult, type BatchPlace, BatchResult } from "./batch_result.js";
 import { keyHeader, limitsOf, withQuery } from "./calls.js";
 import type { Answer, Core } from "./core.js";
@@ -58,7 +59,7 @@ interface Entry {
 }
 
 /** What has become of each item so far, and in which answer it was said. */
-class Board {
+class BatchState {
   readonly outcomes: (Outcome | undefined)[];
   readonly #answers: (Answer | undefined)[];
 
@@ -124,7 +125,7 @@ export async function batchGet(
     read,
     independent: true,
   };
-  const board = new Board(entries.length);
+  const board = new BatchState(entries.length);
   const items = collect(locate, entries, ({ urn }) => `"${String(urn)}"`, board);
   const sent = byIndex(items, entries.length);
   await run(core, job, items, board);
@@ -187,7 +188,7 @@ async function write(
   const { timeoutMs, signal } = limitsOf(core, options);
   const deadline = core.world.clock() + timeoutMs;
   const key = keyHeader(core, options.idempotencyKey);
-  const board = new Board(entries.length);
+  const board = new BatchState(entries.length);
   const locate = await places(entries.map(({ name }) => name));
   const items = collect(locate, entries, encode, board);
   const job: Job = {
@@ -229,7 +230,7 @@ function collect(
   locate: Locate,
   entries: readonly Entry[],
   encode: (address: Address, entry: Entry) => string,
-  board: Board,
+  board: BatchState,
 ): Item[] {
   const items: Item[] = [];
   for (const [index, entry] of entries.entries()) {
@@ -253,7 +254,7 @@ function collect(
 }
 
 /** Rounds: everything once, then what may be tried again. */
-async function run(core: Core, job: Job, items: readonly Item[], board: Board): Promise<void> {
+async function run(core: Core, job: Job, items: readonly Item[], board: BatchState): Promise<void> {
   const { router, world } = core;
   if (items.length > 0 && router.wantsTopology) {
     core.checkOpen();
@@ -266,11 +267,11 @@ async function run(core: Core, job: Job, items: readonly Item[], board: Board): 
     const asked = pending;
     // What a replica could not answer is asked of the leaders, however often.
     const jobOfRound = round === 0 ? job : { ...job, toLeader: true };
-    const sent = await sideBySide(
-      cutRequests(core, jobOfRound, asked, round).map(
+    const sent = await concurrently(
+      splitRequests(core, jobOfRound, asked, round).map(
         ({ chunks, part, node }) =>
           () =>
-            inTurn(core, jobOfRound, chunks, part, node),
+            inSequence(core, jobOfRound, chunks, part, node),
       ),
       core.options.parallel,
     );
@@ -307,7 +308,7 @@ function isInDoubt(error: ThemisError): boolean {
 }
 
 /** Run tasks, at most so many at once; throws what the first of them threw, once all have ended. */
-async function sideBySide<T>(tasks: readonly (() => Promise<T[]>)[], parallel: number): Promise<T[]> {
+async function concurrently<T>(tasks: readonly (() => Promise<T[]>)[], parallel: number): Promise<T[]> {
   const found: T[][] = [];
   let next = 0;
   const work = async (): Promise<void> => {
@@ -325,7 +326,7 @@ async function sideBySide<T>(tasks: readonly (() => Promise<T[]>)[], parallel: n
 }
 
 /** Note what became of each item; returns those to send again. */
-function settle(job: Job, sent: readonly Sent[], board: Board): Item[] {
+function settle(job: Job, sent: readonly Sent[], board: BatchState): Item[] {
   const again: Item[] = [];
   for (const { items, outcomes, answer } of sent) {
     for (const [place, item] of items.entries()) {

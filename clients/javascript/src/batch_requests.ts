@@ -1,4 +1,4 @@
-/** How the items of a batch become requests, and how those are sent: groups, cuts, keys, answers. */
+/** Splits the items of a batch into requests by node and size, derives their idempotency keys, and sends them. */
 
 import type { BatchItem } from "./_generated/models.js";
 import type { Operation } from "./_generated/operations.js";
@@ -68,7 +68,7 @@ export interface Turn {
 }
 
 /** Group items by node and cut the groups into requests. */
-export function cutRequests(core: Core, job: Job, items: readonly Item[], round: number): Turn[] {
+export function splitRequests(core: Core, job: Job, items: readonly Item[], round: number): Turn[] {
   const isNear = job.read.anyReplica && job.toLeader !== true;
   const byNode = groupedByNode(core, items, isNear).map((group) => ({ node: group.node, chunks: cut(group.items) }));
   // What fits into one request is sent under the caller's own key.
@@ -82,7 +82,7 @@ export function cutRequests(core: Core, job: Job, items: readonly Item[], round:
 }
 
 /** Send requests one after the other; one that fails does not keep the next from being sent. */
-export async function inTurn(
+export async function inSequence(
   core: Core,
   job: Job,
   chunks: readonly (readonly Item[])[],
@@ -191,7 +191,7 @@ async function send(
     }
     // This server allows less than we assumed.
     const middle = chunk.length >>> 1;
-    return inTurn(core, job, [chunk.slice(0, middle), chunk.slice(middle)], part ?? "0", node);
+    return inSequence(core, job, [chunk.slice(0, middle), chunk.slice(middle)], part ?? "0", node);
   }
   return [{ items: chunk, outcomes: outcomesOf(core, answer, chunk.length), answer }];
 }

@@ -1,4 +1,4 @@
-/** What became of a batch, item by item. */
+/** The result of a batch, item by item. */
 
 import type { Document, Entity } from "./entities.js";
 import { BatchError, counted, reasonsOf, type ThemisError } from "./errors.js";

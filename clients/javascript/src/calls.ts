@@ -1,8 +1,9 @@
 /**
- * Calls that need nothing but their operation: arguments into a request, an answer into a value.
+ * Generic calls: encodes arguments as a request, and decodes the response.
  *
- * The generated methods (`_generated/methods.ts`) consist of these, and so does much of what is written by hand. Whom a
- * call is asked of, and whether it may be repeated, is in the operation table.
+ * The generated methods (`_generated/methods.ts`) and many hand-written ones use these. The operation table says where
+ * a
+ * call is routed and whether it may be retried.
  */
 
 import { type Operation, type OperationId, OPERATIONS } from "./_generated/operations.js";
@@ -29,7 +30,7 @@ const PAGE_SIZE = 1000;
 export interface AskOptions extends ReadOptions, WriteOptions, NamespaceOption {}
 
 /** The parts of a request; what is undefined is left out. */
-export interface Asked {
+export interface CallResult {
   /** Parameters of the path. That of the namespace is the call's or the client's, where it has more behind it. */
   readonly path?: Readonly<Record<string, string>>;
   /** Parameters of the query. */
@@ -44,7 +45,7 @@ export async function ask<T>(
   operationId: OperationId,
   shape: Shape<T>,
   options: AskOptions,
-  asked: Asked = {},
+  asked: CallResult = {},
   more: Partial<Call> = {},
 ): Promise<T> {
   const answer = await answered(core, operationId, options, asked, more);
@@ -56,7 +57,7 @@ export async function answered(
   core: Core,
   operationId: OperationId,
   options: AskOptions,
-  asked: Asked,
+  asked: CallResult,
   more: Partial<Call>,
 ): Promise<Answer> {
   const operation = OPERATIONS[operationId];
@@ -81,7 +82,7 @@ export async function askAll<T>(
   operationId: OperationId,
   shape: Shape<{ readonly items: readonly T[]; readonly cursor?: string }>,
   options: AskOptions,
-  asked: Asked = {},
+  asked: CallResult = {},
 ): Promise<T[]> {
   const began = core.world.clock();
   const found: T[] = [];
@@ -98,7 +99,7 @@ export async function askAll<T>(
 function targetOf(
   core: Core,
   operation: Operation,
-  asked: Asked,
+  asked: CallResult,
   { namespace }: NamespaceOption,
   read: Freshness,
 ): string {

@@ -1,4 +1,4 @@
-/** What `ThemisClient` does with whole collections and with the cluster, beyond what is one operation each. */
+/** The methods of `ThemisClient` for collections and the cluster that take more than one operation. */
 
 import { type AlterCollectionOptions, type AlterNamespaceOptions, OperationMethods } from "./_generated/methods.js";
 import type { Topology } from "./_generated/models.js";

@@ -1,4 +1,4 @@
-/** What the cluster says about itself. */
+/** Reads the cluster's topology, health and metrics. */
 
 import type { Topology } from "./_generated/models.js";
 import { OPERATIONS } from "./_generated/operations.js";

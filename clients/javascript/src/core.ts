@@ -1,31 +1,31 @@
 /**
- * One logical call: attempts, waits, redirects, and the end of patience.
+ * The retry loop of one logical call: attempts, backoff, redirects and the deadline.
  *
  * ```text
  * perform(core, call)
  *   ├─ no topology yet?          core.topology.load
- *   ├─ choose a node             router.choose: leader, near replica, or whoever is alive
- *   ├─ a lagging read?           says what the session has seen
+ *   ├─ choose a node             router.choose: the leader, a near replica, or any live node
+ *   ├─ a follower read?          add the session token
  *   ├─ transport.send ──────────▶ response ──▶ expected? return it
  *   │                              421: to the owner, at once      401: a new token, once, at once
- *   │                              retryable: wait (full jitter, Retry-After), budget, deadline, again
- *   └─ TransportFailure           the node is out; again if the request may be repeated
+ *   │                              retryable: back off (full jitter, Retry-After) within budget and deadline
+ *   └─ TransportFailure           mark the node as failed; retry if the request is repeatable
  * ```
  *
- * A request *may be repeated* when it only reads, when it carries an idempotency key, when it cannot have reached the
- * server, or when the server says so. Anything else is given back to the caller with `outcomeUnknown`.
+ * A request is *repeatable* if it only reads, has an idempotency key, cannot have reached the server, or the server
+ * says
+ * so. Any other failure is returned to the caller with `outcomeUnknown`.
  *
- * Every answer teaches: the epoch of its topology, who leads the shard of the entity it is about, and what the session has
- * seen.
+ * Every response updates the topology epoch, the leader of the entity's shard, and the session.
  */
 
 import type { Operation } from "./_generated/operations.js";
-import { chosen, heed, learn, withSession } from "./attempt.js";
+import { chosen, applyErrorHints, learn, withSession } from "./attempt.js";
 import { type ApiError, apiError, ClientClosedError, TimeoutError, TransportError } from "./errors.js";
 import type { Freshness } from "./freshness.js";
 import { checkPropagated, HookList } from "./hooks.js";
 import { newId } from "./ids.js";
-import { Nearness } from "./nearness.js";
+import { Locality } from "./locality.js";
 import type { Options } from "./options.js";
 import { isProblem, type Problem, problemOf } from "./problem.js";
 import { parseRetryAfter } from "./retry.js";
@@ -132,8 +132,8 @@ export class Core {
     this.world = world;
     this.transport = transport;
     this.tokens = tokens;
-    const nearness = new Nearness(options.datacenter, options.rack);
-    this.router = new Router(options.endpoints, world.clock, world.uniform, nearness, options.discovers);
+    const locality = new Locality(options.datacenter, options.rack);
+    this.router = new Router(options.endpoints, world.clock, world.uniform, locality, options.discovers);
     this.session = options.sessions ? new Session() : null;
     this.hooks = new HookList(options.hooks);
     this.headers = { "User-Agent": options.userAgent, Accept: "application/json, application/problem+json" };
@@ -199,7 +199,7 @@ export class Answer {
 }
 
 /** Where a call stands: what its attempts have come to so far. */
-export class Course {
+export class CallState {
   readonly deadline: number;
   readonly requestId = newId();
   attempts = 0;
@@ -228,18 +228,18 @@ export async function perform(core: Core, call: Call): Promise<Answer> {
   }
   const began = core.world.clock();
   const deadline = (call.began ?? began) + call.timeoutMs;
-  const course = new Course(deadline, call.read?.anyReplica === true && call.toLeader !== true);
+  const state = new CallState(deadline, call.read?.anyReplica === true && call.toLeader !== true);
   core.options.budget.earn();
   if (core.hooks.isEmpty) {
-    return attemptUntilDone(core, call, course, {});
+    return attemptUntilDone(core, call, state, {});
   }
-  const { requestId } = course;
+  const { requestId } = state;
   const { operationId, method } = call.operation;
   const propagated: Record<string, string> = {};
   core.hooks.start({ operation: operationId, method, target: call.target, requestId, headers: propagated });
   let error: unknown = null;
   try {
-    return await attemptUntilDone(core, call, course, propagated);
+    return await attemptUntilDone(core, call, state, propagated);
   } catch (caught) {
     error = caught;
     throw caught;
@@ -247,9 +247,9 @@ export async function perform(core: Core, call: Call): Promise<Answer> {
     core.hooks.end({
       operation: operationId,
       requestId,
-      endpoint: course.endpoint?.url ?? "",
-      attempts: course.attempts,
-      status: course.status,
+      endpoint: state.endpoint?.url ?? "",
+      attempts: state.attempts,
+      status: state.status,
       error,
       durationMs: core.world.clock() - began,
     });
@@ -259,7 +259,7 @@ export async function perform(core: Core, call: Call): Promise<Answer> {
 async function attemptUntilDone(
   core: Core,
   call: Call,
-  course: Course,
+  state: CallState,
   propagated: Readonly<Record<string, string>>,
 ): Promise<Answer> {
   const { router, tokens } = core;
@@ -267,74 +267,74 @@ async function attemptUntilDone(
     ...checkPropagated(propagated),
     ...core.headers,
     ...call.headers,
-    "X-Request-Id": course.requestId,
+    "X-Request-Id": state.requestId,
   };
   let redirect: Endpoint | undefined;
   let tokenRenewed = false;
   let staleRetried = false;
-  let waitedAfter: Judged["error"] | undefined;
+  let waitedAfter: AttemptFailure["error"] | undefined;
   for (;;) {
     if (call.endpoint === undefined && router.wantsTopology) {
-      await loadTopology(core, call, course);
+      await loadTopology(core, call, state);
     }
-    const target = call.read?.anyReplica === true ? withSession(core, call, course, headers) : call.target;
-    const endpoint: Endpoint = call.endpoint ?? redirect ?? chosen(core, call, course);
-    redirect = course.avoid = undefined;
-    course.endpoint = endpoint;
+    const target = call.read?.anyReplica === true ? withSession(core, call, state, headers) : call.target;
+    const endpoint: Endpoint = call.endpoint ?? redirect ?? chosen(core, call, state);
+    redirect = state.avoid = undefined;
+    state.endpoint = endpoint;
     const token: string | null =
-      tokens.current ?? (tokens.isFetched ? await fetchToken(core, call, course, null) : null);
+      tokens.current ?? (tokens.isFetched ? await fetchToken(core, call, state, null) : null);
     if (token !== null) {
       headers["Authorization"] = `Bearer ${token}`;
     }
-    const remaining = course.deadline - core.world.clock();
+    const remaining = state.deadline - core.world.clock();
     if (remaining <= 0) {
       // A wait that a busy machine drew out past the deadline: what it waited for says more than the time does.
-      throw waitedAfter ?? timeoutError(call, course, "");
+      throw waitedAfter ?? timeoutError(call, state, "");
     }
     waitedAfter = undefined;
-    core.checkOpen(course.outcomeUnknown);
-    course.attempts++;
-    course.status = null;
+    core.checkOpen(state.outcomeUnknown);
+    state.attempts++;
+    state.status = null;
     const request = new TransportRequest(call.operation.method, endpoint, target, headers, call.body ?? "");
-    const timeoutMs = isLast(core, call, course) ? remaining : Math.min(remaining, core.options.retry.attemptTimeoutMs);
-    let judged: Judged;
+    const timeoutMs = isLast(core, call, state) ? remaining : Math.min(remaining, core.options.retry.attemptTimeoutMs);
+    let judged: AttemptFailure;
     try {
       const response = await core.transport.send(request, { timeoutMs, signal: call.signal });
       if (call.signal?.aborted === true) {
         // A transport of the user's own that knows of no signals.
         throw reasonOf(call.signal);
       }
-      course.status = response.status;
+      state.status = response.status;
       learn(core, call, response);
       if (response.status < 300 || (call.expected ?? NO_STATUSES).has(response.status)) {
         router.answered(endpoint);
-        return new Answer(response, endpoint, course.attempts, course.requestId, !call.operation.idempotent);
+        return new Answer(response, endpoint, state.attempts, state.requestId, !call.operation.idempotent);
       }
       const problem = problemOf(response);
       // A node that is going away has answered, but for the last time.
       router[problem["code"] === "shutting_down" ? "failed" : "answered"](endpoint);
       if (response.status === 401 && tokens.isFetched && !tokenRenewed) {
         tokenRenewed = true;
-        await fetchToken(core, call, course, token);
-        reportRetry(core, call, course, "token_refresh", 0);
+        await fetchToken(core, call, state, token);
+        reportRetry(core, call, state, "token_refresh", 0);
         continue;
       }
       if (response.status === 421 && call.endpoint === undefined && call.once !== true) {
-        redirect = ownerOf(core, course, problem);
+        redirect = ownerOf(core, state, problem);
         if (redirect !== undefined) {
-          reportRetry(core, call, course, "wrong_shard", 0);
+          reportRetry(core, call, state, "wrong_shard", 0);
           continue;
         }
-        await loadTopology(core, call, course);
+        await loadTopology(core, call, state);
       }
-      course.avoid = endpoint;
-      course.asked.add(endpoint.url);
-      judged = judgeStatus(core, call, course, response, problem);
+      state.avoid = endpoint;
+      state.asked.add(endpoint.url);
+      judged = classifyStatus(core, call, state, response, problem);
     } catch (failure) {
       if (!TransportFailure.is(failure) || call.signal?.aborted === true) {
         throw call.signal?.aborted === true ? reasonOf(call.signal) : failure;
       }
-      judged = judgeFailure(core, call, course, failure);
+      judged = classifyFailure(core, call, state, failure);
       if (failure.kind === "timeout" && timeoutMs === remaining) {
         // The deadline ended this attempt. Timers can fire early, so the clock may still show time for a retry.
         throw judged.error;
@@ -342,72 +342,78 @@ async function attemptUntilDone(
       if (failure.reused && judged.repeatable && !staleRetried) {
         // The server had closed the idle connection: nobody failed, and the next connection is a new one.
         staleRetried = true;
-        reportRetry(core, call, course, failure.kind, 0);
+        reportRetry(core, call, state, failure.kind, 0);
         continue;
       }
     }
     if (!judged.repeatable) {
       throw judged.error;
     }
-    await core.world.sleep(nextWait(core, call, course, judged), call.signal);
+    await core.world.sleep(nextWait(core, call, state, judged), call.signal);
     waitedAfter = judged.error;
   }
 }
 
 /** Whether no other attempt may follow, for which this one would have to leave time. */
-function isLast(core: Core, call: Call, course: Course): boolean {
+function isLast(core: Core, call: Call, state: CallState): boolean {
   // What has a number of its own asks whether a node is well: one that takes longer is not.
-  const isUsedUp = call.retriesMax === undefined && course.retries >= core.options.retry.retriesMax;
+  const isUsedUp = call.retriesMax === undefined && state.retries >= core.options.retry.retriesMax;
   return isUsedUp || call.query !== undefined;
 }
 
 /** What an attempt that did not answer the call means: the error it would be, and whether another may follow. */
-interface Judged {
+interface AttemptFailure {
   readonly error: ApiError | TransportError | TimeoutError;
   readonly repeatable: boolean;
   readonly reason: string;
   readonly retryAfterMs: number | null;
 }
 
-function judgeFailure(core: Core, call: Call, course: Course, failure: TransportFailure): Judged {
-  const endpoint = course.endpoint as Endpoint;
+function classifyFailure(core: Core, call: Call, state: CallState, failure: TransportFailure): AttemptFailure {
+  const endpoint = state.endpoint as Endpoint;
   // It was not asked, or is at work.
   const isBusy = failure.kind === "timeout" && (!failure.sent || call.query !== undefined);
-  course.asked.add(endpoint.url);
+  state.asked.add(endpoint.url);
   if (!failure.reused && !isBusy) {
     core.router.failed(endpoint);
     core.topology.refreshWanted();
   }
   if (failure.sent && !call.operation.idempotent) {
-    course.outcomeUnknown = true;
+    state.outcomeUnknown = true;
   }
   const summary = `${endpoint.url}: ${failure.message}`;
   // Connecting ends unreachable by a limit of its own; when the deadline was the nearer one, that is what passed.
-  const late = failure.kind === "connect" && core.world.clock() >= course.deadline - TIMER_GRAIN_MS;
+  const late = failure.kind === "connect" && core.world.clock() >= state.deadline - TIMER_GRAIN_MS;
   return {
     error:
       failure.kind === "timeout" || late
-        ? timeoutError(call, course, summary, failure)
-        : new TransportError(summary, failure.kind, endpoint.url, course, failure),
+        ? timeoutError(call, state, summary, failure)
+        : new TransportError(summary, failure.kind, endpoint.url, state, failure),
     repeatable: (call.repeatable ?? true) || !failure.sent,
     reason: failure.kind,
     retryAfterMs: null,
   };
 }
 
-function judgeStatus(core: Core, call: Call, course: Course, response: TransportResponse, problem: Problem): Judged {
+function classifyStatus(
+  core: Core,
+  call: Call,
+  state: CallState,
+  response: TransportResponse,
+  problem: Problem,
+): AttemptFailure {
   const { status } = response;
   const isTold = isProblem(problem, response);
   const repeatable = isTold ? problem["retryable"] === true : GATEWAY_STATUSES.has(status) && (call.repeatable ?? true);
   if (!call.operation.idempotent && status >= 500 && !(isTold && (status === 503 || status === 507))) {
-    course.outcomeUnknown = true;
+    state.outcomeUnknown = true;
   }
   // A final refusal settles it: with a key, an earlier attempt that succeeded would have been answered again.
-  const outcomeUnknown = course.outcomeUnknown && (repeatable || status >= 500);
-  const { attempts, requestId } = course;
+  const outcomeUnknown = state.outcomeUnknown && (repeatable || status >= 500);
+  const { attempts, requestId } = state;
   const { query } = call;
   const error = apiError(status, problem, { attempts, requestId, outcomeUnknown, query }, repeatable);
-  const mayTurn = heed(core, call, course, error);
+  const mayTurn = applyErrorHints(core, call, state, error);
   return {
     error,
     repeatable: repeatable && call.once !== true,
@@ -417,26 +423,26 @@ function judgeStatus(core: Core, call: Call, course: Course, response: Transport
 }
 
 /** How long to wait before the next attempt; throws the error when there is to be none. */
-function nextWait(core: Core, call: Call, course: Course, { error, reason, retryAfterMs }: Judged): number {
+function nextWait(core: Core, call: Call, state: CallState, { error, reason, retryAfterMs }: AttemptFailure): number {
   const policy = core.options.retry;
-  if (course.retries >= (call.retriesMax ?? policy.retriesMax)) {
+  if (state.retries >= (call.retriesMax ?? policy.retriesMax)) {
     throw error;
   }
-  course.retries++;
-  const remaining = course.deadline - core.world.clock();
-  const waitMs = policy.waitMs(course.retries, retryAfterMs, core.world.uniform);
+  state.retries++;
+  const remaining = state.deadline - core.world.clock();
+  const waitMs = policy.waitMs(state.retries, retryAfterMs, core.world.uniform);
   // Waiting only to find the deadline passed helps nobody: the caller learns now what it would learn then.
   if (waitMs >= remaining || !core.options.budget.spend()) {
     throw error;
   }
-  reportRetry(core, call, course, reason, waitMs);
+  reportRetry(core, call, state, reason, waitMs);
   return waitMs;
 }
 
 /** Where a 421 points, unless it has pointed too often or nowhere. */
-function ownerOf(core: Core, course: Course, problem: Problem): Endpoint | undefined {
+function ownerOf(core: Core, state: CallState, problem: Problem): Endpoint | undefined {
   const { owner } = problem;
-  if (course.redirects >= REDIRECTS_MAX || typeof owner !== "string") {
+  if (state.redirects >= REDIRECTS_MAX || typeof owner !== "string") {
     return undefined;
   }
   let endpoint: Endpoint;
@@ -451,38 +457,38 @@ function ownerOf(core: Core, course: Course, problem: Problem): Endpoint | undef
     // Nobody has answered there yet as this cluster.
     return undefined;
   }
-  course.redirects++;
+  state.redirects++;
   return endpoint;
 }
 
-async function loadTopology(core: Core, call: Call, course: Course): Promise<void> {
-  const remaining = course.deadline - core.world.clock();
+async function loadTopology(core: Core, call: Call, state: CallState): Promise<void> {
+  const remaining = state.deadline - core.world.clock();
   await core.topology.load(Math.min(remaining, TOPOLOGY_TIMEOUT_MS), call.signal);
 }
 
 /** The user's callback may take what is left of the deadline, not more. */
-async function fetchToken(core: Core, call: Call, course: Course, stale: string | null): Promise<string> {
-  const remaining = course.deadline - core.world.clock();
+async function fetchToken(core: Core, call: Call, state: CallState, stale: string | null): Promise<string> {
+  const remaining = state.deadline - core.world.clock();
   const token = await core.tokens.fetch(stale, remaining, call.signal);
   if (token === LATE) {
-    throw timeoutError(call, course, "the token callback did not answer");
+    throw timeoutError(call, state, "the token callback did not answer");
   }
   return token;
 }
 
-function timeoutError(call: Call, course: Course, detail: string, cause?: unknown): TimeoutError {
+function timeoutError(call: Call, state: CallState, detail: string, cause?: unknown): TimeoutError {
   const summary = `${call.operation.operationId} was not answered in ${String(Math.round(call.timeoutMs))} ms`;
-  return new TimeoutError(detail === "" ? summary : `${summary} (${detail})`, course, cause);
+  return new TimeoutError(detail === "" ? summary : `${summary} (${detail})`, state, cause);
 }
 
-function reportRetry(core: Core, call: Call, course: Course, reason: string, waitMs: number): void {
+function reportRetry(core: Core, call: Call, state: CallState, reason: string, waitMs: number): void {
   core.hooks.retry({
     operation: call.operation.operationId,
-    requestId: course.requestId,
-    endpoint: course.endpoint?.url ?? "",
-    attempt: course.attempts,
+    requestId: state.requestId,
+    endpoint: state.endpoint?.url ?? "",
+    attempt: state.attempts,
     reason,
-    status: course.status,
+    status: state.status,
     waitMs,
   });
 }

@@ -1,8 +1,9 @@
 /**
- * Documents that say what they are called: `_key`, `_id` and `_rev`, as queries and iterations give them.
+ * Handles the system attributes `_key`, `_id` and `_rev` in documents that are written back.
  *
- * The database makes these members itself and stores none of them. So what was read can be written again: the key that a
- * document says is its name, and the rest is stored. A key that contradicts another one is an error, never a choice.
+ * The database computes them and stores none. When a document that was read is written again, its `_key` becomes its
+ * name
+ * and the rest is stored. Keys that contradict each other are an error.
  */
 
 import type { CollectionSchema } from "./_generated/models.js";

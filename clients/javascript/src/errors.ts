@@ -51,7 +51,7 @@
 
 import type { Violation } from "./_generated/models.js";
 import type { BatchFailure, PutManyResult } from "./batch_result.js";
-import { shownPlace } from "./query_place.js";
+import { renderPosition } from "./query_position.js";
 import type { FailureKind } from "./transport/message.js";
 
 const UNKNOWN = "; the outcome is unknown: the write may have happened";
@@ -200,7 +200,7 @@ export class ApiError extends CallError {
     const title = text(facts.problem["title"]) || `HTTP ${String(facts.status)}`;
     const detail = text(facts.problem["detail"]);
     const summary = `${String(facts.status)} ${code || title}: ${detail || title}`;
-    super(summary, facts, undefined, shownPlace(facts.query, facts.problem));
+    super(summary, facts, undefined, renderPosition(facts.query, facts.problem));
     this.code = code;
     this.status = facts.status;
     this.title = title;

@@ -1,4 +1,4 @@
-/** How fresh a read must be: what a call says of it over what its client says. */
+/** The consistency level of a read: the call's options override the client's. */
 
 import { ConfigurationError } from "./errors.js";
 

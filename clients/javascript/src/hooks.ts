@@ -1,10 +1,10 @@
 /**
- * What a program may learn about the requests the SDK makes on its behalf.
+ * Hooks for observing the SDK's requests.
  *
- * A hook is any object with some of the methods of `Hooks`. Hooks run between the steps of a call: keep them short. A
- * hook that throws is reported by `console.warn` and otherwise ignored: watching a call must not break it.
+ * A hook is any object with some of the methods of `Hooks`. Hooks run between the steps of a call: keep them short. One
+ * that throws is reported by `console.warn` and does not affect the call.
  *
- * No fact holds a token, a header's value or a document.
+ * No event contains a token, a header value or a document.
  */
 
 import { ConfigurationError } from "./errors.js";

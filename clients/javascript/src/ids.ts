@@ -1,4 +1,4 @@
-/** Random names of requests, writes and entities. */
+/** Random request ids, idempotency keys and uuids. */
 
 const ID_BYTES = 16;
 const pool = new Uint8Array(ID_BYTES * 256);

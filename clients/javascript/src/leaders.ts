@@ -1,10 +1,11 @@
 /**
- * Who leads which shard, as far as this client has been told.
+ * The client's cache of shard leaders.
  *
- * Leaders move without a new epoch of the topology, and nodes learn of it at different moments: two of them may each say
- * that they lead. The Raft term decides: in each term a shard has one leader, and the greater term is the later one. What
- * an answer says (`Themis-Node` with `Themis-Role: leader`) has no term; it is a *hint*, newer than the topology we have,
- * and stands until a topology of a greater term comes.
+ * Leaders change without a new topology epoch, and two nodes may both claim a shard. The higher Raft term wins. A
+ * response
+ * header (`Themis-Node` with `Themis-Role: leader`) has no term: it is a *hint* that holds until a topology with a
+ * higher
+ * term arrives.
  */
 
 import type { Endpoint } from "./transport/message.js";

@@ -102,7 +102,7 @@ async function readyUrl(node: ChildProcess, log: string): Promise<string> {
   for (;;) {
     await sleep(POLL_MS, undefined);
     if (failure !== undefined) {
-      throw new ConfigurationError(whyNot(failure));
+      throw new ConfigurationError(startFailure(failure));
     }
     const hasEnded = node.exitCode !== null || node.signalCode !== null;
     const text = readFileSync(log, "utf8");
@@ -117,7 +117,7 @@ async function readyUrl(node: ChildProcess, log: string): Promise<string> {
   }
 }
 
-function whyNot(error: Error): string {
+function startFailure(error: Error): string {
   const named = globalThis.process.env[VARIABLE];
   return named === undefined
     ? `there is no ${PROGRAM} to run: install it (\`pip install ${PROGRAM}\`), or say in ${VARIABLE} where it is`

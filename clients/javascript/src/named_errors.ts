@@ -1,4 +1,4 @@
-/** Errors of the server, reworded with the name that only the caller knows. */
+/** Adds the entity's name, which only the client knows, to server errors. */
 
 import type { Address } from "./addresses.js";
 import { type ApiError, DuplicateKeyError, EntityNotFoundError, PreconditionFailedError } from "./errors.js";

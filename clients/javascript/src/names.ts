@@ -86,14 +86,14 @@ function checkEntityName(name: string): void {
   if (name === "") {
     throw new InvalidNameError("a name has at least one character");
   }
-  const why = mistakeOf(name);
+  const why = nameError(name);
   if (why !== null) {
     const shown = JSON.stringify(name.length > SHOWN_CHARS ? `${name.slice(0, SHOWN_CHARS)}...` : name);
     throw new InvalidNameError(`${shown} cannot be a name: ${why}`);
   }
 }
 
-function mistakeOf(name: string): string | null {
+function nameError(name: string): string | null {
   if (PLAIN.test(name)) {
     return null;
   }

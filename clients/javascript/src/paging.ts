@@ -1,4 +1,4 @@
-/** Items that come page by page, one page at a time, however many ask for the next item. */
+/** An iterator over paged results that fetches one page at a time, even under concurrent calls. */
 
 /** A page, and whether there is none after it. */
 export interface Page<T> {

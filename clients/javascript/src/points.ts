@@ -1,4 +1,4 @@
-/** Points of time series on their way to the server: from rows or columns to a few requests. */
+/** Encodes time series points, given as rows or columns, into a few requests. */
 
 import type { TimeUnit } from "./_generated/models.js";
 import { isPointsAppended } from "./_generated/shapes.js";

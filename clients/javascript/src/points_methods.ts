@@ -1,4 +1,4 @@
-/** What `ThemisClient` does with points of time series, beyond what is one operation each. */
+/** The time series methods of `ThemisClient` that take more than one operation. */
 
 import type { QueryPointsOptions } from "./_generated/methods.js";
 import type { SeriesFound } from "./_generated/models.js";

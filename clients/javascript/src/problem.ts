@@ -1,4 +1,4 @@
-/** The problem document of an answer (RFC 9457), which may come from a proxy and be anything. */
+/** Parses the problem document of a response (RFC 9457), which may come from a proxy and be malformed. */
 
 import { decodeJson, decodeUtf8 } from "./json.js";
 import type { TransportResponse } from "./transport/message.js";

@@ -1,4 +1,4 @@
-/** What creating a collection or an index may do beyond its one request. */
+/** Create-if-missing, and waiting for an index build. */
 
 import type { Collection, Index } from "./_generated/models.js";
 import { isCollection, isIndex } from "./_generated/shapes.js";

@@ -1,12 +1,14 @@
 /**
- * Any number of documents on their way into a collection: cut into batches as they come, and counted as they are written.
+ * Bulk loading: streams any number of documents into a collection in batches.
  *
- * A few batches are on their way at once, and the next documents are taken meanwhile: no more than those are in memory.
- * Each document is encoded as it is taken, so that a generator may use one object for all.
+ * A few batches are in flight while the next documents are read, which bounds memory. Each document is encoded when it
+ * is
+ * read, so a generator may reuse one object.
  *
- * Documents without a key get a uuid. If a collection refuses that for its primary key, its schema is fetched, keys are
- * derived here from then on, and what was refused is sent again. Batches are settled in the order given, so that the later
- * of two documents with one key stays.
+ * Documents without a key get a uuid. If the collection's primary key rejects that, its schema is fetched, keys are
+ * derived
+ * locally from then on, and the rejected documents are sent again. Batches complete in order, so the later of two
+ * documents with one key wins.
  */
 
 import type { CollectionSchema } from "./_generated/models.js";
@@ -60,7 +62,7 @@ export async function putMany(documents: Documents<object>, writing: Writing): P
   if (!Number.isSafeInteger(maxFailures) || maxFailures < 0) {
     throw new ConfigurationError("maxFailures is a whole number, 0 or more");
   }
-  const loading = new Loading(writing);
+  const loading = new BulkLoad(writing);
   try {
     for await (const given of listed(documents)) {
       await loading.add(given);
@@ -99,7 +101,7 @@ class Batch {
 }
 
 /** What has become of the documents so far. */
-class Loading {
+class BulkLoad {
   readonly #writing: Writing;
   readonly #onTheirWay = new Map<Batch, Promise<void>>();
   readonly #written = new Map<number, string>();

@@ -1,8 +1,9 @@
 /**
- * Asking in AQL.
+ * Runs AQL queries.
  *
- * A query that only reads may be asked again when its answer was lost. One that may write is never sent again once it may
- * have arrived: which part of it was carried out, nobody could tell.
+ * A read-only query is retried if its response is lost. One that may write is never sent again once it may have
+ * arrived,
+ * because its outcome is unknown.
  */
 
 import { queryAqlBody, type QueryOptions as Asking } from "./_generated/methods.js";
@@ -75,7 +76,7 @@ export async function query<T>(
     throw error;
   }
   const { cursor } = rows;
-  return { results, ...(cursor === undefined ? {} : { cursor }), ...(rows.said as Said) };
+  return { results, ...(cursor === undefined ? {} : { cursor }), ...(rows.said as ResultInfo) };
 }
 
 /** How a query would be carried out. */
@@ -89,7 +90,7 @@ export async function explain(
   return ask(core, "queryExplain", isQueryPlan, options, asked, { headers, query: text });
 }
 
-type Said = Omit<QueryResult, "results" | "cursor">;
+type ResultInfo = Omit<QueryResult, "results" | "cursor">;
 
 /** The rows of a query on their way, an answer at a time. */
 export class RowReader<T> {
@@ -100,7 +101,7 @@ export class RowReader<T> {
   #cursor: string | undefined;
   #received = 0;
   #node: Endpoint | undefined;
-  #said: Said | null = null;
+  #said: ResultInfo | null = null;
   #isClosed = false;
 
   /** @throws ConfigurationError for options that cannot work. */
@@ -132,7 +133,7 @@ export class RowReader<T> {
   }
 
   /** What was said beside the rows so far; null before the first answer. */
-  get said(): Said | null {
+  get said(): ResultInfo | null {
     return this.#said;
   }
 

@@ -1,4 +1,4 @@
-/** What `ThemisClient` asks in AQL. */
+/** The AQL methods of `ThemisClient`. */
 
 import type { QueryPlan } from "./_generated/models.js";
 import type { Core } from "./core.js";

@@ -154,12 +154,12 @@ export function parseRetryAfter(value: string | undefined, nowMs: number): numbe
   if (SECONDS.test(text)) {
     return Number(text) * 1000;
   }
-  const moment = momentOf(text, nowMs);
+  const moment = parseHttpDate(text, nowMs);
   return moment === null ? null : Math.max(0, moment - nowMs);
 }
 
 /** Milliseconds since 1970 of a date in a header; null if it is none. Not by Date.parse: engines differ over these. */
-function momentOf(text: string, nowMs: number): number | null {
+function parseHttpDate(text: string, nowMs: number): number | null {
   const parts = DATES.map((form) => form.exec(text)?.groups).find((groups) => groups !== undefined);
   if (parts === undefined) {
     return null;

@@ -1,27 +1,25 @@
 /**
- * Which node to ask: the newest topology, who leads, who is near, and which endpoints are out.
+ * Chooses the node for a request from the topology, the known leaders, locality and recent failures.
  *
- * State and decisions only; whoever does the I/O tells the router what happened. Any node takes any request and forwards
- * it at most once, so a wrong choice costs a hop, never an answer: the router prefers the leader of the shard (or, for
- * reads that may lag, the nearest replicas) and falls back to whatever is alive.
+ * It does no I/O. Any node accepts any request and forwards it at most once, so a wrong choice costs only a hop.
  *
  * ```text
- * a key, a read that may lag    nearest replicas ─┐
- * a key, anything else ──────────────────────────┴▶ leader ▶ voters ▶ replicas, also those that are down ─┐
- * no key ────────────────────────────────────────────────────────────────────────────────────────────────┴▶ nodes ▶ seeds
+ * a key, follower read    nearest replicas ─┐
+ * a key, anything else ────────────────────┴▶ leader ▶ voters ▶ replicas, also those that are down ─┐
+ * no key ──────────────────────────────────────────────────────────────────────────────────────────┴▶ nodes ▶ seeds
  * ```
  *
- * Nodes where nobody has answered yet as the cluster that is meant (see `identity`) are left out everywhere.
+ * Unverified endpoints (see `endpoint_verification`) are never chosen.
  *
- * An endpoint that failed is out for a while that doubles with each failure; then one request tries it again, and a
- * success brings it back. When all are out, the one whose time is nearest is used: better a refused connection than no
- * attempt. Being *down* is what the cluster says of a node: such a node is asked when nobody else of its kind is there.
+ * A failed endpoint is skipped for a time that doubles with each failure; then one request probes it (a circuit
+ * breaker).
+ * If all have failed, the one that is due first is used. Nodes that the cluster reports as down are the last resort.
  */
 
-import { Identity } from "./identity.js";
+import { Identity } from "./endpoint_verification.js";
 import { Leaders } from "./leaders.js";
-import { Nearness, type Tier, type Tiers } from "./nearness.js";
-import type { NodePlace, TopologyView } from "./topology.js";
+import { Locality, type Tier, type Tiers } from "./locality.js";
+import type { NodeLocation, TopologyView } from "./topology.js";
 import type { Endpoint } from "./transport/message.js";
 import type { Hash64 } from "./xxh64.js";
 
@@ -43,7 +41,7 @@ interface Routes {
 }
 
 /** A topology with everything that is chosen from, replaced as a whole. */
-interface Chart {
+interface RoutingTable {
   readonly view: TopologyView;
   readonly nodes: Tiers;
   readonly shards: ReadonlyMap<string, Routes>;
@@ -68,11 +66,11 @@ export class Router {
   readonly #seeds: readonly Endpoint[];
   readonly #clock: () => number;
   readonly #uniform: () => number;
-  readonly #nearness: Nearness;
+  readonly #locality: Locality;
   readonly #identity: Identity;
   readonly #out = new Map<string, Outage>();
   #leaders = new Leaders();
-  #chart: Chart | null = null;
+  #chart: RoutingTable | null = null;
   #epochSeen = -1;
   #loadAt: number;
 
@@ -87,13 +85,13 @@ export class Router {
     seeds: readonly Endpoint[],
     clock: () => number,
     uniform: () => number,
-    nearness = new Nearness(),
+    locality = new Locality(),
     discovers = true,
   ) {
     this.#seeds = distinct(seeds);
     this.#clock = clock;
     this.#uniform = uniform;
-    this.#nearness = nearness;
+    this.#locality = locality;
     this.#identity = new Identity(seeds, discovers);
     this.#loadAt = clock();
   }
@@ -267,21 +265,26 @@ export class Router {
     this.#chart = this.#chart === null ? null : this.#charted(this.#chart.view);
   }
 
-  #charted(view: TopologyView): Chart {
+  #charted(view: TopologyView): RoutingTable {
     const strangers = new Set(view.nodes.filter(({ endpoint }) => !this.isOurs(endpoint)).map(urlOf));
-    const ours = (places: readonly NodePlace[]): readonly NodePlace[] =>
+    const ours = (places: readonly NodeLocation[]): readonly NodeLocation[] =>
       strangers.size === 0 ? places : places.filter((place) => !strangers.has(urlOf(place)));
     const shards = [...view.shards].map(([shardId, { replicas, voters }]): [string, Routes] => {
       const serving = ours(voters)
         .filter(({ isDown }) => !isDown)
         .map(({ endpoint }) => endpoint);
-      return [shardId, { near: this.#nearness.tiers(ours(replicas)), voters: serving }];
+      return [shardId, { near: this.#locality.tiers(ours(replicas)), voters: serving }];
     });
     const down = new Set(view.nodes.filter(({ isDown }) => isDown).map(urlOf));
-    return { view, nodes: this.#nearness.tiers(ours(view.nodes)), shards: new Map(shards), down, strangers };
+    return { view, nodes: this.#locality.tiers(ours(view.nodes)), shards: new Map(shards), down, strangers };
   }
 
-  #chooseForShard(chart: Chart, shardId: string, anyReplica: boolean, avoid: Endpoint | undefined): Endpoint | null {
+  #chooseForShard(
+    chart: RoutingTable,
+    shardId: string,
+    anyReplica: boolean,
+    avoid: Endpoint | undefined,
+  ): Endpoint | null {
     const { near, voters } = chart.shards.get(shardId) as Routes;
     if (anyReplica) {
       const chosen = this.#drawTiers(near.up, avoid);
@@ -353,7 +356,7 @@ export class Router {
   }
 }
 
-function urlOf({ endpoint }: NodePlace): string {
+function urlOf({ endpoint }: NodeLocation): string {
   return endpoint.url;
 }
 

@@ -1,7 +1,7 @@
 /**
- * Rows of a large result, one after the other: a query's cursor behind an ordinary async iterator.
+ * An async iterator over the cursor of a query.
  *
- * A server ends a query whose rows nobody asks for. So while the user is busy with a row, one more is fetched now and then.
+ * The server expires idle cursors, so while the caller is busy with a row, one more is fetched now and then.
  */
 
 import type { QueryStats, QueryWarning } from "./_generated/models.js";

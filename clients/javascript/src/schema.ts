@@ -1,8 +1,8 @@
 /**
- * Documents as what they are to a program: dates, decimals and whatever else JSON has only texts for.
+ * Decodes documents with a Standard Schema (standardschema.dev), such as those of zod, valibot and arktype.
  *
- * A type of TypeScript is gone when a program runs. What is left is a schema, and those of zod, valibot, arktype and others
- * are called alike (standardschema.dev). This is as much of that standard as reading takes.
+ * TypeScript's types are erased at run time; a schema restores dates, decimals and other values that JSON holds as
+ * strings.
  */
 
 import { ConfigurationError, EncodingError } from "./errors.js";

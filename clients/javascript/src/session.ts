@@ -1,10 +1,9 @@
 /**
- * What a client has seen: up to which version of which shard.
+ * The client's session: the highest version that it has seen of each shard.
  *
- * Servers tell it with every answer (`Themis-Session: shard_001:347839217664000,...`), the client keeps the greatest
- * version of each shard, and sends it with reads that a lagging replica may answer. That replica then waits until it has
- * what the client has seen: its own writes (read-your-writes), and nothing older than what it read before (monotonic
- * reads), whichever replica answers.
+ * Every response carries versions (`Themis-Session: shard_001:347839217664000,...`), and follower reads send them back.
+ * A
+ * replica then serves the read only once it has reached them, which gives read-your-writes and monotonic reads.
  */
 
 import { ConfigurationError } from "./errors.js";

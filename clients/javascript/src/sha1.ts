@@ -1,7 +1,7 @@
 /**
- * SHA-1 (RFC 3174), at once: browsers have it only behind a promise, and whoever routes by a name cannot wait for one.
+ * Synchronous SHA-1 (RFC 3174): browsers offer only an asynchronous one, and routing by name cannot wait.
  *
- * It makes the uuids of names and nothing secret.
+ * It derives the uuids of names, and nothing secret.
  */
 
 const BLOCK_BYTES = 64;

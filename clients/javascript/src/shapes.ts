@@ -1,9 +1,8 @@
 /**
- * What shapes are made of: whether a value from JSON is what it has to be.
+ * Run-time validation of JSON responses.
  *
- * An answer is checked as far as the SDK, or a typed program, relies on it: members that are missing or of another type
- * are an error, members that are not known here are nobody's business, for a newer server may say more. The shapes of the
- * specification's records are generated (`_generated/shapes.ts`).
+ * Missing or mistyped fields are an error; unknown fields are ignored, because a newer server may send more. The
+ * validators of the specification's models are generated (`_generated/shapes.ts`).
  */
 
 /** Whether a value from JSON is of a type. */

@@ -1,9 +1,7 @@
 /**
- * What the cluster looks like, as a client needs it: who owns a hash, and where that is.
+ * An immutable view of one topology epoch: which shard owns a hash, and which nodes host it.
  *
- * `TopologyView` is one epoch's picture, immutable and ready to be asked; the router holds the newest one and replaces it
- * as a whole. Who leads is only a claim here: leaders move without a new epoch, and `leaders` decides whose claim is the
- * later one.
+ * The router holds the newest view. Its leaders are only claims, which `leaders` reconciles.
  */
 
 import type { Node, Shard, Topology } from "./_generated/models.js";
@@ -13,7 +11,7 @@ import { Endpoint } from "./transport/message.js";
 import type { Hash64 } from "./xxh64.js";
 
 /** Where a node is, and how it is. */
-export interface NodePlace {
+export interface NodeLocation {
   readonly endpoint: Endpoint;
   readonly datacenter: string;
   readonly rack: string;
@@ -24,13 +22,13 @@ export interface NodePlace {
 }
 
 /** The nodes of one shard. */
-export interface ShardPlaces {
+export interface ShardPlacement {
   /** Who is said to lead it. */
   readonly claim: Claim;
   /** All that have a replica. */
-  readonly replicas: readonly NodePlace[];
+  readonly replicas: readonly NodeLocation[];
   /** Those of them that vote. */
-  readonly voters: readonly NodePlace[];
+  readonly voters: readonly NodeLocation[];
 }
 
 /** One epoch of the topology, indexed. */
@@ -42,10 +40,10 @@ export class TopologyView {
   /** The entity tag under which it was answered. */
   readonly etag: string | undefined;
   /** All nodes. */
-  readonly nodes: readonly NodePlace[];
+  readonly nodes: readonly NodeLocation[];
   /** All shards, by id. */
-  readonly shards: ReadonlyMap<string, ShardPlaces>;
-  readonly #byId: ReadonlyMap<string, NodePlace>;
+  readonly shards: ReadonlyMap<string, ShardPlacement>;
+  readonly #byId: ReadonlyMap<string, NodeLocation>;
   readonly #table: TokenTable;
 
   /** @throws RangeError when it makes no sense. */
@@ -73,7 +71,7 @@ export class TopologyView {
     return this.#byId.get(nodeId)?.endpoint ?? null;
   }
 
-  #placesOf(shard: Shard): ShardPlaces {
+  #placesOf(shard: Shard): ShardPlacement {
     const known = shard.replicas.flatMap(({ node_id, role }) => {
       const place = this.#byId.get(node_id);
       return place === undefined ? [] : [{ place, role }];
@@ -92,7 +90,7 @@ export class TopologyView {
   }
 }
 
-function placeOf({ endpoint, datacenter, rack, state, health }: Node): NodePlace {
+function placeOf({ endpoint, datacenter, rack, state, health }: Node): NodeLocation {
   return {
     endpoint: Endpoint.parse(endpoint),
     datacenter,

@@ -1,13 +1,12 @@
 /**
- * Loads the topology, and keeps it fresh in the background.
+ * Loads the topology, and refreshes it in the background.
  *
- * Three occasions: a call finds that there is none (it waits, with all others, for one load), a timer fires (drawn around
- * the interval, so that clients which started together do not refresh together), or something was seen that makes the
- * topology doubtful: a newer epoch, a 421, a node that does not answer (once a second at most). Nothing runs in between,
- * and no timer keeps a process alive.
+ * It loads when a call finds none (concurrent calls share one load), on a jittered timer, and at most once a second
+ * after
+ * a sign of change: a newer epoch, a 421, or an unreachable node. No timer keeps a process alive.
  *
- * Nodes that a topology names and the user did not are asked beside, who they are, before calls go there; one that does
- * not answer is asked again with the next refresh.
+ * Endpoints that the topology adds are verified before they are used; one that does not respond is tried again with the
+ * next refresh.
  */
 
 import type { Topology } from "./_generated/models.js";

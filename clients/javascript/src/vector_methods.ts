@@ -1,4 +1,4 @@
-/** The short form of a search for vectors. */
+/** The vector search method of `ThemisClient`. */
 
 import type { VectorSearchOptions } from "./_generated/methods.js";
 import type { VectorMatch } from "./_generated/models.js";

@@ -1,4 +1,4 @@
-/** Waiting, within limits: for a time, for a promise, and never beyond an abort signal. */
+/** Sleeps and timeouts that honour an abort signal. */
 
 /** Waits; rejects with the signal's reason when that comes first. */
 export type Sleep = (ms: number, signal: AbortSignal | undefined) => Promise<void>;

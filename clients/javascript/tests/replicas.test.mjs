@@ -15,7 +15,7 @@ import {
 } from "../dist/esm/index.js";
 import { Freshness, STRONG } from "../dist/esm/freshness.js";
 import { Leaders } from "../dist/esm/leaders.js";
-import { Nearness } from "../dist/esm/nearness.js";
+import { Locality } from "../dist/esm/locality.js";
 import { Router } from "../dist/esm/router.js";
 import { Session } from "../dist/esm/session.js";
 import { FakeTransport, jsonResponse, problemResponse } from "../dist/esm/testing.js";
@@ -76,14 +76,14 @@ test("leaders: shards that a topology does not have are forgotten, and a known h
 
 const place = (endpoint, datacenter, rack, more = {}) => ({ endpoint, datacenter, rack, ...more });
 
-test("nearness: one's rack, one's datacenter, the others; of these the healthy first, and the down apart", () => {
+test("locality: one's rack, one's datacenter, the others; of these the healthy first, and the down apart", () => {
   const places = [
     place(A, "east", "r1"),
     place(B, "west", "r2"),
     place(C, "west", "r1", { isDegraded: true }),
     place(D, "west", "r1", { isDown: true }),
   ];
-  const tiers = (...where) => new Nearness(...where).tiers(places);
+  const tiers = (...where) => new Locality(...where).tiers(places);
   assert.deepEqual(tiers("west", "r1"), { up: [[C], [B], [A]], down: [[D]] });
   assert.deepEqual(tiers("west"), { up: [[B], [C], [A]], down: [[D]] });
   assert.deepEqual(tiers("north"), { up: [[A, B], [C]], down: [[D]] });
@@ -120,7 +120,7 @@ const DOWN = { health: "down" };
 
 function routing(shape, { uniform = () => 0, where = [] } = {}) {
   const time = { now: 0 };
-  const router = new Router([SEED], () => time.now, uniform, new Nearness(...where));
+  const router = new Router([SEED], () => time.now, uniform, new Locality(...where));
   router.install(new TopologyView(topology(shape)), SEED);
   return { router, time };
 }

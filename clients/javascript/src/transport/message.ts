@@ -1,4 +1,4 @@
-/** What crosses the border between the core and a transport: requests, responses, failures. */
+/** The interface between the core and a transport: requests, responses, failures. */
 
 /** The name under which Node's `util.inspect` (and so `console.log`) looks for an object's own form. */
 const INSPECT = Symbol.for("nodejs.util.inspect.custom");

@@ -1,11 +1,10 @@
 /**
- * Which nodes are near: those of one's own rack, then of one's own datacenter, then all others.
+ * Ranks nodes by locality: same rack, same datacenter, then the others.
  *
- * Candidates are sorted into *tiers* once, when a topology is taken: the nodes of a tier are as good as each other, and
- * any of an earlier tier is better. Nodes that are down are kept apart, for when nobody else is there.
+ * Nodes are sorted into *tiers* once per topology. Nodes that are down are kept apart, as a last resort.
  */
 
-import type { NodePlace } from "./topology.js";
+import type { NodeLocation } from "./topology.js";
 import type { Endpoint } from "./transport/message.js";
 
 /** Nodes that are as good as each other, group after group, the best first. */
@@ -23,7 +22,7 @@ export interface Tiers {
 const RANKS = [0, 1, 2, 3, 4, 5];
 
 /** Where the client is, and so who is near. */
-export class Nearness {
+export class Locality {
   readonly #datacenter: string | undefined;
   readonly #rack: string | undefined;
 
@@ -37,24 +36,24 @@ export class Nearness {
   }
 
   /** Sort candidates: by distance, and of equally near ones the healthy before the degraded. */
-  tiers(places: readonly NodePlace[]): Tiers {
+  tiers(places: readonly NodeLocation[]): Tiers {
     return {
       up: this.#sorted(places.filter((place) => !place.isDown)),
       down: this.#sorted(places.filter((place) => place.isDown)),
     };
   }
 
-  #sorted(places: readonly NodePlace[]): Tier[] {
+  #sorted(places: readonly NodeLocation[]): Tier[] {
     return RANKS.map((rank) =>
       places.filter((place) => this.#rank(place) === rank).map(({ endpoint }) => endpoint),
     ).filter((tier) => tier.length > 0);
   }
 
-  #rank(place: NodePlace): number {
+  #rank(place: NodeLocation): number {
     return this.#distance(place) * 2 + (place.isDegraded ? 1 : 0);
   }
 
-  #distance({ datacenter, rack }: NodePlace): number {
+  #distance({ datacenter, rack }: NodeLocation): number {
     if (this.#datacenter === undefined) {
       return 0;
     }

@@ -1,13 +1,15 @@
 /**
- * Which database a client means, and which addresses lead there.
+ * Verifies that the endpoints in the topology belong to the intended cluster.
  *
- * The user gives some addresses, the topology publishes others. A published one may be somebody else's here: through a
- * forwarded port, the address that a node has on its own machine may be that of another database on this one. Behind a
- * gateway it leads nowhere. So it gets neither documents nor tokens before a node there has named the same cluster (GET
- * /health/live). Until then, the given addresses serve.
+ * Through a forwarded port, a node's own address may be that of another database on this machine, and behind a gateway
+ * it
+ * leads nowhere. So a published endpoint gets neither documents nor tokens until it has reported the same cluster id
+ * (GET
+ * /health/live). Until then the configured endpoints are used.
  *
- * Which cluster is meant is what the topology of a given address says. Nodes before 0.2 do not say it; what they publish
- * is used as it is.
+ * The intended cluster is the one in the topology of a configured endpoint. Nodes before 0.2 report no id; their
+ * endpoints
+ * are used unverified.
  */
 
 import type { Endpoint } from "./transport/message.js";

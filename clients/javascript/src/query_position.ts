@@ -1,4 +1,4 @@
-/** Where in the text of a query something is, for people. */
+/** Renders the position of an error in the text of a query. */
 
 import type { ProblemDocument } from "./errors.js";
 
@@ -8,7 +8,7 @@ const CHARS_MAX = 100;
 const WIDE = /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\p{Emoji_Presentation}]/u;
 
 /** The line that a problem names, with a caret under the place; "" if it names none. */
-export function shownPlace(query: string, { line, column }: ProblemDocument): string {
+export function renderPosition(query: string, { line, column }: ProblemDocument): string {
   const text = typeof line === "number" ? query.split(/\r\n|\r|\n/)[line - 1] : undefined;
   if (text === undefined || typeof column !== "number" || column < 1) {
     return "";
