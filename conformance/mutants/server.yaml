@@ -85,8 +85,8 @@
 - name: page-repeats-its-end
   about: "The next page begins with the last entity of this one."
   file: themis_server/gateway/scan.py
-  find: "return Page(entities, entities[-1][0], sources)"
-  replace: "return Page(entities, entities[-2][0] if len(entities) > 1 else entities[-1][0], sources)"
+  find: "return Page(entities, entities[-1][0], provenance)"
+  replace: "return Page(entities, entities[-2][0] if len(entities) > 1 else entities[-1][0], provenance)"
   cases:
   - scenarios/iteration/many-pages
   - scenarios/iteration/a-cursor-goes-on-where-it-was-left
@@ -212,8 +212,8 @@
 - name: keys-forgotten-after-a-moment
   about: "Seconds are taken for milliseconds, and a key is forgotten a thousand times too early."
   file: themis_server/node/services.py
-  find: "WriteLimits(limits.body_bytes_max, config.idempotency.retention_s * 1000"
-  replace: "WriteLimits(limits.body_bytes_max, config.idempotency.retention_s // 100"
+  find: "        config.idempotency.retention_s * 1000,"
+  replace: "        config.idempotency.retention_s // 100,"
   cases:
   - protocol/several-requests/a-key-is-known-for-longer-than-a-moment
 

@@ -10,7 +10,7 @@ import { queryAqlBody, type QueryOptions as Asking } from "./_generated/methods.
 import type { QueryExtra, QueryPlan, QueryStats, QueryWarning } from "./_generated/models.js";
 import { OPERATIONS } from "./_generated/operations.js";
 import { isQueryPlan, isQueryResult, isQueryStopped } from "./_generated/shapes.js";
-import { answered, ask, type Asked, decoded, keyHeader, namespaceOf } from "./calls.js";
+import { answered, ask, type CallResult, decoded, keyHeader, namespaceOf } from "./calls.js";
 import type { Answer, Call, Core } from "./core.js";
 import { ConfigurationError } from "./errors.js";
 import { checkCount, type NamespaceOption, type ReadOptions } from "./options.js";
@@ -187,7 +187,7 @@ export class RowReader<T> {
     return this.#ask("queryNext", asked, { began, first: this.#node });
   }
 
-  #ask(operationId: "queryAql" | "queryNext", asked: Asked, more: Partial<Call>): Promise<Answer> {
+  #ask(operationId: "queryAql" | "queryNext", asked: CallResult, more: Partial<Call>): Promise<Answer> {
     return answered(this.#core, operationId, this.#options, asked, { query: this.#text, ...more });
   }
 }
@@ -198,7 +198,7 @@ function requestOf(
   text: string,
   params: QueryParams,
   options: QueryOptions,
-): { readonly asked: Asked; readonly headers: Record<string, string> } {
+): { readonly asked: CallResult; readonly headers: Record<string, string> } {
   let read = core.options.read.under(options);
   const headers: Record<string, string> = { "Content-Type": "application/json" };
   const seen = read.anyReplica ? (core.session?.token() ?? "") : "";

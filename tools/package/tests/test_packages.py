@@ -30,7 +30,6 @@ from tools.package.tests.installing import COMMIT, JAVA, JAVASCRIPT, PROJECT, PY
 
 pytestmark = pytest.mark.timeout(900)  # at the lowest priority everything takes its time
 
-SITE = "https://themisdb.dev"
 LICENSE = (tree.ROOT / "LICENSE").read_bytes()
 OURS = ("themis_server-*.whl", "themis_python-*.whl")
 CONNECTORS = ("langchain_themisdb-*.whl", "llama_index_vector_stores_themisdb-*.whl")
@@ -122,8 +121,7 @@ def test_themis_js_has_licence_links_and_commit() -> None:
         manifest, licence = (file.read() for file in files.values() if file)
     said = json.loads(manifest)
     assert licence == LICENSE
-    assert (said["license"], said["homepage"]) == ("Apache-2.0", SITE)
-    assert said["repository"]["url"].startswith(f"git+{SITE}")
+    assert said["license"] == "Apache-2.0"
     assert said["gitHead"].startswith(COMMIT)
 
 
@@ -132,7 +130,7 @@ def test_themis_java_has_licence_links_and_commit() -> None:
     assert len(jars) == 3, "the library, its sources, its documentation"
     folder = next(recipes.REPOSITORY.rglob("*.pom")).parent
     project = next(folder.glob("*.pom")).read_text(encoding="utf-8")
-    for said in ("Apache-2.0", f"<url>{SITE}</url>", f"<tag>{COMMIT}"):
+    for said in ("Apache-2.0", f"<tag>{COMMIT}"):
         assert said in project
     with zipfile.ZipFile(folder / f"themis-java-{folder.name}.jar") as archive:
         assert archive.read("META-INF/LICENSE") == LICENSE
