@@ -105,7 +105,7 @@ class InlineStore:
         self._charge([stored for _, stored in found])
         return iter([found])
 
-    def vector_search(self, collection: Collection, near: VectorQuery) -> Iterator[Pairs]:
+    def vector_search(self, collection: Collection, query: VectorQuery) -> Iterator[Pairs]:
         """Read entities in order of vector similarity. Each page is a separate guarded read."""
         pages: Iterator[Iterator[Pair]] | None = None
         installs: object = None
@@ -115,7 +115,7 @@ class InlineStore:
             nonlocal pages, installs
             try:
                 if pages is None:
-                    pages, installs = self._sources.vectors.nearest(collection.id, near, local), local.shards
+                    pages, installs = self._sources.vectors.nearest(collection.id, query, local), local.shards
                 if pages is None or installs != local.shards:
                     return None
                 return [list(islice(page, self._documents_left + 1)) for page in islice(pages, 1)]

@@ -142,9 +142,9 @@ class FieldStatistics:
         self.document_count = sum([int(np.count_nonzero(values)) for values in lengths])
         self.token_count = sum([int(values.sum(dtype=np.int64)) for values in lengths])
 
-    def document_frequency(self, word: str) -> int:
+    def document_frequency(self, term: str) -> int:
         """Return the number of documents that contain a term."""
-        return sum([int(np.count_nonzero(live[words.find(word).rows])) for words, live in self._parts])
+        return sum([int(np.count_nonzero(live[words.find(term).rows])) for words, live in self._parts])
 
 
 def _matching_rows(segment: Segment, wanted: TextQuery) -> RowMask:

@@ -219,6 +219,6 @@ class _ScannedTermStatistics:
                     self.token_count += len(found)
                     self._having.update(set(found))
 
-    def document_frequency(self, word: str) -> int:
+    def document_frequency(self, term: str) -> int:
         """Return the number of documents that contain a term."""
-        return self._having[word]
+        return self._having[term]
