@@ -109,7 +109,7 @@ async def test_it_changes_nothing(endpoint: str, shop: str) -> None:
         for text in CHANGES:
             done, said = await one.call("query", text=text, params={"@where": "users"} if "@@" in text else None)
             assert not done
-            assert "would change users" in said
+            assert "would modify users" in said
             assert "--write" in said
         assert await one.read("query", text="FOR u IN users SORT u.name RETURN u.age") == {"rows": [31, None]}
         assert await one.read("query", text='RETURN "INSERT INTO users"') == {"rows": ["INSERT INTO users"]}

@@ -251,7 +251,7 @@ def test_every_data_file_of_a_dump_belongs_to_one_collection(tmp_path: Path) -> 
             (tmp_path / part).touch()
     assert {one.name: [path.name for path in one.files] for one in read_dump_collections(tmp_path)} == files
     (tmp_path / "ports.data.json").touch()
-    with pytest.raises(FileError, match=r"ports\.data\.json belongs to no"):
+    with pytest.raises(FileError, match=r"ports\.data\.json has no matching"):
         list(read_dump_collections(tmp_path))
 
 

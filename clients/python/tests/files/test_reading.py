@@ -174,7 +174,7 @@ def test_rows_that_do_not_fit_are_rejected_if_there_is_a_place_for_them(csv: Any
     table = open_reader(InputFile(csv(f"n,t\n{rows}many,x\n1,2,3\n")), ImportOptions(rejecting=True), refuse)
     rejects = [reject for piece in table.chunks() for reject in piece.rejects]
     assert [(reject.row, reject.reason) for reject in rejects] == [
-        (22, "n: 'many' is no number"),
+        (22, "n: 'many' is not a valid number"),
         (23, "the row has more cells than there are columns (2)"),
     ]
     assert rejects[0].record == {"n": "many", "t": "x"}
@@ -299,7 +299,7 @@ def test_nothing_behind_a_json_array_is_dropped(csv: Any) -> None:
 def test_a_type_that_json_does_not_have_is_rejected(csv: Any) -> None:
     path = csv('{"zip": 1067, "name": "Ann"}')
     assert read(path, wishes=ImportOptions(types={"name": "text"})) == [{"zip": 1067, "name": "Ann"}]
-    with pytest.raises(FileError, match="zip has 1067, which is no text"):
+    with pytest.raises(FileError, match="zip has 1067, which is not text"):
         read(path, wishes=ImportOptions(types={"zip": "text"}))
 
 
