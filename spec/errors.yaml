@@ -841,7 +841,7 @@ errors:
     remedy: Retry.
     retryable: "yes"
     example:
-      detail: The schema in shard_001 is another one than was checked; nothing was written.
+      detail: The schema in shard_001 or the document changed after validation; nothing was written.
       revision: 1207
       retry_after_s: 0
   - code: metadata_outdated
