@@ -48,9 +48,11 @@ async def join(config: Config, calls: PeerCalls, me: Node) -> JoinResponse:
                 may_admit_later |= error is not None and error.retryable(with_key=True)  # joining is idempotent
                 failures.append(f"{seed.where} does not admit this node: {refused}")
             except PeerFailed as failed:
-                refusal = getattr(failed, "refusal", None)
-                may_admit_later |= refusal is None
-                reason = failed if refusal is None else f"it rejected the connection: {refusal.code}: {refusal.detail}"
+                rejection = getattr(failed, "rejection", None)
+                may_admit_later |= rejection is None
+                reason = (
+                    failed if rejection is None else f"it rejected the connection: {rejection.code}: {rejection.detail}"
+                )
                 failures.append(f"{seed.where}: {reason}")
             else:
                 _log.info("cluster.joined", seed=seed.where, epoch=response.decoded().epoch)

@@ -42,7 +42,7 @@ class Etcd:
     async def close(self) -> None:
         """Nothing is open."""
 
-    async def ask_each(self, others: Sequence[Any], *_: object) -> dict[str, NodeStatus]:
+    async def read_each(self, others: Sequence[Any], *_: object) -> dict[str, NodeStatus]:
         """The other nodes, who have seen the latest change."""
         revision = self.changes()
         return {"n002": NodeStatus("n002", _TOPOLOGY.epoch, 1.0, 1, (), MetadataSeen(revision, revision, ""))}
