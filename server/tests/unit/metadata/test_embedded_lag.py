@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import AsyncIterator, Callable
-from unittest.mock import AsyncMock
+from unittest.mock import AsyncMock, MagicMock
 
 import pytest
 
@@ -17,6 +17,7 @@ from themis_server.coordinator.graph_search import GraphSearch
 from themis_server.coordinator.vector_search import VectorSearch
 from themis_server.errors import ErrorCode
 from themis_server.gateway.catalog_sync import CatalogSync
+from themis_server.gateway.facade import Gateway
 from themis_server.metadata import catalog as catalogs
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.catalog_records import CollectionOptions, NamespaceOptions
@@ -281,17 +282,20 @@ async def test_searches_in_all_collections_include_one_that_the_node_has_not_hea
 ) -> None:
     leading, lagging = pair
     await lagging.create_collection(USERS, CollectionOptions(), 5)
-    freshness = CatalogSync(lagging, lambda: False, SystemClock())
+    catalog_sync = CatalogSync(lagging, lambda: False, SystemClock())
+    gateway = Gateway(
+        catalog_sync, MagicMock(), SystemClock(), MagicMock(), response_bytes_max=1 << 20, request_timeout_s=10.0
+    )
     found = {"urn": "u", "score": 1.0}
-    questions = AsyncMock()
-    questions.rows.side_effect = [["users/b"], [found]]
+    queries = AsyncMock()
+    queries.rows.side_effect = [["users/b"], [found]]
 
     await leading.create_collection(UrnPrefix("graph", "app", "knows"), CollectionOptions(), 6)
-    reached = await GraphSearch(freshness, questions).traverse(
+    reached = await GraphSearch(gateway, queries).traverse(
         "users/a", namespace="app", edges=None, direction="any", depth_min=1, depth_max=1, limit=None
     )
     await leading.create_collection(UrnPrefix("vector", "app", "songs"), CollectionOptions(), 7)
-    nearest = await VectorSearch(freshness, questions).nearest(
+    nearest = await VectorSearch(gateway, queries).nearest(
         [1.0], k=1, where={}, namespace="app", collection=None, attribute="v", metric="l2", recall=1
     )
 
