@@ -30,7 +30,7 @@ from themis_server.peer.sockets import preamble
 from themis_server.security import certificates
 
 LIMITS = PeerLimits(connect_timeout_s=60, frame_bytes_max=1 << 20, unauthenticated_max=6)
-"""Nobody is hung up on for being late: a connection that ends has ended for what was said on it."""
+"""Timeouts are too long to fire, so a connection only ends because of what was sent on it."""
 
 
 def framed(payload: bytes) -> bytes:
@@ -90,7 +90,7 @@ async def node(certs: Certificates, request: pytest.FixtureRequest) -> AsyncIter
 
         started.handlers["t.echo"] = echo
         yield started
-        # Whatever happened, it still serves those who behave.
+        # Whatever happened, it still serves well-behaved peers.
         async with PeerNode("good", certs.tls("good")) as good:
             assert await good.calls.call(started.address, "t.echo", b"fine") == b"fine"
             await connected(started, good)
@@ -400,7 +400,7 @@ async def _answered(node: PeerNode, calls: int) -> None:
 
 
 async def test_an_acceptor_that_misbehaves_costs_the_dialler_a_connection(certs: Certificates) -> None:
-    """The other way round: an answer to a call that was never made, an impossible greeting."""
+    """The other way round: a response to a call that was never made, an invalid handshake."""
     answers = iter([framed(encode_response(77, b"")), framed(b"A")])
 
     async def serve(sock: socket.socket) -> None:

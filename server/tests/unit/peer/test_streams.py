@@ -328,7 +328,7 @@ async def test_an_address_that_drops_packets_does_not_keep_a_node_from_the_next_
             return [found for each in hosts for found in await resolve(each, port, **kind)]
 
         monkeypatch.setattr(loop, "getaddrinfo", of_two_addresses)
-        # The kernel drops the packets of whoever comes when the queue of a listener is full.
+        # The kernel drops new connection attempts while a listener's backlog is full.
         with (
             socket.create_server(("127.0.0.2", b.port), backlog=0) as full,
             socket.create_connection(full.getsockname()),

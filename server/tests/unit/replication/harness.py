@@ -39,7 +39,7 @@ def content(state: MemoryEngine) -> dict[bytes, bytes]:
 
 
 def by_handle(completions: Iterable[Completion]) -> dict[object, object]:
-    """Return what became of each handle; nobody may be answered twice."""
+    """Return the result of each handle; none may complete twice."""
     found: dict[object, object] = {}
     for handle, result in completions:
         assert handle not in found, f"{handle!r} was answered twice"
@@ -53,7 +53,7 @@ def succeeded(result: object) -> bool:
 
 
 class RecordingObserver:
-    """An observer that keeps what it is told."""
+    """An observer that records its events."""
 
     def __init__(self) -> None:
         self.log_writes: list[int] = []
@@ -179,7 +179,7 @@ class Cluster:
         self.nodes = {node_id: DriverHarness(node_id, ids, limits=limits) for node_id in ids}
         self.alive = set(ids)
         self.cut: set[int] = set()
-        """Nodes that nobody hears and that hear nobody."""
+        """Nodes that are cut off in both directions."""
 
     def step(self, ticks: int = 1) -> None:
         """Deliver what was sent, let time pass, and turn every living node once."""

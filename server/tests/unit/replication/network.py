@@ -290,7 +290,7 @@ class Network:
         raise AssertionError("it did not come to pass")
 
     def leader(self, group: int) -> Member:
-        """Return who leads a group in the highest term, of those that run; wait for one."""
+        """Wait for a leader, and return the running one with the highest term."""
         found: list[Member] = []
 
         def leads() -> bool:

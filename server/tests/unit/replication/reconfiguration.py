@@ -35,7 +35,7 @@ def has_converged(network: Network, members: Members, group: int = 1) -> bool:
 
 
 def write(network: Network, *numbers: int, group: int = 1) -> None:
-    """Write entities through whoever leads, again after a refusal, until all are acknowledged."""
+    """Write entities through the current leader, retrying until all are acknowledged."""
     for number in numbers:
         for _ in range(100):
             leader = network.leader(group)

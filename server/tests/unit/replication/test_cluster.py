@@ -17,7 +17,7 @@ def cluster() -> Cluster:
 
 
 def written(cluster: Cluster, leader: DriverHarness, *numbers: int) -> list[object]:
-    """Write entities through a leader and let the cluster settle; return what the writers were told."""
+    """Write entities through a leader and let the cluster settle; return the results."""
     handles = leader.propose(*[put_command(number, b'{"n":%d}' % number) for number in numbers])
     cluster.settle()
     return [leader.answers.get(handle) for handle in handles]
@@ -181,7 +181,7 @@ def test_a_deposed_leaders_write_that_reached_a_follower_is_not_acknowledged_by_
 
 def test_a_leader_elected_again_keeps_old_and_new_proposals_apart(cluster: Cluster) -> None:
     # Ten entries of its first term were overwritten while it was cut off, and entries of its second term stand in their
-    # places. Who waits for the second must not be told what became of the first.
+    # places. The second proposal must not get the result of the first.
     first = cluster.elect()
     cluster.cut = {first.node_id}
     lost = [first.propose(put_command(number))[0] for number in range(10)]

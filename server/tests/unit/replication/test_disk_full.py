@@ -60,7 +60,7 @@ def test_pending_proposals_fail_at_once_with_an_unknown_outcome() -> None:
     (handle,) = node.propose(put_command(1))
 
     assert [(done.handle, type(done.result)) for done in node.during] == [(handle, OutcomeUnknown)]
-    assert isinstance(node.answers[handle], OutcomeUnknown)  # and is not told anything else afterwards
+    assert isinstance(node.answers[handle], OutcomeUnknown)  # and gets no other result later
 
 
 def test_a_write_that_is_committed_when_the_state_finds_no_space_is_acknowledged_after_it_is_there() -> None:

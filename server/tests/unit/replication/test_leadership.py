@@ -170,7 +170,7 @@ def test_a_node_that_is_not_serving_leads_nothing_until_it_serves_again(network:
 
     silent.driver.set_serving(False)
     network.until(lambda: not silent.driver.transferable_groups, 30)
-    for other in others(network, silent):  # and does not begin to lead again, whoever hands over to it
+    for other in others(network, silent):  # and does not begin to lead again, even after a transfer to it
         for group, view in other.driver.views.items():
             if view.is_leader:
                 other.driver.transfer_leader(group, silent.node_id)

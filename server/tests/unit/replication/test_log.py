@@ -91,7 +91,7 @@ def test_a_gap_is_found(engine: MemoryEngine, missing: int) -> None:
 
 def test_a_tail_that_is_missing_below_the_commit_index_is_found(engine: MemoryEngine) -> None:
     change(engine, keys.log_entry(GROUP, 6), None)
-    assert Log(engine).recover(GROUP) is not None  # nobody was acknowledged for it
+    assert Log(engine).recover(GROUP) is not None  # it was never acknowledged
 
     change(engine, keys.log_entry(GROUP, 5), None)
 

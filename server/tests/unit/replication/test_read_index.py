@@ -37,7 +37,7 @@ def tell(member: Member, sender: int, envelope: Envelope) -> None:
 
 
 def alone(network: Network, leader: Member, group: int = 1) -> tuple[object, LeaderCheck]:
-    """Have a leader begin a round that nobody hears of; return the barrier and the round."""
+    """Have a leader begin a round that is not delivered; return the barrier and the round."""
     network.isolate(leader.node_id)
     leader.outbox.envelopes.clear()
     read = leader.barrier(group)
@@ -314,7 +314,7 @@ def asked_by(member: Member) -> list[int]:
 
 
 def others_of(leader: Member) -> tuple[int, int]:
-    """Return whom a leader of three relies on, and who is spared."""
+    """Return the peer that a leader of three checks, and the one that it skips."""
     return leader.node_id % 3 + 1, (leader.node_id + 1) % 3 + 1
 
 

@@ -38,7 +38,7 @@ class ThreadHarness:
         self.fatal: queue.SimpleQueue[BaseException] = queue.SimpleQueue()
         self._arrived = threading.Condition()
         self.waiting = 0
-        """How many the thread is told that wait."""
+        """The number of pending proposals reported to the thread."""
         self.group = Group(GROUP, 1, [1], DataMachine(GROUP, self.state), None, RaftTiming())
         self.thread = DriverThread(
             lambda wait_for_space: Driver(
@@ -293,7 +293,7 @@ def test_an_error_of_the_log_ends_the_node(start: Start) -> None:
     running.put(2)
 
     assert isinstance(running.fatal.get(timeout=DEADLINE_S), EngineError)
-    assert 2 not in running.delivered  # nobody is told that it was written
+    assert 2 not in running.delivered  # the write is not acknowledged
 
 
 def test_a_bug_ends_the_node_too(start: Start) -> None:

@@ -45,7 +45,7 @@ from themis_server.storage import values
 PEER = Identity("themis", "node-2", 2, "0" * 32, 1, "test")
 UUID = (7).to_bytes(16)
 TABLE_EPOCH = 1
-"""Who says it has looked up the shard: then these tests can choose where an entity goes."""
+"""A table epoch that skips the ownership check, so these tests can choose where an entity goes."""
 METHODS = ("shard.read", "shard.page", "shard.count", "shard.found", "shard.mutate", "shard.drop", "meta.change")
 
 

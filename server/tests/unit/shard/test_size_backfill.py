@@ -18,7 +18,7 @@ NUMBERS = range(60)
 
 
 class LegacyNode(InProcess):
-    """A node whose shards go by the first rules until they are told otherwise."""
+    """A node whose shards stay at rules version 0 until a newer one is activated."""
 
     async def go_by_newest_rules(self) -> None:
         """Wait."""

@@ -60,7 +60,7 @@ class InstallHarness(ReceiverNode):
         return list(install(self.log, self.state, GROUP, self.staged, raft_snapshot(self.staged.manifest), HARD_STATE))
 
     def is_installed(self) -> bool:
-        """Whether the new state is in force; False when the old one is. Anything else fails."""
+        """Whether the new state is installed; False if the old one remains. Anything else fails."""
         recovered = Log(self.log).recover(GROUP)
         assert recovered is not None
         if recovered.start.index == INDEX:

@@ -123,7 +123,7 @@ def test_a_pin_in_use_or_about_to_be_does_not_give_way() -> None:
 
     assert at.pins.request(6, 1, MEMBERS) is None
 
-    at.clock.advance(1)  # nobody came for it
+    at.clock.advance(1)  # it was never used
     assert at.pins.request(6, 1, MEMBERS) is not None
     assert at.pins.offers(5, provided.manifest)
 

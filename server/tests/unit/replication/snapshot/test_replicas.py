@@ -24,7 +24,7 @@ def _real_snapshots(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def write(network: SnapshotNetwork, *numbers: int) -> None:
-    """Write entities through whoever leads, again until each is acknowledged."""
+    """Write entities through the current leader, retrying until each is acknowledged."""
     for number in numbers:
         for _ in range(100):
             leader = network.leader(1)
@@ -186,7 +186,7 @@ def test_a_replica_that_is_removed_while_its_snapshot_finds_no_space_leaves_no_c
     member = network[away]
     network.heal()
     network.until(lambda: member.driver.views[1].installs == 1)
-    member.turn(Work(ticks=TIMING.election_ticks))  # nobody counts on it any more
+    member.turn(Work(ticks=TIMING.election_ticks))  # no leader relies on it any more
     member.driver.remove_group(1)
 
     member.log.full = member.state.full = True

@@ -33,7 +33,7 @@ FAST = TransferLimits(chunk_bytes=400, bytes_per_s=1 << 30, stall_s=5, linger_s=
 
 
 class Node:
-    """A node with its transfers, and what they told its driver."""
+    """A node with its transfers, and what they reported to its driver."""
 
     def __init__(self, raft_id: int, wires: Wires, limits: TransferLimits = FAST) -> None:
         self.raft_id = raft_id
@@ -223,7 +223,7 @@ async def test_a_message_about_a_state_that_is_gone_is_answered_at_once(wires: W
 
 
 async def test_a_store_that_is_opened_again_ends_a_transfer_and_the_next_has_a_state_of_its_own(wires: Wires) -> None:
-    """Opened again after a full disk: Raft must not be told of the lost view for as long as it asks again and again."""
+    """After a reopen on a full disk, Raft's retries must not be offered the lost view."""
     here = wires.nodes[1] = Node(1, wires, TransferLimits(chunk_bytes=400, linger_s=60))
     fill(here.state)
     wires.held.clear()
