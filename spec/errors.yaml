@@ -644,7 +644,7 @@ errors:
       limit: 1048576
   - code: batch_response_limit
     status: 413
-    title: Batch response too large
+    title: Response too large
     meaning: The response reached its size limit (32 MiB by default) before this item, which was not read.
     cause: Many large documents in one request.
     remedy: Request the affected items in another batch.

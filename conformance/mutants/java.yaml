@@ -1,6 +1,6 @@
 - name: one-retry-too-many
   about: "The limit of retries is passed by one."
-  file: dev/themisdb/client/core/Course.java
+  file: dev/themisdb/client/core/RetryLoop.java
   find: "if (retries >= retriesMax) {"
   replace: "if (retries > retriesMax) {"
   cases:
@@ -9,7 +9,7 @@
 
 - name: deadline-restarted-per-attempt
   about: "Each attempt is given the whole time of the call again."
-  file: dev/themisdb/client/core/Course.java
+  file: dev/themisdb/client/core/RetryLoop.java
   find: "Math.min(remaining, core.options.retry().attemptTimeout().toNanos())"
   replace: "Math.min(call.timeoutNanos, core.options.retry().attemptTimeout().toNanos())"
   cases:
@@ -27,7 +27,7 @@
 
 - name: another-request-id-for-the-error
   about: "The error names another request id than the wire."
-  file: dev/themisdb/client/core/Course.java
+  file: dev/themisdb/client/core/RetryLoop.java
   find: "headers.put(\"X-Request-Id\", requestId);"
   replace: "headers.put(\"X-Request-Id\", Core.newId());"
   cases:
@@ -63,7 +63,7 @@
 
 - name: unsafe-write-repeated
   about: "A write without a key is sent again although it may have been done."
-  file: dev/themisdb/client/core/Course.java
+  file: dev/themisdb/client/core/RetryLoop.java
   find: "boolean repeatable = call.repeatable || !failure.sent();"
   replace: "boolean repeatable = true;"
   cases:
@@ -72,7 +72,7 @@
 
 - name: retry-after-ignored
   about: "The server asks for patience and gets none."
-  file: dev/themisdb/client/core/Course.java
+  file: dev/themisdb/client/core/RetryLoop.java
   find: "return retryAfter == null ? drawn : Math.max(drawn, retryAfter);"
   replace: "return drawn;"
   cases:
@@ -89,7 +89,7 @@
 
 - name: owner-not-followed
   about: "A 421 is waited out like any refusal instead of going to the owner it names."
-  file: dev/themisdb/client/core/Course.java
+  file: dev/themisdb/client/core/RetryLoop.java
   find: "code == 421"
   replace: "code == 499"
   cases:
@@ -98,7 +98,7 @@
 
 - name: dead-endpoint-stays-in
   about: "A node that does not answer is asked as often as any other."
-  file: dev/themisdb/client/core/Outages.java
+  file: dev/themisdb/client/core/CircuitBreaker.java
   find: "out.put(endpoint, new Outage(until, pause));"
   replace: "out.computeIfPresent(endpoint, (known, one) -> new Outage(until, pause));"
   cases:
@@ -114,7 +114,7 @@
 
 - name: unknown-outcome-not-told
   about: "Only a timeout leaves a doubt whether a write has happened; a lost connection leaves none."
-  file: dev/themisdb/client/core/Course.java
+  file: dev/themisdb/client/core/RetryLoop.java
   find: "unknown |= failure.sent() && call.writes;"
   replace: "unknown |= failure.kind() == TransportFailure.Kind.TIMEOUT && call.writes;"
   cases:
@@ -123,7 +123,7 @@
 
 - name: token-fetched-for-ever
   about: "Each 401 fetches another token."
-  file: dev/themisdb/client/core/Course.java
+  file: dev/themisdb/client/core/RetryLoop.java
   find: "if (code == 401 && core.tokenIsFetched && !tokenRenewed) {"
   replace: "if (code == 401 && core.tokenIsFetched) {"
   cases:
@@ -191,7 +191,7 @@
 
 - name: token-in-the-message
   about: "The error of a lost connection shows the token."
-  file: dev/themisdb/client/core/Course.java
+  file: dev/themisdb/client/core/RetryLoop.java
   find: "String message = target.url() + \": \" + failure.getMessage();"
   replace: "String message = target.url() + \": \" + failure.getMessage() + core.token;"
   cases:
@@ -238,7 +238,7 @@
 
 - name: hint-not-taken
   about: "Who answers as the leader is not asked the next time."
-  file: dev/themisdb/client/core/Lessons.java
+  file: dev/themisdb/client/core/ResponseObserver.java
   find: "!\"leader\".equals(response.header(ROLE))"
   replace: "!\"nobody\".equals(response.header(ROLE))"
   cases:
@@ -247,7 +247,7 @@
 
 - name: followers-word-taken
   about: "Any replica that answers is taken for the leader."
-  file: dev/themisdb/client/core/Lessons.java
+  file: dev/themisdb/client/core/ResponseObserver.java
   find: "!\"leader\".equals(response.header(ROLE))"
   replace: "response.header(ROLE) == null"
   cases:
@@ -255,7 +255,7 @@
 
 - name: session-not-sent
   about: "Reads that may lag do not say what the client has seen."
-  file: dev/themisdb/client/core/Course.java
+  file: dev/themisdb/client/core/RetryLoop.java
   find: "headers.put(Session.HEADER, seen);"
   replace: "headers.remove(Session.HEADER);"
   cases:
@@ -272,7 +272,7 @@
 
 - name: session-on-writes-only
   about: "Only writes teach the session; what was read may be forgotten."
-  file: dev/themisdb/client/core/Lessons.java
+  file: dev/themisdb/client/core/ResponseObserver.java
   find: "if (session != null && seen != null) {"
   replace: "if (session != null && seen != null && !call.operation.idempotent()) {"
   cases:
@@ -281,7 +281,7 @@
 
 - name: session-cut
   about: "A session that is too long for a header is left away, and the read stays what it was."
-  file: dev/themisdb/client/core/Course.java
+  file: dev/themisdb/client/core/RetryLoop.java
   find: "target = fits ? call.target : call.freshness.strengthened(call.target);"
   replace: "target = call.target;"
   cases:
@@ -289,7 +289,7 @@
 
 - name: distance-ignored
   about: "All replicas are equally near."
-  file: dev/themisdb/client/core/Nearness.java
+  file: dev/themisdb/client/core/Locality.java
   find: "    if (datacenter == null) {\n      return 0;\n"
   replace: "    if (place != null) {\n      return 0;\n"
   cases:
@@ -297,7 +297,7 @@
 
 - name: health-ignored
   about: "Nodes that are down are asked like any other."
-  file: dev/themisdb/client/core/NodePlace.java
+  file: dev/themisdb/client/core/NodeLocation.java
   find: "DOWN.equals(node.health()) || DOWN.equals(node.state()),"
   replace: "false,"
   cases:
@@ -306,7 +306,7 @@
 
 - name: shutdown-waited-out
   about: "A node that shuts down makes its callers wait although others are there."
-  file: dev/themisdb/client/core/Course.java
+  file: dev/themisdb/client/core/RetryLoop.java
   find: "if (ABOUT_THE_NODE.contains(meaning) && core.router.hasAnother(asked)) {"
   replace: "if (ABOUT_THE_NODE.contains(meaning) && core.router.hasAnother(asked) && code == 0) {"
   cases:
@@ -314,7 +314,7 @@
 
 - name: stubborn-replica
   about: "After a replica that lags too much another one is asked, and not the leader."
-  file: dev/themisdb/client/core/Course.java
+  file: dev/themisdb/client/core/RetryLoop.java
   find: "    anyReplica &= !BEHIND.contains(meaning);\n"
   replace: ""
   cases:
@@ -322,7 +322,7 @@
 
 - name: strengthened-read-stays-near
   about: "A batch whose session is too long becomes strong, and goes to the near replica all the same."
-  file: dev/themisdb/client/core/Course.java
+  file: dev/themisdb/client/core/RetryLoop.java
   find: "attempts == 0 && anyReplica ? call.first : null"
   replace: "attempts == 0 ? call.first : null"
   cases:
@@ -356,14 +356,14 @@
 - name: patience-of-items-ignored
   about: "An item of a batch asks to be sent again later, and is sent again at once."
   file: dev/themisdb/client/core/BatchRun.java
-  find: "Course.waitNanos(core, retries, board.retryAfterNanos(pending))"
-  replace: "Course.waitNanos(core, retries, null)"
+  find: "RetryLoop.waitNanos(core, retries, board.retryAfterNanos(pending))"
+  replace: "RetryLoop.waitNanos(core, retries, null)"
   cases:
   - scenarios/batches/an-item-that-asks-for-patience-gets-it[put]
 
 - name: waits-left-away
   about: "Nothing is waited between attempts."
-  file: dev/themisdb/client/core/Course.java
+  file: dev/themisdb/client/core/RetryLoop.java
   find: "long drawn = (long) (core.uniform.getAsDouble() * cap);"
   replace: "long drawn = (long) core.uniform.getAsDouble() * (long) cap;"
   cases:

@@ -1,8 +1,8 @@
 """Emits the methods of operations that the SDK need not write itself: `...Calls.java`, and the options that they take.
 
 What must be given comes one after the other, as the specification has it; what may be given comes in a value of
-options, and `CallOptions` (of reads `ReadOptions`) last. `core/Ask.java` carries it out; `java_twins` makes the async
-twins.
+options, and `CallOptions` (of reads `ReadOptions`) last. `core/RequestBuilder.java` carries it out;
+`java_twins` makes the async twins.
 """
 
 from __future__ import annotations
@@ -200,7 +200,7 @@ class _Method:
         """The same for callers who have numbers in an array, not in a list."""
         for kind, form in product(("float[]", "double[]"), forms):
             given = [replace(each, kind=kind) if each.kind == _NUMBERS else each for each in form]
-            passed = [f"Ask.numbers({each.name})" if each.kind == _NUMBERS else each.name for each in form]
+            passed = [f"RequestBuilder.numbers({each.name})" if each.kind == _NUMBERS else each.name for each in form]
             yield self._calling(given, [*passed, f"{self._call_options}.DEFAULT"], last=False)
             yield self._calling(given, [*passed, "options"], last=True)
 
@@ -236,7 +236,7 @@ class _Method:
     def _asking(self, form: Sequence[Option]) -> str:
         constant = constant_name(self.operation.operation_id, "operationId")
         options = "options.within(namespace())" if self.of_handle else "options"
-        lines = [f"    Ask ask = new Ask(Operation.{constant}, {options});"]
+        lines = [f"    var ask = new RequestBuilder(Operation.{constant}, {options});"]
         switches = []
         for argument in self.method.arguments:
             option = self._option(argument)
@@ -323,17 +323,17 @@ class _Method:
 def _check(argument: Argument, name: str) -> tuple[str, list[str]]:
     """The expression that checks an argument, and the statement that must stand before it, if any."""
     if argument.type == _MODEL:
-        return "Ask.MODEL", []
+        return "RequestBuilder.MODEL", []
     pattern = argument.type.constraints.pattern if isinstance(argument.type, Scalar) else None
     if pattern is None:
         return "null", []
     if pattern == _NAME_PATTERN:
-        return "Ask.NAME", []
+        return "RequestBuilder.NAME", []
     parts = [quoted(pattern.removeprefix("^").removesuffix("$")), quoted(rule_of(pattern))]
-    statement = listed(f"var {name}Form = Ask.form(", parts, ");", "    ")
+    statement = listed(f"var {name}Form = RequestBuilder.form(", parts, ");", "    ")
     if "\n" in statement:
         # As the formatter has it: a line that is too long is first broken after the equals sign.
-        statement = f"    var {name}Form =\n" + listed("Ask.form(", parts, ");", "        ")
+        statement = f"    var {name}Form =\n" + listed("RequestBuilder.form(", parts, ");", "        ")
     return f"{name}Form", [statement]
 
 
@@ -347,7 +347,7 @@ def client_source(api: Api, text: str) -> str:
     """A source of the client's own package, with what it needs imported."""
     models = [*(struct.name for struct in api.structs), *(alias.name for alias in api.aliases)]
     known = {
-        "Ask": f"{_CLIENT}.core.Ask",
+        "RequestBuilder": f"{_CLIENT}.core.RequestBuilder",
         "Provisioning": f"{_CLIENT}.core.Provisioning",
         "Duration": "java.time.Duration",
         "List": "java.util.List",

@@ -74,7 +74,7 @@ class Option:
         """The expression for what is sent: of a parameter, or of what the options value `holder` has."""
         value = f"{holder}.{self.name}()" if holder else self.name
         if self._unit:
-            return f"Ask.{_UNITS[self._unit]}({value})"
+            return f"RequestBuilder.{_UNITS[self._unit]}({value})"
         return f"{value} ? true : null" if self.type == "boolean" and not self.required and not holder else value
 
 

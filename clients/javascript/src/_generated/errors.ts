@@ -975,7 +975,7 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
   batch_response_limit: {
     code: "batch_response_limit",
     status: 413,
-    title: "Batch response too large",
+    title: "Response too large",
     retryable: "yes",
     itemOnly: true,
   },

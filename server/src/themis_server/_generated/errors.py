@@ -196,7 +196,7 @@ class ErrorCode(StrEnum):
     """413: Document too large"""
 
     BATCH_RESPONSE_LIMIT = "batch_response_limit"
-    """413: Batch response too large"""
+    """413: Response too large"""
 
     URI_TOO_LONG = "uri_too_long"
     """414: URI too long"""
@@ -832,7 +832,7 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
     ErrorCode.BATCH_RESPONSE_LIMIT: ErrorInfo(
         code=ErrorCode.BATCH_RESPONSE_LIMIT,
         status=413,
-        title="Batch response too large",
+        title="Response too large",
         meaning="The response reached its size limit (32 MiB by default) before this item, which was not read.",
         cause="Many large documents in one request.",
         remedy="Request the affected items in another batch.",

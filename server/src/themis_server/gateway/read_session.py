@@ -214,7 +214,7 @@ class ReadSession:
         consistency = self.consistency(*[place.shard_id for place in places])
         seen = consistency.session
         wanted = [
-            (place, LookupPart(place.group, seen.get(place.shard_id, 0), collection, index, list(spans), count_max))
+            (place, LookupPart(place.group, seen.get(place.shard_id, 0), collection, index, tuple(spans), count_max))
             for place in places
         ]
         uuids = []

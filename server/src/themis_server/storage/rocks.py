@@ -33,6 +33,7 @@ from rocksdict import (  # type: ignore[attr-defined, unused-ignore]
 )
 
 from themis_server.storage import bulk_loads, torn_writes
+from themis_server.storage.bulk_loads import LoadDirectory
 from themis_server.storage.engine import (
     CorruptionError,
     DirectoryLocked,
@@ -254,7 +255,7 @@ class RocksEngine:
 
     def bulk_load(self, name: str) -> RocksLoad:
         """Start a bulk load, staged as SST files outside the database."""
-        return RocksLoad(bulk_loads.LoadDirectory(self._loads_path / name), options_for(*self._settings))
+        return RocksLoad(LoadDirectory(self._loads_path / name), options_for(*self._settings))
 
     def bulk_loads(self) -> dict[str, bool]:
         """Return whether each existing load is sealed, by name."""
@@ -262,15 +263,15 @@ class RocksEngine:
 
     def discard_load(self, name: str) -> None:
         """Remove a load."""
-        bulk_loads.LoadDirectory(self._loads_path / name).remove()
+        LoadDirectory(self._loads_path / name).remove()
 
     def replace(self, ranges: Sequence[tuple[bytes, bytes]], name: str, *, verify: bool = False) -> Iterator[None]:
         """Delete `ranges`, then ingest the SST files of the load `name`, one per slice."""
-        directory = bulk_loads.LoadDirectory(self._loads_path / name)
+        directory = LoadDirectory(self._loads_path / name)
         return self._replace(ranges, directory, directory.files(verify=verify))
 
     def _replace(
-        self, ranges: Sequence[tuple[bytes, bytes]], directory: bulk_loads.LoadDirectory, files: list[Path]
+        self, ranges: Sequence[tuple[bytes, bytes]], directory: LoadDirectory, files: list[Path]
     ) -> Iterator[None]:
         for watch in self._watches:
             watch.invalidate()
@@ -460,7 +461,7 @@ class RocksLoad:
     A new file starts at each kind of key, so that no file's key range overlaps the files of other groups.
     """
 
-    def __init__(self, directory: bulk_loads.LoadDirectory, options: Options) -> None:
+    def __init__(self, directory: LoadDirectory, options: Options) -> None:
         self._directory = directory
         self._options = options
         self._writer: SstFileWriter | None = None

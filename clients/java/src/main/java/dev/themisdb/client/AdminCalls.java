@@ -2,7 +2,7 @@
 
 package dev.themisdb.client;
 
-import dev.themisdb.client.core.Ask;
+import dev.themisdb.client.core.RequestBuilder;
 import dev.themisdb.client.generated.AdminHistory;
 import dev.themisdb.client.generated.AdminMetrics;
 import dev.themisdb.client.generated.AdminTopology;
@@ -47,7 +47,7 @@ abstract class AdminCalls extends NodeCalls {
    * @return the shards as an operator sees them
    */
   public AdminTopology adminTopology(CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_TOPOLOGY, options);
+    var ask = new RequestBuilder(Operation.ADMIN_TOPOLOGY, options);
     return run(() -> ask.answer(core(), AdminTopology.class));
   }
 
@@ -124,13 +124,13 @@ abstract class AdminCalls extends NodeCalls {
    */
   public AdminMetrics adminMetrics(
       @Nullable String nodeId, @Nullable String span, @Nullable String nodes, CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_METRICS, options);
-    ask.query("node_id", nodeId, Ask.NAME);
+    var ask = new RequestBuilder(Operation.ADMIN_METRICS, options);
+    ask.query("node_id", nodeId, RequestBuilder.NAME);
     var spanForm =
-        Ask.form(
+        RequestBuilder.form(
             "[1-9][0-9]{0,4}[mhd]", "a number of minutes, hours or days, such as 15m, 6h or 7d");
     ask.query("span", span, spanForm);
-    var nodesForm = Ask.form("all", "the word all");
+    var nodesForm = RequestBuilder.form("all", "the word all");
     ask.query("nodes", nodes, nodesForm);
     return run(() -> ask.answer(core(), AdminMetrics.class));
   }
@@ -176,7 +176,7 @@ abstract class AdminCalls extends NodeCalls {
    * @return the metrics history of all nodes
    */
   public AdminHistory adminHistory(AdminHistoryOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_HISTORY, options);
+    var ask = new RequestBuilder(Operation.ADMIN_HISTORY, options);
     ask.query("minutes", more.minutes(), null);
     return run(() -> ask.answer(core(), AdminHistory.class));
   }
@@ -200,7 +200,7 @@ abstract class AdminCalls extends NodeCalls {
    * @return the state of the cluster
    */
   public ClusterStatus adminStatus(CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_STATUS, options);
+    var ask = new RequestBuilder(Operation.ADMIN_STATUS, options);
     return run(() -> ask.answer(core(), ClusterStatus.class));
   }
 
@@ -224,7 +224,7 @@ abstract class AdminCalls extends NodeCalls {
    * @return the shards of the cluster
    */
   public ClusterShardList adminShards(CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_SHARDS, options);
+    var ask = new RequestBuilder(Operation.ADMIN_SHARDS, options);
     return run(() -> ask.answer(core(), ClusterShardList.class));
   }
 
@@ -251,8 +251,8 @@ abstract class AdminCalls extends NodeCalls {
    * @return a shard as an operator sees it
    */
   public ClusterShard adminShard(String shardId, CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_SHARD, options);
-    ask.path("shard_id", shardId, Ask.NAME);
+    var ask = new RequestBuilder(Operation.ADMIN_SHARD, options);
+    ask.path("shard_id", shardId, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), ClusterShard.class));
   }
 
@@ -306,9 +306,9 @@ abstract class AdminCalls extends NodeCalls {
    */
   public LeaderTransferred adminTransferLeader(
       String shardId, @Nullable String target, CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_TRANSFER_LEADER, options);
-    ask.path("shard_id", shardId, Ask.NAME);
-    ask.member("target", target, Ask.NAME);
+    var ask = new RequestBuilder(Operation.ADMIN_TRANSFER_LEADER, options);
+    ask.path("shard_id", shardId, RequestBuilder.NAME);
+    ask.member("target", target, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), LeaderTransferred.class));
   }
 
@@ -399,10 +399,10 @@ abstract class AdminCalls extends NodeCalls {
    */
   public ShardChanged adminReplaceReplica(
       String shardId, String source, @Nullable String target, boolean force, CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_REPLACE_REPLICA, options);
-    ask.path("shard_id", shardId, Ask.NAME);
-    ask.member("source", source, Ask.NAME);
-    ask.member("target", target, Ask.NAME);
+    var ask = new RequestBuilder(Operation.ADMIN_REPLACE_REPLICA, options);
+    ask.path("shard_id", shardId, RequestBuilder.NAME);
+    ask.member("source", source, RequestBuilder.NAME);
+    ask.member("target", target, RequestBuilder.NAME);
     ask.member("force", force ? true : null, null);
     return run(() -> ask.answer(core(), ShardChanged.class));
   }
@@ -429,7 +429,7 @@ abstract class AdminCalls extends NodeCalls {
    * @return the new replication factor
    */
   public ReplicasSet adminSetReplicas(int replicas, CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_SET_REPLICAS, options);
+    var ask = new RequestBuilder(Operation.ADMIN_SET_REPLICAS, options);
     ask.member("replicas", replicas, null);
     return run(() -> ask.answer(core(), ReplicasSet.class));
   }
@@ -452,7 +452,7 @@ abstract class AdminCalls extends NodeCalls {
    * @return the tokens, in creation order
    */
   public List<JoinToken> adminJoinTokens(CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_JOIN_TOKENS, options);
+    var ask = new RequestBuilder(Operation.ADMIN_JOIN_TOKENS, options);
     return run(() -> ask.answer(core(), JoinTokenList.class, JoinTokenList::items));
   }
 
@@ -501,8 +501,8 @@ abstract class AdminCalls extends NodeCalls {
    */
   public JoinTokenCreated adminCreateJoinToken(
       @Nullable Duration ttl, @Nullable String description, CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_CREATE_JOIN_TOKEN, options);
-    ask.member("ttl_s", Ask.seconds(ttl), null);
+    var ask = new RequestBuilder(Operation.ADMIN_CREATE_JOIN_TOKEN, options);
+    ask.member("ttl_s", RequestBuilder.seconds(ttl), null);
     ask.member("description", description, null);
     return run(() -> ask.answer(core(), JoinTokenCreated.class));
   }
@@ -530,8 +530,8 @@ abstract class AdminCalls extends NodeCalls {
    * @return its id
    */
   public String adminRevokeJoinToken(String tokenId, CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_REVOKE_JOIN_TOKEN, options);
-    ask.path("token_id", tokenId, Ask.NAME);
+    var ask = new RequestBuilder(Operation.ADMIN_REVOKE_JOIN_TOKEN, options);
+    ask.path("token_id", tokenId, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), JoinTokenRevoked.class, JoinTokenRevoked::revoked));
   }
 }

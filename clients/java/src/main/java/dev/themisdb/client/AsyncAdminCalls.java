@@ -2,7 +2,7 @@
 
 package dev.themisdb.client;
 
-import dev.themisdb.client.core.Ask;
+import dev.themisdb.client.core.RequestBuilder;
 import dev.themisdb.client.generated.AdminHistory;
 import dev.themisdb.client.generated.AdminMetrics;
 import dev.themisdb.client.generated.AdminTopology;
@@ -48,7 +48,7 @@ abstract class AsyncAdminCalls extends AsyncNodeCalls {
    * @return the shards as an operator sees them
    */
   public CompletableFuture<AdminTopology> adminTopology(CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_TOPOLOGY, options);
+    var ask = new RequestBuilder(Operation.ADMIN_TOPOLOGY, options);
     return run(() -> ask.answer(core(), AdminTopology.class));
   }
 
@@ -126,13 +126,13 @@ abstract class AsyncAdminCalls extends AsyncNodeCalls {
    */
   public CompletableFuture<AdminMetrics> adminMetrics(
       @Nullable String nodeId, @Nullable String span, @Nullable String nodes, CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_METRICS, options);
-    ask.query("node_id", nodeId, Ask.NAME);
+    var ask = new RequestBuilder(Operation.ADMIN_METRICS, options);
+    ask.query("node_id", nodeId, RequestBuilder.NAME);
     var spanForm =
-        Ask.form(
+        RequestBuilder.form(
             "[1-9][0-9]{0,4}[mhd]", "a number of minutes, hours or days, such as 15m, 6h or 7d");
     ask.query("span", span, spanForm);
-    var nodesForm = Ask.form("all", "the word all");
+    var nodesForm = RequestBuilder.form("all", "the word all");
     ask.query("nodes", nodes, nodesForm);
     return run(() -> ask.answer(core(), AdminMetrics.class));
   }
@@ -179,7 +179,7 @@ abstract class AsyncAdminCalls extends AsyncNodeCalls {
    */
   public CompletableFuture<AdminHistory> adminHistory(
       AdminHistoryOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_HISTORY, options);
+    var ask = new RequestBuilder(Operation.ADMIN_HISTORY, options);
     ask.query("minutes", more.minutes(), null);
     return run(() -> ask.answer(core(), AdminHistory.class));
   }
@@ -203,7 +203,7 @@ abstract class AsyncAdminCalls extends AsyncNodeCalls {
    * @return the state of the cluster
    */
   public CompletableFuture<ClusterStatus> adminStatus(CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_STATUS, options);
+    var ask = new RequestBuilder(Operation.ADMIN_STATUS, options);
     return run(() -> ask.answer(core(), ClusterStatus.class));
   }
 
@@ -227,7 +227,7 @@ abstract class AsyncAdminCalls extends AsyncNodeCalls {
    * @return the shards of the cluster
    */
   public CompletableFuture<ClusterShardList> adminShards(CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_SHARDS, options);
+    var ask = new RequestBuilder(Operation.ADMIN_SHARDS, options);
     return run(() -> ask.answer(core(), ClusterShardList.class));
   }
 
@@ -254,8 +254,8 @@ abstract class AsyncAdminCalls extends AsyncNodeCalls {
    * @return a shard as an operator sees it
    */
   public CompletableFuture<ClusterShard> adminShard(String shardId, CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_SHARD, options);
-    ask.path("shard_id", shardId, Ask.NAME);
+    var ask = new RequestBuilder(Operation.ADMIN_SHARD, options);
+    ask.path("shard_id", shardId, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), ClusterShard.class));
   }
 
@@ -311,9 +311,9 @@ abstract class AsyncAdminCalls extends AsyncNodeCalls {
    */
   public CompletableFuture<LeaderTransferred> adminTransferLeader(
       String shardId, @Nullable String target, CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_TRANSFER_LEADER, options);
-    ask.path("shard_id", shardId, Ask.NAME);
-    ask.member("target", target, Ask.NAME);
+    var ask = new RequestBuilder(Operation.ADMIN_TRANSFER_LEADER, options);
+    ask.path("shard_id", shardId, RequestBuilder.NAME);
+    ask.member("target", target, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), LeaderTransferred.class));
   }
 
@@ -406,10 +406,10 @@ abstract class AsyncAdminCalls extends AsyncNodeCalls {
    */
   public CompletableFuture<ShardChanged> adminReplaceReplica(
       String shardId, String source, @Nullable String target, boolean force, CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_REPLACE_REPLICA, options);
-    ask.path("shard_id", shardId, Ask.NAME);
-    ask.member("source", source, Ask.NAME);
-    ask.member("target", target, Ask.NAME);
+    var ask = new RequestBuilder(Operation.ADMIN_REPLACE_REPLICA, options);
+    ask.path("shard_id", shardId, RequestBuilder.NAME);
+    ask.member("source", source, RequestBuilder.NAME);
+    ask.member("target", target, RequestBuilder.NAME);
     ask.member("force", force ? true : null, null);
     return run(() -> ask.answer(core(), ShardChanged.class));
   }
@@ -436,7 +436,7 @@ abstract class AsyncAdminCalls extends AsyncNodeCalls {
    * @return the new replication factor
    */
   public CompletableFuture<ReplicasSet> adminSetReplicas(int replicas, CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_SET_REPLICAS, options);
+    var ask = new RequestBuilder(Operation.ADMIN_SET_REPLICAS, options);
     ask.member("replicas", replicas, null);
     return run(() -> ask.answer(core(), ReplicasSet.class));
   }
@@ -459,7 +459,7 @@ abstract class AsyncAdminCalls extends AsyncNodeCalls {
    * @return the tokens, in creation order
    */
   public CompletableFuture<List<JoinToken>> adminJoinTokens(CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_JOIN_TOKENS, options);
+    var ask = new RequestBuilder(Operation.ADMIN_JOIN_TOKENS, options);
     return run(() -> ask.answer(core(), JoinTokenList.class, JoinTokenList::items));
   }
 
@@ -508,8 +508,8 @@ abstract class AsyncAdminCalls extends AsyncNodeCalls {
    */
   public CompletableFuture<JoinTokenCreated> adminCreateJoinToken(
       @Nullable Duration ttl, @Nullable String description, CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_CREATE_JOIN_TOKEN, options);
-    ask.member("ttl_s", Ask.seconds(ttl), null);
+    var ask = new RequestBuilder(Operation.ADMIN_CREATE_JOIN_TOKEN, options);
+    ask.member("ttl_s", RequestBuilder.seconds(ttl), null);
     ask.member("description", description, null);
     return run(() -> ask.answer(core(), JoinTokenCreated.class));
   }
@@ -537,8 +537,8 @@ abstract class AsyncAdminCalls extends AsyncNodeCalls {
    * @return its id
    */
   public CompletableFuture<String> adminRevokeJoinToken(String tokenId, CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_REVOKE_JOIN_TOKEN, options);
-    ask.path("token_id", tokenId, Ask.NAME);
+    var ask = new RequestBuilder(Operation.ADMIN_REVOKE_JOIN_TOKEN, options);
+    ask.path("token_id", tokenId, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), JoinTokenRevoked.class, JoinTokenRevoked::revoked));
   }
 }

@@ -2,10 +2,10 @@
 
 package dev.themisdb.client;
 
+import dev.themisdb.client.core.BatchAddressing;
 import dev.themisdb.client.core.BatchFlows;
 import dev.themisdb.client.core.ListingFlows;
 import dev.themisdb.client.core.Pages;
-import dev.themisdb.client.core.Places;
 import dev.themisdb.client.generated.Model;
 import java.util.Collection;
 import java.util.List;
@@ -67,8 +67,9 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
    */
   public CompletableFuture<BatchGetResult> batchGet(
       String model, String collection, Collection<?> keys, ReadOptions options) {
-    List<CharSequence> names = Places.keys(keys);
-    return run(() -> BatchFlows.get(core(), new Places(model, collection), names, options));
+    List<CharSequence> names = BatchAddressing.keys(keys);
+    return run(
+        () -> BatchFlows.get(core(), new BatchAddressing(model, collection), names, options));
   }
 
   /**
@@ -118,7 +119,7 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
   public CompletableFuture<BatchGetResult> batchGetByUrn(
       Collection<? extends CharSequence> urns, ReadOptions options) {
     List<CharSequence> names = List.copyOf(urns);
-    return run(() -> BatchFlows.get(core(), Places.ANYWHERE, names, options));
+    return run(() -> BatchFlows.get(core(), BatchAddressing.ANYWHERE, names, options));
   }
 
   /**
@@ -146,7 +147,8 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
   public CompletableFuture<BatchResult<WriteResult>> batchPut(
       String model, String collection, Collection<PutEntry> entries, CallOptions options) {
     List<PutEntry> items = List.copyOf(entries);
-    return run(() -> BatchFlows.put(core(), new Places(model, collection), items, options));
+    return run(
+        () -> BatchFlows.put(core(), new BatchAddressing(model, collection), items, options));
   }
 
   /**
@@ -196,7 +198,7 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
   public CompletableFuture<BatchResult<WriteResult>> batchPutByUrn(
       Collection<PutEntry> entries, CallOptions options) {
     List<PutEntry> items = List.copyOf(entries);
-    return run(() -> BatchFlows.put(core(), Places.ANYWHERE, items, options));
+    return run(() -> BatchFlows.put(core(), BatchAddressing.ANYWHERE, items, options));
   }
 
   /**
@@ -261,7 +263,8 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
   public CompletableFuture<BatchResult<WriteResult>> batchDelete(
       String model, String collection, Collection<DeleteEntry> entries, CallOptions options) {
     List<DeleteEntry> items = List.copyOf(entries);
-    return run(() -> BatchFlows.delete(core(), new Places(model, collection), items, options));
+    return run(
+        () -> BatchFlows.delete(core(), new BatchAddressing(model, collection), items, options));
   }
 
   /**
@@ -312,6 +315,6 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
   public CompletableFuture<BatchResult<WriteResult>> batchDeleteByUrn(
       Collection<DeleteEntry> entries, CallOptions options) {
     List<DeleteEntry> items = List.copyOf(entries);
-    return run(() -> BatchFlows.delete(core(), Places.ANYWHERE, items, options));
+    return run(() -> BatchFlows.delete(core(), BatchAddressing.ANYWHERE, items, options));
   }
 }

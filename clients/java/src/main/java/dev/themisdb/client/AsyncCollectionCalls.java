@@ -2,8 +2,8 @@
 
 package dev.themisdb.client;
 
-import dev.themisdb.client.core.Ask;
 import dev.themisdb.client.core.Provisioning;
+import dev.themisdb.client.core.RequestBuilder;
 import dev.themisdb.client.generated.Collection;
 import dev.themisdb.client.generated.CollectionCount;
 import dev.themisdb.client.generated.CollectionList;
@@ -39,7 +39,7 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
    * @return the namespaces, in the order of their names
    */
   public CompletableFuture<List<Namespace>> listNamespaces(CallOptions options) {
-    Ask ask = new Ask(Operation.LIST_NAMESPACES, options);
+    var ask = new RequestBuilder(Operation.LIST_NAMESPACES, options);
     return run(
         () -> ask.pages(core(), NamespaceList.class, NamespaceList::items, NamespaceList::cursor));
   }
@@ -90,8 +90,8 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
    */
   public CompletableFuture<Namespace> createNamespace(
       String name, NamespaceSettings settings, CallOptions options) {
-    Ask ask = new Ask(Operation.CREATE_NAMESPACE, options);
-    ask.member("name", name, Ask.NAME);
+    var ask = new RequestBuilder(Operation.CREATE_NAMESPACE, options);
+    ask.member("name", name, RequestBuilder.NAME);
     ask.option("auto_create_collections", settings.autoCreateCollections(), null);
     return run(() -> ask.answer(core(), Namespace.class));
   }
@@ -118,8 +118,8 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
    * @return a namespace
    */
   public CompletableFuture<Namespace> getNamespace(String namespace, CallOptions options) {
-    Ask ask = new Ask(Operation.GET_NAMESPACE, options);
-    ask.path("namespace", namespace, Ask.NAME);
+    var ask = new RequestBuilder(Operation.GET_NAMESPACE, options);
+    ask.path("namespace", namespace, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), Namespace.class));
   }
 
@@ -148,8 +148,8 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
    */
   public CompletableFuture<Namespace> alterNamespace(
       String namespace, NamespaceSettings settings, CallOptions options) {
-    Ask ask = new Ask(Operation.ALTER_NAMESPACE, options);
-    ask.path("namespace", namespace, Ask.NAME);
+    var ask = new RequestBuilder(Operation.ALTER_NAMESPACE, options);
+    ask.path("namespace", namespace, RequestBuilder.NAME);
     ask.option("auto_create_collections", settings.autoCreateCollections(), null);
     return run(() -> ask.answer(core(), Namespace.class));
   }
@@ -181,8 +181,8 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
    */
   public CompletableFuture<String> dropNamespace(
       String namespace, boolean force, CallOptions options) {
-    Ask ask = new Ask(Operation.DROP_NAMESPACE, options);
-    ask.path("namespace", namespace, Ask.NAME);
+    var ask = new RequestBuilder(Operation.DROP_NAMESPACE, options);
+    ask.path("namespace", namespace, RequestBuilder.NAME);
     ask.query("force", force ? true : null, null);
     return run(() -> ask.answer(core(), Dropped.class, Dropped::dropped));
   }
@@ -207,7 +207,7 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
    * @return the collections, in the order of their names
    */
   public CompletableFuture<List<Collection>> listCollections(CallOptions options) {
-    Ask ask = new Ask(Operation.LIST_COLLECTIONS, options);
+    var ask = new RequestBuilder(Operation.LIST_COLLECTIONS, options);
     return run(
         () ->
             ask.pages(core(), CollectionList.class, CollectionList::items, CollectionList::cursor));
@@ -268,9 +268,9 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
    */
   public CompletableFuture<Collection> createCollection(
       String name, String model, CollectionSettings settings, CallOptions options) {
-    Ask ask = new Ask(Operation.CREATE_COLLECTION, options);
-    ask.member("name", name, Ask.NAME);
-    ask.member("model", model, Ask.MODEL);
+    var ask = new RequestBuilder(Operation.CREATE_COLLECTION, options);
+    ask.member("name", name, RequestBuilder.NAME);
+    ask.member("model", model, RequestBuilder.MODEL);
     ask.option("description", settings.description(), null);
     ask.option("cache_max_age_s", settings.cacheMaxAgeSeconds(), null);
     ask.option("change_feed", settings.changeFeed(), null);
@@ -352,8 +352,8 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
    * @return a collection
    */
   public CompletableFuture<Collection> getCollection(String collection, CallOptions options) {
-    Ask ask = new Ask(Operation.GET_COLLECTION, options);
-    ask.path("collection", collection, Ask.NAME);
+    var ask = new RequestBuilder(Operation.GET_COLLECTION, options);
+    ask.path("collection", collection, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), Collection.class));
   }
 
@@ -384,8 +384,8 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
    */
   public CompletableFuture<Collection> alterCollection(
       String collection, CollectionSettings settings, CallOptions options) {
-    Ask ask = new Ask(Operation.ALTER_COLLECTION, options);
-    ask.path("collection", collection, Ask.NAME);
+    var ask = new RequestBuilder(Operation.ALTER_COLLECTION, options);
+    ask.path("collection", collection, RequestBuilder.NAME);
     ask.option("description", settings.description(), null);
     ask.option("cache_max_age_s", settings.cacheMaxAgeSeconds(), null);
     ask.option("change_feed", settings.changeFeed(), null);
@@ -417,8 +417,8 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
    * @return the name
    */
   public CompletableFuture<String> dropCollection(String collection, CallOptions options) {
-    Ask ask = new Ask(Operation.DROP_COLLECTION, options);
-    ask.path("collection", collection, Ask.NAME);
+    var ask = new RequestBuilder(Operation.DROP_COLLECTION, options);
+    ask.path("collection", collection, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), Dropped.class, Dropped::dropped));
   }
 
@@ -446,8 +446,8 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
    */
   public CompletableFuture<CollectionCount> countCollection(
       String collection, ReadOptions options) {
-    Ask ask = new Ask(Operation.COUNT_COLLECTION, options);
-    ask.path("collection", collection, Ask.NAME);
+    var ask = new RequestBuilder(Operation.COUNT_COLLECTION, options);
+    ask.path("collection", collection, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), CollectionCount.class));
   }
 }

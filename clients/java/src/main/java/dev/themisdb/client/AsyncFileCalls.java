@@ -2,7 +2,7 @@
 
 package dev.themisdb.client;
 
-import dev.themisdb.client.core.Ask;
+import dev.themisdb.client.core.RequestBuilder;
 import dev.themisdb.client.generated.ErrorCode;
 import dev.themisdb.client.generated.FileExport;
 import dev.themisdb.client.generated.FileImport;
@@ -66,14 +66,14 @@ abstract class AsyncFileCalls extends AsyncCollectionCalls {
    */
   public CompletableFuture<FileExport> createExport(
       String query, CreateExportOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.CREATE_EXPORT, options);
+    var ask = new RequestBuilder(Operation.CREATE_EXPORT, options);
     ask.member("query", query, null);
     ask.member("params", more.params(), null);
     ask.member("format", more.format(), null);
     ask.member("file_name", more.fileName(), null);
-    var separatorForm = Ask.form("[,;|\\t]", "a comma, a semicolon, a bar or a tab");
+    var separatorForm = RequestBuilder.form("[,;|\\t]", "a comma, a semicolon, a bar or a tab");
     ask.member("separator", more.separator(), separatorForm);
-    var decimalForm = Ask.form("[.,]", "a point or a comma");
+    var decimalForm = RequestBuilder.form("[.,]", "a point or a comma");
     ask.member("decimal", more.decimal(), decimalForm);
     ask.member("memory_limit", more.memoryLimit(), null);
     ask.namespace();
@@ -105,7 +105,7 @@ abstract class AsyncFileCalls extends AsyncCollectionCalls {
    */
   public CompletableFuture<FileImport> createImport(
       String fileName, long size, CallOptions options) {
-    Ask ask = new Ask(Operation.CREATE_IMPORT, options);
+    var ask = new RequestBuilder(Operation.CREATE_IMPORT, options);
     ask.member("file_name", fileName, null);
     ask.member("size", size, null);
     return run(() -> ask.answer(core(), FileImport.class));
@@ -157,13 +157,13 @@ abstract class AsyncFileCalls extends AsyncCollectionCalls {
    */
   public CompletableFuture<FileImport> getImport(
       String importId, GetImportOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.GET_IMPORT, options);
+    var ask = new RequestBuilder(Operation.GET_IMPORT, options);
     var importIdForm =
-        Ask.form(
+        RequestBuilder.form(
             "[A-Za-z0-9_][A-Za-z0-9._-]*",
             "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);
-    ask.query("max_wait_ms", Ask.millis(more.maxWait()), null);
+    ask.query("max_wait_ms", RequestBuilder.millis(more.maxWait()), null);
     return run(() -> ask.answer(core(), FileImport.class));
   }
 
@@ -189,9 +189,9 @@ abstract class AsyncFileCalls extends AsyncCollectionCalls {
    * @return a file import
    */
   public CompletableFuture<FileImport> deleteImport(String importId, CallOptions options) {
-    Ask ask = new Ask(Operation.DELETE_IMPORT, options);
+    var ask = new RequestBuilder(Operation.DELETE_IMPORT, options);
     var importIdForm =
-        Ask.form(
+        RequestBuilder.form(
             "[A-Za-z0-9_][A-Za-z0-9._-]*",
             "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);
@@ -227,9 +227,9 @@ abstract class AsyncFileCalls extends AsyncCollectionCalls {
    */
   public CompletableFuture<FileImport> sendImportPart(
       String importId, int part, String data, CallOptions options) {
-    Ask ask = new Ask(Operation.SEND_IMPORT_PART, options);
+    var ask = new RequestBuilder(Operation.SEND_IMPORT_PART, options);
     var importIdForm =
-        Ask.form(
+        RequestBuilder.form(
             "[A-Za-z0-9_][A-Za-z0-9._-]*",
             "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);
@@ -287,9 +287,9 @@ abstract class AsyncFileCalls extends AsyncCollectionCalls {
    */
   public CompletableFuture<FileImport> previewImport(
       String importId, PreviewImportOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.PREVIEW_IMPORT, options);
+    var ask = new RequestBuilder(Operation.PREVIEW_IMPORT, options);
     var importIdForm =
-        Ask.form(
+        RequestBuilder.form(
             "[A-Za-z0-9_][A-Za-z0-9._-]*",
             "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);
@@ -298,16 +298,17 @@ abstract class AsyncFileCalls extends AsyncCollectionCalls {
     ask.option("edge_to", more.edgeTo(), null);
     ask.option("on_duplicate", more.onDuplicate(), null);
     ask.option("table", more.table(), null);
-    ask.option("model", more.model(), Ask.MODEL);
+    ask.option("model", more.model(), RequestBuilder.MODEL);
     ask.option("reject_faulty", more.rejectFaulty(), null);
     ask.option("format", more.format(), null);
     ask.option("encoding", more.encoding(), null);
     ask.option("separator", more.separator(), null);
     ask.option("header", more.header(), null);
     ask.option("last_row", more.lastRow(), null);
-    var decimalForm = Ask.form("[.,]", "a point or a comma");
+    var decimalForm = RequestBuilder.form("[.,]", "a point or a comma");
     ask.option("decimal", more.decimal(), decimalForm);
-    var datesForm = Ask.form("(day|month|year)-first", "day-first, month-first or year-first");
+    var datesForm =
+        RequestBuilder.form("(day|month|year)-first", "day-first, month-first or year-first");
     ask.option("dates", more.dates(), datesForm);
     ask.option("types", more.types(), null);
     ask.option("nulls", more.nulls(), null);
@@ -371,28 +372,29 @@ abstract class AsyncFileCalls extends AsyncCollectionCalls {
    */
   public CompletableFuture<FileImport> startImport(
       String importId, String collection, StartImportOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.START_IMPORT, options);
+    var ask = new RequestBuilder(Operation.START_IMPORT, options);
     var importIdForm =
-        Ask.form(
+        RequestBuilder.form(
             "[A-Za-z0-9_][A-Za-z0-9._-]*",
             "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);
-    ask.member("collection", collection, Ask.NAME);
+    ask.member("collection", collection, RequestBuilder.NAME);
     ask.option("key", more.key(), null);
     ask.option("edge_from", more.edgeFrom(), null);
     ask.option("edge_to", more.edgeTo(), null);
     ask.option("on_duplicate", more.onDuplicate(), null);
     ask.option("table", more.table(), null);
-    ask.option("model", more.model(), Ask.MODEL);
+    ask.option("model", more.model(), RequestBuilder.MODEL);
     ask.option("reject_faulty", more.rejectFaulty(), null);
     ask.option("format", more.format(), null);
     ask.option("encoding", more.encoding(), null);
     ask.option("separator", more.separator(), null);
     ask.option("header", more.header(), null);
     ask.option("last_row", more.lastRow(), null);
-    var decimalForm = Ask.form("[.,]", "a point or a comma");
+    var decimalForm = RequestBuilder.form("[.,]", "a point or a comma");
     ask.option("decimal", more.decimal(), decimalForm);
-    var datesForm = Ask.form("(day|month|year)-first", "day-first, month-first or year-first");
+    var datesForm =
+        RequestBuilder.form("(day|month|year)-first", "day-first, month-first or year-first");
     ask.option("dates", more.dates(), datesForm);
     ask.option("types", more.types(), null);
     ask.option("nulls", more.nulls(), null);
@@ -425,9 +427,9 @@ abstract class AsyncFileCalls extends AsyncCollectionCalls {
    * @return a file import
    */
   public CompletableFuture<FileImport> cancelImport(String importId, CallOptions options) {
-    Ask ask = new Ask(Operation.CANCEL_IMPORT, options);
+    var ask = new RequestBuilder(Operation.CANCEL_IMPORT, options);
     var importIdForm =
-        Ask.form(
+        RequestBuilder.form(
             "[A-Za-z0-9_][A-Za-z0-9._-]*",
             "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);
@@ -458,9 +460,9 @@ abstract class AsyncFileCalls extends AsyncCollectionCalls {
    */
   public CompletableFuture<List<RejectedRow>> listImportRejects(
       String importId, CallOptions options) {
-    Ask ask = new Ask(Operation.LIST_IMPORT_REJECTS, options);
+    var ask = new RequestBuilder(Operation.LIST_IMPORT_REJECTS, options);
     var importIdForm =
-        Ask.form(
+        RequestBuilder.form(
             "[A-Za-z0-9_][A-Za-z0-9._-]*",
             "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);

@@ -2,8 +2,8 @@
 
 package dev.themisdb.client;
 
+import dev.themisdb.client.core.BatchAddressing;
 import dev.themisdb.client.core.BatchFlows;
-import dev.themisdb.client.core.Places;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +33,7 @@ abstract class AsyncHandleBatchCalls extends AsyncHandleUuidCalls {
    */
   public CompletableFuture<BatchGetResult> batchGet(Collection<?> keys, ReadOptions options) {
     ReadOptions here = options.within(namespace());
-    List<CharSequence> items = Places.keys(keys);
+    List<CharSequence> items = BatchAddressing.keys(keys);
     CharSequence key = items.isEmpty() ? null : items.get(0);
     return run(
         () ->
@@ -41,7 +41,8 @@ abstract class AsyncHandleBatchCalls extends AsyncHandleUuidCalls {
                 .run(
                     core(),
                     key,
-                    model -> BatchFlows.get(core(), new Places(model, name()), items, here)));
+                    model ->
+                        BatchFlows.get(core(), new BatchAddressing(model, name()), items, here)));
   }
 
   /**
@@ -72,7 +73,8 @@ abstract class AsyncHandleBatchCalls extends AsyncHandleUuidCalls {
                 .run(
                     core(),
                     key,
-                    model -> BatchFlows.put(core(), new Places(model, name()), items, here)));
+                    model ->
+                        BatchFlows.put(core(), new BatchAddressing(model, name()), items, here)));
   }
 
   /**
@@ -113,7 +115,9 @@ abstract class AsyncHandleBatchCalls extends AsyncHandleUuidCalls {
                 .run(
                     core(),
                     key,
-                    model -> BatchFlows.delete(core(), new Places(model, name()), items, here)));
+                    model ->
+                        BatchFlows.delete(
+                            core(), new BatchAddressing(model, name()), items, here)));
   }
 
   /**

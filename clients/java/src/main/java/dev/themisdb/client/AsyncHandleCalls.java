@@ -6,10 +6,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.core.CollectionRef;
 import dev.themisdb.client.core.Core;
 import dev.themisdb.client.core.EntityFlows;
+import dev.themisdb.client.core.EntityLocator;
 import dev.themisdb.client.core.HandleFlows;
 import dev.themisdb.client.core.PutMany;
 import dev.themisdb.client.core.Step;
-import dev.themisdb.client.core.Where;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
@@ -59,7 +59,7 @@ abstract class AsyncHandleCalls {
                 .run(
                     core(),
                     key,
-                    model -> EntityFlows.get(core(), Where.of(model, name(), key), here)));
+                    model -> EntityFlows.get(core(), EntityLocator.of(model, name(), key), here)));
   }
 
   /**
@@ -91,7 +91,8 @@ abstract class AsyncHandleCalls {
                 .run(
                     core(),
                     key,
-                    model -> EntityFlows.get(core(), Where.of(model, name(), key), type, here)));
+                    model ->
+                        EntityFlows.get(core(), EntityLocator.of(model, name(), key), type, here)));
   }
 
   /**
@@ -124,7 +125,8 @@ abstract class AsyncHandleCalls {
                     core(),
                     key,
                     model ->
-                        HandleFlows.put(core(), Where.of(model, name(), key), document, here)));
+                        HandleFlows.put(
+                            core(), EntityLocator.of(model, name(), key), document, here)));
   }
 
   /**
@@ -187,7 +189,8 @@ abstract class AsyncHandleCalls {
                     core(),
                     key,
                     model ->
-                        HandleFlows.patch(core(), Where.of(model, name(), key), changes, here)));
+                        HandleFlows.patch(
+                            core(), EntityLocator.of(model, name(), key), changes, here)));
   }
 
   /**
@@ -215,7 +218,8 @@ abstract class AsyncHandleCalls {
                 .run(
                     core(),
                     key,
-                    model -> EntityFlows.delete(core(), Where.of(model, name(), key), here)));
+                    model ->
+                        EntityFlows.delete(core(), EntityLocator.of(model, name(), key), here)));
   }
 
   /**
@@ -333,7 +337,8 @@ abstract class AsyncHandleCalls {
                 .run(
                     core(),
                     key,
-                    model -> EntityFlows.getEntity(core(), Where.of(model, name(), key), here)));
+                    model ->
+                        EntityFlows.getEntity(core(), EntityLocator.of(model, name(), key), here)));
   }
 
   /**
@@ -367,7 +372,7 @@ abstract class AsyncHandleCalls {
                     key,
                     model ->
                         EntityFlows.getEntityIfNoneMatch(
-                            core(), Where.of(model, name(), key), versions, here)));
+                            core(), EntityLocator.of(model, name(), key), versions, here)));
   }
 
   /**
@@ -395,6 +400,7 @@ abstract class AsyncHandleCalls {
                 .run(
                     core(),
                     key,
-                    model -> EntityFlows.exists(core(), Where.of(model, name(), key), here)));
+                    model ->
+                        EntityFlows.exists(core(), EntityLocator.of(model, name(), key), here)));
   }
 }

@@ -2,7 +2,7 @@
 
 package dev.themisdb.client;
 
-import dev.themisdb.client.core.Ask;
+import dev.themisdb.client.core.RequestBuilder;
 import dev.themisdb.client.generated.ErrorCode;
 import dev.themisdb.client.generated.FileImport;
 import dev.themisdb.client.generated.Operation;
@@ -62,28 +62,29 @@ abstract class AsyncHandleFileCalls extends AsyncHandleCollectionCalls {
    */
   public CompletableFuture<FileImport> startImport(
       String importId, StartImportOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.START_IMPORT, options.within(namespace()));
+    var ask = new RequestBuilder(Operation.START_IMPORT, options.within(namespace()));
     var importIdForm =
-        Ask.form(
+        RequestBuilder.form(
             "[A-Za-z0-9_][A-Za-z0-9._-]*",
             "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);
-    ask.member("collection", name(), Ask.NAME);
+    ask.member("collection", name(), RequestBuilder.NAME);
     ask.option("key", more.key(), null);
     ask.option("edge_from", more.edgeFrom(), null);
     ask.option("edge_to", more.edgeTo(), null);
     ask.option("on_duplicate", more.onDuplicate(), null);
     ask.option("table", more.table(), null);
-    ask.option("model", more.model(), Ask.MODEL);
+    ask.option("model", more.model(), RequestBuilder.MODEL);
     ask.option("reject_faulty", more.rejectFaulty(), null);
     ask.option("format", more.format(), null);
     ask.option("encoding", more.encoding(), null);
     ask.option("separator", more.separator(), null);
     ask.option("header", more.header(), null);
     ask.option("last_row", more.lastRow(), null);
-    var decimalForm = Ask.form("[.,]", "a point or a comma");
+    var decimalForm = RequestBuilder.form("[.,]", "a point or a comma");
     ask.option("decimal", more.decimal(), decimalForm);
-    var datesForm = Ask.form("(day|month|year)-first", "day-first, month-first or year-first");
+    var datesForm =
+        RequestBuilder.form("(day|month|year)-first", "day-first, month-first or year-first");
     ask.option("dates", more.dates(), datesForm);
     ask.option("types", more.types(), null);
     ask.option("nulls", more.nulls(), null);

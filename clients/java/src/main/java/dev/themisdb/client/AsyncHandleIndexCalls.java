@@ -3,8 +3,8 @@
 package dev.themisdb.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.themisdb.client.core.Ask;
 import dev.themisdb.client.core.Provisioning;
+import dev.themisdb.client.core.RequestBuilder;
 import dev.themisdb.client.generated.CollectionSchema;
 import dev.themisdb.client.generated.Dropped;
 import dev.themisdb.client.generated.ErrorCode;
@@ -42,8 +42,8 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
    * @return the indexes, in creation order
    */
   public CompletableFuture<List<Index>> listIndexes(CallOptions options) {
-    Ask ask = new Ask(Operation.LIST_INDEXES, options.within(namespace()));
-    ask.path("collection", name(), Ask.NAME);
+    var ask = new RequestBuilder(Operation.LIST_INDEXES, options.within(namespace()));
+    ask.path("collection", name(), RequestBuilder.NAME);
     return run(() -> ask.answer(core(), IndexList.class, IndexList::items));
   }
 
@@ -99,14 +99,14 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
    */
   public CompletableFuture<Index> createIndex(
       List<String> fields, CreateIndexOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.CREATE_INDEX, options.within(namespace()));
-    ask.path("collection", name(), Ask.NAME);
+    var ask = new RequestBuilder(Operation.CREATE_INDEX, options.within(namespace()));
+    ask.path("collection", name(), RequestBuilder.NAME);
     ask.member("fields", fields, null);
-    ask.member("name", more.name(), Ask.NAME);
+    ask.member("name", more.name(), RequestBuilder.NAME);
     ask.member("type", more.type(), null);
     ask.member("sparse", more.sparse(), null);
     ask.member("unique", more.unique(), null);
-    ask.member("expire_after_s", Ask.seconds(more.expireAfter()), null);
+    ask.member("expire_after_s", RequestBuilder.seconds(more.expireAfter()), null);
     ask.member("stored", more.stored(), null);
     return run(() -> Provisioning.untilReady(core(), ask, name(), more.waitUntilReady()));
   }
@@ -134,9 +134,9 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
    * @return an index
    */
   public CompletableFuture<Index> getIndex(String index, CallOptions options) {
-    Ask ask = new Ask(Operation.GET_INDEX, options.within(namespace()));
-    ask.path("collection", name(), Ask.NAME);
-    ask.path("index", index, Ask.NAME);
+    var ask = new RequestBuilder(Operation.GET_INDEX, options.within(namespace()));
+    ask.path("collection", name(), RequestBuilder.NAME);
+    ask.path("index", index, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), Index.class));
   }
 
@@ -163,9 +163,9 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
    * @return the name
    */
   public CompletableFuture<String> dropIndex(String index, CallOptions options) {
-    Ask ask = new Ask(Operation.DROP_INDEX, options.within(namespace()));
-    ask.path("collection", name(), Ask.NAME);
-    ask.path("index", index, Ask.NAME);
+    var ask = new RequestBuilder(Operation.DROP_INDEX, options.within(namespace()));
+    ask.path("collection", name(), RequestBuilder.NAME);
+    ask.path("index", index, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), Dropped.class, Dropped::dropped));
   }
 
@@ -194,9 +194,9 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
    * @return the result of verifying an index against the documents
    */
   public CompletableFuture<IndexVerified> verifyIndex(String index, CallOptions options) {
-    Ask ask = new Ask(Operation.VERIFY_INDEX, options.within(namespace()));
-    ask.path("collection", name(), Ask.NAME);
-    ask.path("index", index, Ask.NAME);
+    var ask = new RequestBuilder(Operation.VERIFY_INDEX, options.within(namespace()));
+    ask.path("collection", name(), RequestBuilder.NAME);
+    ask.path("index", index, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), IndexVerified.class));
   }
 
@@ -245,8 +245,8 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
    */
   public CompletableFuture<FieldSample> sampleFields(
       SampleFieldsOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.SAMPLE_FIELDS, options.within(namespace()));
-    ask.path("collection", name(), Ask.NAME);
+    var ask = new RequestBuilder(Operation.SAMPLE_FIELDS, options.within(namespace()));
+    ask.path("collection", name(), RequestBuilder.NAME);
     ask.query("sample", more.sample(), null);
     return run(() -> ask.answer(core(), FieldSample.class));
   }
@@ -272,8 +272,8 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
    * @return a collection's schema and constraints, and their validation state
    */
   public CompletableFuture<CollectionSchema> getSchema(CallOptions options) {
-    Ask ask = new Ask(Operation.GET_SCHEMA, options.within(namespace()));
-    ask.path("collection", name(), Ask.NAME);
+    var ask = new RequestBuilder(Operation.GET_SCHEMA, options.within(namespace()));
+    ask.path("collection", name(), RequestBuilder.NAME);
     return run(() -> ask.answer(core(), CollectionSchema.class));
   }
 
@@ -333,8 +333,8 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
    */
   public CompletableFuture<CollectionSchema> setSchema(
       ObjectNode schema, SetSchemaOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.SET_SCHEMA, options.within(namespace()));
-    ask.path("collection", name(), Ask.NAME);
+    var ask = new RequestBuilder(Operation.SET_SCHEMA, options.within(namespace()));
+    ask.path("collection", name(), RequestBuilder.NAME);
     ask.member("schema", schema, null);
     ask.member("primary_key", more.primaryKey(), null);
     ask.member("checks", more.checks(), null);
@@ -363,8 +363,8 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
    * @return the name
    */
   public CompletableFuture<String> dropSchema(CallOptions options) {
-    Ask ask = new Ask(Operation.DROP_SCHEMA, options.within(namespace()));
-    ask.path("collection", name(), Ask.NAME);
+    var ask = new RequestBuilder(Operation.DROP_SCHEMA, options.within(namespace()));
+    ask.path("collection", name(), RequestBuilder.NAME);
     return run(() -> ask.answer(core(), Dropped.class, Dropped::dropped));
   }
 }

@@ -2,7 +2,7 @@
 
 package dev.themisdb.client;
 
-import dev.themisdb.client.core.Ask;
+import dev.themisdb.client.core.RequestBuilder;
 import dev.themisdb.client.generated.ErrorCode;
 import dev.themisdb.client.generated.GraphNodes;
 import dev.themisdb.client.generated.GraphPath;
@@ -70,10 +70,10 @@ abstract class AsyncHandleOperationCalls extends AsyncHandleSeriesCalls {
    */
   public CompletableFuture<List<String>> graphTraverse(
       String start, GraphTraverseOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.GRAPH_TRAVERSE, options.within(namespace()));
+    var ask = new RequestBuilder(Operation.GRAPH_TRAVERSE, options.within(namespace()));
     ask.member("start", start, null);
     ask.member("max_depth", more.maxDepth(), null);
-    ask.member("edge_type", name(), Ask.NAME);
+    ask.member("edge_type", name(), RequestBuilder.NAME);
     ask.member("min_depth", more.minDepth(), null);
     ask.member("direction", more.direction(), null);
     ask.member("limit", more.limit(), null);
@@ -137,12 +137,12 @@ abstract class AsyncHandleOperationCalls extends AsyncHandleSeriesCalls {
    */
   public CompletableFuture<List<GraphPath>> graphPaths(
       String start, String target, GraphPathsOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.GRAPH_PATHS, options.within(namespace()));
+    var ask = new RequestBuilder(Operation.GRAPH_PATHS, options.within(namespace()));
     ask.member("start", start, null);
     ask.member("target", target, null);
     ask.member("k", more.k(), null);
     ask.member("weight", more.weight(), null);
-    ask.member("edge_type", name(), Ask.NAME);
+    ask.member("edge_type", name(), RequestBuilder.NAME);
     ask.member("direction", more.direction(), null);
     ask.namespace();
     return run(() -> ask.answer(core(), GraphPathList.class, GraphPathList::paths));
@@ -201,11 +201,11 @@ abstract class AsyncHandleOperationCalls extends AsyncHandleSeriesCalls {
    */
   public CompletableFuture<List<VectorMatch>> vectorSearch(
       List<Double> embedding, VectorSearchOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.VECTOR_SEARCH, options.within(namespace()));
+    var ask = new RequestBuilder(Operation.VECTOR_SEARCH, options.within(namespace()));
     ask.member("embedding", embedding, null);
     ask.member("k", more.k(), null);
     ask.member("filter", more.filter(), null);
-    ask.member("collection", name(), Ask.NAME);
+    ask.member("collection", name(), RequestBuilder.NAME);
     ask.member("attribute", more.attribute(), null);
     ask.member("metric", more.metric(), null);
     ask.member("recall", more.recall(), null);
@@ -223,7 +223,7 @@ abstract class AsyncHandleOperationCalls extends AsyncHandleSeriesCalls {
    * @return the nearest first
    */
   public CompletableFuture<List<VectorMatch>> vectorSearch(float[] embedding) {
-    return vectorSearch(Ask.numbers(embedding), CallOptions.DEFAULT);
+    return vectorSearch(RequestBuilder.numbers(embedding), CallOptions.DEFAULT);
   }
 
   /**
@@ -234,7 +234,7 @@ abstract class AsyncHandleOperationCalls extends AsyncHandleSeriesCalls {
    * @return the nearest first
    */
   public CompletableFuture<List<VectorMatch>> vectorSearch(float[] embedding, CallOptions options) {
-    return vectorSearch(Ask.numbers(embedding), options);
+    return vectorSearch(RequestBuilder.numbers(embedding), options);
   }
 
   /**
@@ -246,7 +246,7 @@ abstract class AsyncHandleOperationCalls extends AsyncHandleSeriesCalls {
    */
   public CompletableFuture<List<VectorMatch>> vectorSearch(
       float[] embedding, VectorSearchOptions more) {
-    return vectorSearch(Ask.numbers(embedding), more, CallOptions.DEFAULT);
+    return vectorSearch(RequestBuilder.numbers(embedding), more, CallOptions.DEFAULT);
   }
 
   /**
@@ -259,7 +259,7 @@ abstract class AsyncHandleOperationCalls extends AsyncHandleSeriesCalls {
    */
   public CompletableFuture<List<VectorMatch>> vectorSearch(
       float[] embedding, VectorSearchOptions more, CallOptions options) {
-    return vectorSearch(Ask.numbers(embedding), more, options);
+    return vectorSearch(RequestBuilder.numbers(embedding), more, options);
   }
 
   /**
@@ -269,7 +269,7 @@ abstract class AsyncHandleOperationCalls extends AsyncHandleSeriesCalls {
    * @return the nearest first
    */
   public CompletableFuture<List<VectorMatch>> vectorSearch(double[] embedding) {
-    return vectorSearch(Ask.numbers(embedding), CallOptions.DEFAULT);
+    return vectorSearch(RequestBuilder.numbers(embedding), CallOptions.DEFAULT);
   }
 
   /**
@@ -281,7 +281,7 @@ abstract class AsyncHandleOperationCalls extends AsyncHandleSeriesCalls {
    */
   public CompletableFuture<List<VectorMatch>> vectorSearch(
       double[] embedding, CallOptions options) {
-    return vectorSearch(Ask.numbers(embedding), options);
+    return vectorSearch(RequestBuilder.numbers(embedding), options);
   }
 
   /**
@@ -293,7 +293,7 @@ abstract class AsyncHandleOperationCalls extends AsyncHandleSeriesCalls {
    */
   public CompletableFuture<List<VectorMatch>> vectorSearch(
       double[] embedding, VectorSearchOptions more) {
-    return vectorSearch(Ask.numbers(embedding), more, CallOptions.DEFAULT);
+    return vectorSearch(RequestBuilder.numbers(embedding), more, CallOptions.DEFAULT);
   }
 
   /**
@@ -306,6 +306,6 @@ abstract class AsyncHandleOperationCalls extends AsyncHandleSeriesCalls {
    */
   public CompletableFuture<List<VectorMatch>> vectorSearch(
       double[] embedding, VectorSearchOptions more, CallOptions options) {
-    return vectorSearch(Ask.numbers(embedding), more, options);
+    return vectorSearch(RequestBuilder.numbers(embedding), more, options);
   }
 }

@@ -3,8 +3,8 @@
 package dev.themisdb.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.themisdb.client.core.Ask;
 import dev.themisdb.client.core.Provisioning;
+import dev.themisdb.client.core.RequestBuilder;
 import dev.themisdb.client.generated.CollectionSchema;
 import dev.themisdb.client.generated.Dropped;
 import dev.themisdb.client.generated.ErrorCode;
@@ -46,8 +46,8 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    * @return the indexes, in creation order
    */
   public CompletableFuture<List<Index>> listIndexes(String collection, CallOptions options) {
-    Ask ask = new Ask(Operation.LIST_INDEXES, options);
-    ask.path("collection", collection, Ask.NAME);
+    var ask = new RequestBuilder(Operation.LIST_INDEXES, options);
+    ask.path("collection", collection, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), IndexList.class, IndexList::items));
   }
 
@@ -109,14 +109,14 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    */
   public CompletableFuture<Index> createIndex(
       String collection, List<String> fields, CreateIndexOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.CREATE_INDEX, options);
-    ask.path("collection", collection, Ask.NAME);
+    var ask = new RequestBuilder(Operation.CREATE_INDEX, options);
+    ask.path("collection", collection, RequestBuilder.NAME);
     ask.member("fields", fields, null);
-    ask.member("name", more.name(), Ask.NAME);
+    ask.member("name", more.name(), RequestBuilder.NAME);
     ask.member("type", more.type(), null);
     ask.member("sparse", more.sparse(), null);
     ask.member("unique", more.unique(), null);
-    ask.member("expire_after_s", Ask.seconds(more.expireAfter()), null);
+    ask.member("expire_after_s", RequestBuilder.seconds(more.expireAfter()), null);
     ask.member("stored", more.stored(), null);
     return run(() -> Provisioning.untilReady(core(), ask, collection, more.waitUntilReady()));
   }
@@ -146,9 +146,9 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    * @return an index
    */
   public CompletableFuture<Index> getIndex(String collection, String index, CallOptions options) {
-    Ask ask = new Ask(Operation.GET_INDEX, options);
-    ask.path("collection", collection, Ask.NAME);
-    ask.path("index", index, Ask.NAME);
+    var ask = new RequestBuilder(Operation.GET_INDEX, options);
+    ask.path("collection", collection, RequestBuilder.NAME);
+    ask.path("index", index, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), Index.class));
   }
 
@@ -177,9 +177,9 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    * @return the name
    */
   public CompletableFuture<String> dropIndex(String collection, String index, CallOptions options) {
-    Ask ask = new Ask(Operation.DROP_INDEX, options);
-    ask.path("collection", collection, Ask.NAME);
-    ask.path("index", index, Ask.NAME);
+    var ask = new RequestBuilder(Operation.DROP_INDEX, options);
+    ask.path("collection", collection, RequestBuilder.NAME);
+    ask.path("index", index, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), Dropped.class, Dropped::dropped));
   }
 
@@ -211,9 +211,9 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    */
   public CompletableFuture<IndexVerified> verifyIndex(
       String collection, String index, CallOptions options) {
-    Ask ask = new Ask(Operation.VERIFY_INDEX, options);
-    ask.path("collection", collection, Ask.NAME);
-    ask.path("index", index, Ask.NAME);
+    var ask = new RequestBuilder(Operation.VERIFY_INDEX, options);
+    ask.path("collection", collection, RequestBuilder.NAME);
+    ask.path("index", index, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), IndexVerified.class));
   }
 
@@ -266,8 +266,8 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    */
   public CompletableFuture<FieldSample> sampleFields(
       String collection, SampleFieldsOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.SAMPLE_FIELDS, options);
-    ask.path("collection", collection, Ask.NAME);
+    var ask = new RequestBuilder(Operation.SAMPLE_FIELDS, options);
+    ask.path("collection", collection, RequestBuilder.NAME);
     ask.query("sample", more.sample(), null);
     return run(() -> ask.answer(core(), FieldSample.class));
   }
@@ -295,8 +295,8 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    * @return a collection's schema and constraints, and their validation state
    */
   public CompletableFuture<CollectionSchema> getSchema(String collection, CallOptions options) {
-    Ask ask = new Ask(Operation.GET_SCHEMA, options);
-    ask.path("collection", collection, Ask.NAME);
+    var ask = new RequestBuilder(Operation.GET_SCHEMA, options);
+    ask.path("collection", collection, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), CollectionSchema.class));
   }
 
@@ -362,8 +362,8 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    */
   public CompletableFuture<CollectionSchema> setSchema(
       String collection, ObjectNode schema, SetSchemaOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.SET_SCHEMA, options);
-    ask.path("collection", collection, Ask.NAME);
+    var ask = new RequestBuilder(Operation.SET_SCHEMA, options);
+    ask.path("collection", collection, RequestBuilder.NAME);
     ask.member("schema", schema, null);
     ask.member("primary_key", more.primaryKey(), null);
     ask.member("checks", more.checks(), null);
@@ -394,8 +394,8 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    * @return the name
    */
   public CompletableFuture<String> dropSchema(String collection, CallOptions options) {
-    Ask ask = new Ask(Operation.DROP_SCHEMA, options);
-    ask.path("collection", collection, Ask.NAME);
+    var ask = new RequestBuilder(Operation.DROP_SCHEMA, options);
+    ask.path("collection", collection, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), Dropped.class, Dropped::dropped));
   }
 
@@ -419,7 +419,7 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    * @return the queries, in the order of their names
    */
   public CompletableFuture<List<SavedQuery>> listSavedQueries(CallOptions options) {
-    Ask ask = new Ask(Operation.LIST_SAVED_QUERIES, options);
+    var ask = new RequestBuilder(Operation.LIST_SAVED_QUERIES, options);
     return run(
         () ->
             ask.pages(core(), SavedQueryList.class, SavedQueryList::items, SavedQueryList::cursor));
@@ -476,8 +476,8 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    */
   public CompletableFuture<SavedQuery> saveQuery(
       String name, String query, SaveQueryOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.SAVE_QUERY, options);
-    ask.path("name", name, Ask.NAME);
+    var ask = new RequestBuilder(Operation.SAVE_QUERY, options);
+    ask.path("name", name, RequestBuilder.NAME);
     ask.member("query", query, null);
     ask.member("title", more.title(), null);
     ask.member("params", more.params(), null);
@@ -508,8 +508,8 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    * @return the name
    */
   public CompletableFuture<String> dropSavedQuery(String name, CallOptions options) {
-    Ask ask = new Ask(Operation.DROP_SAVED_QUERY, options);
-    ask.path("name", name, Ask.NAME);
+    var ask = new RequestBuilder(Operation.DROP_SAVED_QUERY, options);
+    ask.path("name", name, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), Dropped.class, Dropped::dropped));
   }
 }

@@ -2,7 +2,7 @@
 
 package dev.themisdb.client;
 
-import dev.themisdb.client.core.Ask;
+import dev.themisdb.client.core.RequestBuilder;
 import dev.themisdb.client.generated.ClusterNodeDetail;
 import dev.themisdb.client.generated.ClusterNodeList;
 import dev.themisdb.client.generated.ErrorCode;
@@ -36,7 +36,7 @@ abstract class AsyncNodeCalls extends AsyncClusterCalls {
    * @return the nodes of the cluster
    */
   public CompletableFuture<ClusterNodeList> adminNodes(CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_NODES, options);
+    var ask = new RequestBuilder(Operation.ADMIN_NODES, options);
     return run(() -> ask.answer(core(), ClusterNodeList.class));
   }
 
@@ -63,8 +63,8 @@ abstract class AsyncNodeCalls extends AsyncClusterCalls {
    * @return a node with its own report
    */
   public CompletableFuture<ClusterNodeDetail> adminNode(String nodeId, CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_NODE, options);
-    ask.path("node_id", nodeId, Ask.NAME);
+    var ask = new RequestBuilder(Operation.ADMIN_NODE, options);
+    ask.path("node_id", nodeId, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), ClusterNodeDetail.class));
   }
 
@@ -118,8 +118,8 @@ abstract class AsyncNodeCalls extends AsyncClusterCalls {
    */
   public CompletableFuture<NodeRemoved> adminRemoveNode(
       String nodeId, boolean force, CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_REMOVE_NODE, options);
-    ask.path("node_id", nodeId, Ask.NAME);
+    var ask = new RequestBuilder(Operation.ADMIN_REMOVE_NODE, options);
+    ask.path("node_id", nodeId, RequestBuilder.NAME);
     ask.query("force", force ? true : null, null);
     return run(() -> ask.answer(core(), NodeRemoved.class));
   }
@@ -150,8 +150,8 @@ abstract class AsyncNodeCalls extends AsyncClusterCalls {
    * @return a node whose state was changed
    */
   public CompletableFuture<NodeChanged> adminDrainNode(String nodeId, CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_DRAIN_NODE, options);
-    ask.path("node_id", nodeId, Ask.NAME);
+    var ask = new RequestBuilder(Operation.ADMIN_DRAIN_NODE, options);
+    ask.path("node_id", nodeId, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), NodeChanged.class));
   }
 
@@ -178,8 +178,8 @@ abstract class AsyncNodeCalls extends AsyncClusterCalls {
    * @return a node whose state was changed
    */
   public CompletableFuture<NodeChanged> adminUndrainNode(String nodeId, CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_UNDRAIN_NODE, options);
-    ask.path("node_id", nodeId, Ask.NAME);
+    var ask = new RequestBuilder(Operation.ADMIN_UNDRAIN_NODE, options);
+    ask.path("node_id", nodeId, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), NodeChanged.class));
   }
 }

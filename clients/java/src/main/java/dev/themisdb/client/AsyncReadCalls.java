@@ -4,7 +4,7 @@ package dev.themisdb.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.core.EntityFlows;
-import dev.themisdb.client.core.Where;
+import dev.themisdb.client.core.EntityLocator;
 import dev.themisdb.client.generated.Model;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +37,7 @@ abstract class AsyncReadCalls extends AsyncBatchCalls {
    */
   public CompletableFuture<Optional<ObjectNode>> get(
       String model, String collection, String key, ReadOptions options) {
-    return run(() -> EntityFlows.get(core(), Where.of(model, collection, key), options));
+    return run(() -> EntityFlows.get(core(), EntityLocator.of(model, collection, key), options));
   }
 
   /**
@@ -84,7 +84,7 @@ abstract class AsyncReadCalls extends AsyncBatchCalls {
    * @return the document, empty when there is no such entity
    */
   public CompletableFuture<Optional<ObjectNode>> getByUrn(CharSequence urn, ReadOptions options) {
-    return run(() -> EntityFlows.get(core(), Where.of(urn), options));
+    return run(() -> EntityFlows.get(core(), EntityLocator.of(urn), options));
   }
 
   /**
@@ -115,7 +115,8 @@ abstract class AsyncReadCalls extends AsyncBatchCalls {
    */
   public <T> CompletableFuture<Optional<T>> get(
       String model, String collection, String key, Class<T> type, ReadOptions options) {
-    return run(() -> EntityFlows.get(core(), Where.of(model, collection, key), type, options));
+    return run(
+        () -> EntityFlows.get(core(), EntityLocator.of(model, collection, key), type, options));
   }
 
   /**
@@ -172,7 +173,7 @@ abstract class AsyncReadCalls extends AsyncBatchCalls {
    */
   public <T> CompletableFuture<Optional<T>> getByUrn(
       CharSequence urn, Class<T> type, ReadOptions options) {
-    return run(() -> EntityFlows.get(core(), Where.of(urn), type, options));
+    return run(() -> EntityFlows.get(core(), EntityLocator.of(urn), type, options));
   }
 
   /**
@@ -199,7 +200,8 @@ abstract class AsyncReadCalls extends AsyncBatchCalls {
    */
   public CompletableFuture<Optional<Entity>> getEntity(
       String model, String collection, String key, ReadOptions options) {
-    return run(() -> EntityFlows.getEntity(core(), Where.of(model, collection, key), options));
+    return run(
+        () -> EntityFlows.getEntity(core(), EntityLocator.of(model, collection, key), options));
   }
 
   /**
@@ -246,7 +248,7 @@ abstract class AsyncReadCalls extends AsyncBatchCalls {
    * @return the entity, empty when there is none
    */
   public CompletableFuture<Optional<Entity>> getEntityByUrn(CharSequence urn, ReadOptions options) {
-    return run(() -> EntityFlows.getEntity(core(), Where.of(urn), options));
+    return run(() -> EntityFlows.getEntity(core(), EntityLocator.of(urn), options));
   }
 
   /**
@@ -278,7 +280,7 @@ abstract class AsyncReadCalls extends AsyncBatchCalls {
     return run(
         () ->
             EntityFlows.getEntityIfNoneMatch(
-                core(), Where.of(model, collection, key), versions, options));
+                core(), EntityLocator.of(model, collection, key), versions, options));
   }
 
   /**
@@ -332,7 +334,8 @@ abstract class AsyncReadCalls extends AsyncBatchCalls {
    */
   public CompletableFuture<ConditionalRead> getEntityIfNoneMatchByUrn(
       CharSequence urn, VersionMatch versions, ReadOptions options) {
-    return run(() -> EntityFlows.getEntityIfNoneMatch(core(), Where.of(urn), versions, options));
+    return run(
+        () -> EntityFlows.getEntityIfNoneMatch(core(), EntityLocator.of(urn), versions, options));
   }
 
   /**
@@ -358,7 +361,7 @@ abstract class AsyncReadCalls extends AsyncBatchCalls {
    */
   public CompletableFuture<Boolean> exists(
       String model, String collection, String key, ReadOptions options) {
-    return run(() -> EntityFlows.exists(core(), Where.of(model, collection, key), options));
+    return run(() -> EntityFlows.exists(core(), EntityLocator.of(model, collection, key), options));
   }
 
   /**
@@ -405,6 +408,6 @@ abstract class AsyncReadCalls extends AsyncBatchCalls {
    * @return true or false
    */
   public CompletableFuture<Boolean> existsByUrn(CharSequence urn, ReadOptions options) {
-    return run(() -> EntityFlows.exists(core(), Where.of(urn), options));
+    return run(() -> EntityFlows.exists(core(), EntityLocator.of(urn), options));
   }
 }

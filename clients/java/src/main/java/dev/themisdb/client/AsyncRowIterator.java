@@ -1,6 +1,6 @@
 package dev.themisdb.client;
 
-import dev.themisdb.client.core.Keeper;
+import dev.themisdb.client.core.CursorKeepAlive;
 import dev.themisdb.client.core.Rows;
 import dev.themisdb.client.core.Step;
 import dev.themisdb.client.generated.QueryExtra;
@@ -36,7 +36,7 @@ public final class AsyncRowIterator<T> implements AutoCloseable {
   }
 
   /** One request at a time: those of the reader, and those that keep the query for it. */
-  private static final class Fetching<T> implements Keeper {
+  private static final class Fetching<T> implements CursorKeepAlive {
 
     private final Rows<T> rows;
     private final Function<Supplier<Step<List<T>>>, CompletableFuture<List<T>>> run;

@@ -2,7 +2,7 @@
 
 package dev.themisdb.client;
 
-import dev.themisdb.client.core.Ask;
+import dev.themisdb.client.core.RequestBuilder;
 import dev.themisdb.client.generated.ErrorCode;
 import dev.themisdb.client.generated.Operation;
 import dev.themisdb.client.generated.PointsAppended;
@@ -100,9 +100,9 @@ abstract class AsyncSeriesCalls extends AsyncFileCalls {
       List<String> aggregates,
       DownsamplePointsOptions more,
       CallOptions options) {
-    Ask ask = new Ask(Operation.DOWNSAMPLE_POINTS, options);
-    ask.member("collection", collection, Ask.NAME);
-    ask.member("into", into, Ask.NAME);
+    var ask = new RequestBuilder(Operation.DOWNSAMPLE_POINTS, options);
+    ask.member("collection", collection, RequestBuilder.NAME);
+    ask.member("into", into, RequestBuilder.NAME);
     ask.member("every", every, null);
     ask.member("aggregates", aggregates, null);
     ask.member("from", more.from(), null);
@@ -162,8 +162,8 @@ abstract class AsyncSeriesCalls extends AsyncFileCalls {
    */
   public CompletableFuture<List<SeriesFound>> queryPoints(
       String collection, QueryPointsOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.QUERY_POINTS, options);
-    ask.member("collection", collection, Ask.NAME);
+    var ask = new RequestBuilder(Operation.QUERY_POINTS, options);
+    ask.member("collection", collection, RequestBuilder.NAME);
     ask.member("tags", more.tags(), null);
     ask.member("from", more.from(), null);
     ask.member("to", more.to(), null);

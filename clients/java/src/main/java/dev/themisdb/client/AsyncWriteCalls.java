@@ -3,7 +3,7 @@
 package dev.themisdb.client;
 
 import dev.themisdb.client.core.EntityFlows;
-import dev.themisdb.client.core.Where;
+import dev.themisdb.client.core.EntityLocator;
 import dev.themisdb.client.generated.Model;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -93,7 +93,8 @@ abstract class AsyncWriteCalls extends AsyncReadCalls {
    */
   public CompletableFuture<WriteResult> put(
       String model, String collection, String key, Object document, WriteOptions options) {
-    return run(() -> EntityFlows.put(core(), Where.of(model, collection, key), document, options));
+    return run(
+        () -> EntityFlows.put(core(), EntityLocator.of(model, collection, key), document, options));
   }
 
   /**
@@ -152,7 +153,7 @@ abstract class AsyncWriteCalls extends AsyncReadCalls {
    */
   public CompletableFuture<WriteResult> putByUrn(
       CharSequence urn, Object document, WriteOptions options) {
-    return run(() -> EntityFlows.put(core(), Where.of(urn), document, options));
+    return run(() -> EntityFlows.put(core(), EntityLocator.of(urn), document, options));
   }
 
   /**
@@ -183,7 +184,9 @@ abstract class AsyncWriteCalls extends AsyncReadCalls {
    */
   public CompletableFuture<WriteResult> patch(
       String model, String collection, String key, Object changes, WriteOptions options) {
-    return run(() -> EntityFlows.patch(core(), Where.of(model, collection, key), changes, options));
+    return run(
+        () ->
+            EntityFlows.patch(core(), EntityLocator.of(model, collection, key), changes, options));
   }
 
   /**
@@ -240,7 +243,7 @@ abstract class AsyncWriteCalls extends AsyncReadCalls {
    */
   public CompletableFuture<WriteResult> patchByUrn(
       CharSequence urn, Object changes, WriteOptions options) {
-    return run(() -> EntityFlows.patch(core(), Where.of(urn), changes, options));
+    return run(() -> EntityFlows.patch(core(), EntityLocator.of(urn), changes, options));
   }
 
   /**
@@ -267,7 +270,7 @@ abstract class AsyncWriteCalls extends AsyncReadCalls {
    */
   public CompletableFuture<Optional<WriteResult>> delete(
       String model, String collection, String key, WriteOptions options) {
-    return run(() -> EntityFlows.delete(core(), Where.of(model, collection, key), options));
+    return run(() -> EntityFlows.delete(core(), EntityLocator.of(model, collection, key), options));
   }
 
   /**
@@ -316,6 +319,6 @@ abstract class AsyncWriteCalls extends AsyncReadCalls {
    */
   public CompletableFuture<Optional<WriteResult>> deleteByUrn(
       CharSequence urn, WriteOptions options) {
-    return run(() -> EntityFlows.delete(core(), Where.of(urn), options));
+    return run(() -> EntityFlows.delete(core(), EntityLocator.of(urn), options));
   }
 }

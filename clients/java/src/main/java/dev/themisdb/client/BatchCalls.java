@@ -1,9 +1,9 @@
 package dev.themisdb.client;
 
+import dev.themisdb.client.core.BatchAddressing;
 import dev.themisdb.client.core.BatchFlows;
 import dev.themisdb.client.core.ListingFlows;
 import dev.themisdb.client.core.Pages;
-import dev.themisdb.client.core.Places;
 import dev.themisdb.client.generated.Model;
 import java.util.Collection;
 import java.util.List;
@@ -63,8 +63,9 @@ abstract class BatchCalls extends PointsCalls {
    */
   public BatchGetResult batchGet(
       String model, String collection, Collection<?> keys, ReadOptions options) {
-    List<CharSequence> names = Places.keys(keys);
-    return run(() -> BatchFlows.get(core(), new Places(model, collection), names, options));
+    List<CharSequence> names = BatchAddressing.keys(keys);
+    return run(
+        () -> BatchFlows.get(core(), new BatchAddressing(model, collection), names, options));
   }
 
   /**
@@ -113,7 +114,7 @@ abstract class BatchCalls extends PointsCalls {
   public BatchGetResult batchGetByUrn(
       Collection<? extends CharSequence> urns, ReadOptions options) {
     List<CharSequence> names = List.copyOf(urns);
-    return run(() -> BatchFlows.get(core(), Places.ANYWHERE, names, options));
+    return run(() -> BatchFlows.get(core(), BatchAddressing.ANYWHERE, names, options));
   }
 
   /**
@@ -141,7 +142,8 @@ abstract class BatchCalls extends PointsCalls {
   public BatchResult<WriteResult> batchPut(
       String model, String collection, Collection<PutEntry> entries, CallOptions options) {
     List<PutEntry> items = List.copyOf(entries);
-    return run(() -> BatchFlows.put(core(), new Places(model, collection), items, options));
+    return run(
+        () -> BatchFlows.put(core(), new BatchAddressing(model, collection), items, options));
   }
 
   /**
@@ -190,7 +192,7 @@ abstract class BatchCalls extends PointsCalls {
    */
   public BatchResult<WriteResult> batchPutByUrn(Collection<PutEntry> entries, CallOptions options) {
     List<PutEntry> items = List.copyOf(entries);
-    return run(() -> BatchFlows.put(core(), Places.ANYWHERE, items, options));
+    return run(() -> BatchFlows.put(core(), BatchAddressing.ANYWHERE, items, options));
   }
 
   /**
@@ -252,7 +254,8 @@ abstract class BatchCalls extends PointsCalls {
   public BatchResult<WriteResult> batchDelete(
       String model, String collection, Collection<DeleteEntry> entries, CallOptions options) {
     List<DeleteEntry> items = List.copyOf(entries);
-    return run(() -> BatchFlows.delete(core(), new Places(model, collection), items, options));
+    return run(
+        () -> BatchFlows.delete(core(), new BatchAddressing(model, collection), items, options));
   }
 
   /**
@@ -302,6 +305,6 @@ abstract class BatchCalls extends PointsCalls {
   public BatchResult<WriteResult> batchDeleteByUrn(
       Collection<DeleteEntry> entries, CallOptions options) {
     List<DeleteEntry> items = List.copyOf(entries);
-    return run(() -> BatchFlows.delete(core(), Places.ANYWHERE, items, options));
+    return run(() -> BatchFlows.delete(core(), BatchAddressing.ANYWHERE, items, options));
   }
 }

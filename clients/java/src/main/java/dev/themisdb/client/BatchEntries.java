@@ -1,6 +1,6 @@
 package dev.themisdb.client;
 
-import dev.themisdb.client.core.Places;
+import dev.themisdb.client.core.BatchAddressing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +12,8 @@ final class BatchEntries {
 
   static List<PutEntry> of(Map<?, ?> documents) {
     List<PutEntry> found = new ArrayList<>(documents.size());
-    documents.forEach((name, document) -> found.add(PutEntry.of(Places.key(name), document)));
+    documents.forEach(
+        (name, document) -> found.add(PutEntry.of(BatchAddressing.key(name), document)));
     return found;
   }
 }

@@ -1,6 +1,6 @@
 package dev.themisdb.client;
 
-import dev.themisdb.client.core.Reasons;
+import dev.themisdb.client.core.FailureSummary;
 import dev.themisdb.client.errors.BatchException;
 import java.util.List;
 
@@ -126,7 +126,7 @@ public class BatchResult<T> {
         + " missing, "
         + failed.size()
         + " failed"
-        + (failed.isEmpty() ? "" : ": " + Reasons.of(failed, failed.size()))
+        + (failed.isEmpty() ? "" : ": " + FailureSummary.of(failed, failed.size()))
         + "]";
   }
 }

@@ -5,7 +5,7 @@ import dev.themisdb.client.core.Checks;
 import dev.themisdb.client.core.Datetimes;
 import dev.themisdb.client.core.Freshness;
 import dev.themisdb.client.core.Json;
-import dev.themisdb.client.core.Nearness;
+import dev.themisdb.client.core.Locality;
 import dev.themisdb.client.core.Options;
 import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.hooks.Hooks;
@@ -412,7 +412,7 @@ public final class ClientBuilder<C> {
         parallel,
         new Json(Datetimes.mapper(objectMapper, datetimes)),
         new Freshness(consistency, maxLag),
-        new Nearness(datacenter, rack),
+        new Locality(datacenter, rack),
         sessions,
         model,
         discover);

@@ -2,7 +2,7 @@
 
 package dev.themisdb.client;
 
-import dev.themisdb.client.core.Ask;
+import dev.themisdb.client.core.RequestBuilder;
 import dev.themisdb.client.generated.ErrorCode;
 import dev.themisdb.client.generated.FileExport;
 import dev.themisdb.client.generated.FileImport;
@@ -64,14 +64,14 @@ abstract class FileCalls extends CollectionCalls {
    * @return a single-use download of a query's rows
    */
   public FileExport createExport(String query, CreateExportOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.CREATE_EXPORT, options);
+    var ask = new RequestBuilder(Operation.CREATE_EXPORT, options);
     ask.member("query", query, null);
     ask.member("params", more.params(), null);
     ask.member("format", more.format(), null);
     ask.member("file_name", more.fileName(), null);
-    var separatorForm = Ask.form("[,;|\\t]", "a comma, a semicolon, a bar or a tab");
+    var separatorForm = RequestBuilder.form("[,;|\\t]", "a comma, a semicolon, a bar or a tab");
     ask.member("separator", more.separator(), separatorForm);
-    var decimalForm = Ask.form("[.,]", "a point or a comma");
+    var decimalForm = RequestBuilder.form("[.,]", "a point or a comma");
     ask.member("decimal", more.decimal(), decimalForm);
     ask.member("memory_limit", more.memoryLimit(), null);
     ask.namespace();
@@ -102,7 +102,7 @@ abstract class FileCalls extends CollectionCalls {
    * @return a file import
    */
   public FileImport createImport(String fileName, long size, CallOptions options) {
-    Ask ask = new Ask(Operation.CREATE_IMPORT, options);
+    var ask = new RequestBuilder(Operation.CREATE_IMPORT, options);
     ask.member("file_name", fileName, null);
     ask.member("size", size, null);
     return run(() -> ask.answer(core(), FileImport.class));
@@ -153,13 +153,13 @@ abstract class FileCalls extends CollectionCalls {
    * @return a file import
    */
   public FileImport getImport(String importId, GetImportOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.GET_IMPORT, options);
+    var ask = new RequestBuilder(Operation.GET_IMPORT, options);
     var importIdForm =
-        Ask.form(
+        RequestBuilder.form(
             "[A-Za-z0-9_][A-Za-z0-9._-]*",
             "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);
-    ask.query("max_wait_ms", Ask.millis(more.maxWait()), null);
+    ask.query("max_wait_ms", RequestBuilder.millis(more.maxWait()), null);
     return run(() -> ask.answer(core(), FileImport.class));
   }
 
@@ -185,9 +185,9 @@ abstract class FileCalls extends CollectionCalls {
    * @return a file import
    */
   public FileImport deleteImport(String importId, CallOptions options) {
-    Ask ask = new Ask(Operation.DELETE_IMPORT, options);
+    var ask = new RequestBuilder(Operation.DELETE_IMPORT, options);
     var importIdForm =
-        Ask.form(
+        RequestBuilder.form(
             "[A-Za-z0-9_][A-Za-z0-9._-]*",
             "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);
@@ -222,9 +222,9 @@ abstract class FileCalls extends CollectionCalls {
    * @return a file import
    */
   public FileImport sendImportPart(String importId, int part, String data, CallOptions options) {
-    Ask ask = new Ask(Operation.SEND_IMPORT_PART, options);
+    var ask = new RequestBuilder(Operation.SEND_IMPORT_PART, options);
     var importIdForm =
-        Ask.form(
+        RequestBuilder.form(
             "[A-Za-z0-9_][A-Za-z0-9._-]*",
             "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);
@@ -281,9 +281,9 @@ abstract class FileCalls extends CollectionCalls {
    * @return a file import
    */
   public FileImport previewImport(String importId, PreviewImportOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.PREVIEW_IMPORT, options);
+    var ask = new RequestBuilder(Operation.PREVIEW_IMPORT, options);
     var importIdForm =
-        Ask.form(
+        RequestBuilder.form(
             "[A-Za-z0-9_][A-Za-z0-9._-]*",
             "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);
@@ -292,16 +292,17 @@ abstract class FileCalls extends CollectionCalls {
     ask.option("edge_to", more.edgeTo(), null);
     ask.option("on_duplicate", more.onDuplicate(), null);
     ask.option("table", more.table(), null);
-    ask.option("model", more.model(), Ask.MODEL);
+    ask.option("model", more.model(), RequestBuilder.MODEL);
     ask.option("reject_faulty", more.rejectFaulty(), null);
     ask.option("format", more.format(), null);
     ask.option("encoding", more.encoding(), null);
     ask.option("separator", more.separator(), null);
     ask.option("header", more.header(), null);
     ask.option("last_row", more.lastRow(), null);
-    var decimalForm = Ask.form("[.,]", "a point or a comma");
+    var decimalForm = RequestBuilder.form("[.,]", "a point or a comma");
     ask.option("decimal", more.decimal(), decimalForm);
-    var datesForm = Ask.form("(day|month|year)-first", "day-first, month-first or year-first");
+    var datesForm =
+        RequestBuilder.form("(day|month|year)-first", "day-first, month-first or year-first");
     ask.option("dates", more.dates(), datesForm);
     ask.option("types", more.types(), null);
     ask.option("nulls", more.nulls(), null);
@@ -363,28 +364,29 @@ abstract class FileCalls extends CollectionCalls {
    */
   public FileImport startImport(
       String importId, String collection, StartImportOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.START_IMPORT, options);
+    var ask = new RequestBuilder(Operation.START_IMPORT, options);
     var importIdForm =
-        Ask.form(
+        RequestBuilder.form(
             "[A-Za-z0-9_][A-Za-z0-9._-]*",
             "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);
-    ask.member("collection", collection, Ask.NAME);
+    ask.member("collection", collection, RequestBuilder.NAME);
     ask.option("key", more.key(), null);
     ask.option("edge_from", more.edgeFrom(), null);
     ask.option("edge_to", more.edgeTo(), null);
     ask.option("on_duplicate", more.onDuplicate(), null);
     ask.option("table", more.table(), null);
-    ask.option("model", more.model(), Ask.MODEL);
+    ask.option("model", more.model(), RequestBuilder.MODEL);
     ask.option("reject_faulty", more.rejectFaulty(), null);
     ask.option("format", more.format(), null);
     ask.option("encoding", more.encoding(), null);
     ask.option("separator", more.separator(), null);
     ask.option("header", more.header(), null);
     ask.option("last_row", more.lastRow(), null);
-    var decimalForm = Ask.form("[.,]", "a point or a comma");
+    var decimalForm = RequestBuilder.form("[.,]", "a point or a comma");
     ask.option("decimal", more.decimal(), decimalForm);
-    var datesForm = Ask.form("(day|month|year)-first", "day-first, month-first or year-first");
+    var datesForm =
+        RequestBuilder.form("(day|month|year)-first", "day-first, month-first or year-first");
     ask.option("dates", more.dates(), datesForm);
     ask.option("types", more.types(), null);
     ask.option("nulls", more.nulls(), null);
@@ -417,9 +419,9 @@ abstract class FileCalls extends CollectionCalls {
    * @return a file import
    */
   public FileImport cancelImport(String importId, CallOptions options) {
-    Ask ask = new Ask(Operation.CANCEL_IMPORT, options);
+    var ask = new RequestBuilder(Operation.CANCEL_IMPORT, options);
     var importIdForm =
-        Ask.form(
+        RequestBuilder.form(
             "[A-Za-z0-9_][A-Za-z0-9._-]*",
             "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);
@@ -449,9 +451,9 @@ abstract class FileCalls extends CollectionCalls {
    * @return the rows, in the order of the file
    */
   public List<RejectedRow> listImportRejects(String importId, CallOptions options) {
-    Ask ask = new Ask(Operation.LIST_IMPORT_REJECTS, options);
+    var ask = new RequestBuilder(Operation.LIST_IMPORT_REJECTS, options);
     var importIdForm =
-        Ask.form(
+        RequestBuilder.form(
             "[A-Za-z0-9_][A-Za-z0-9._-]*",
             "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);

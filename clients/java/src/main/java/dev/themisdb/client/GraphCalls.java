@@ -2,7 +2,7 @@
 
 package dev.themisdb.client;
 
-import dev.themisdb.client.core.Ask;
+import dev.themisdb.client.core.RequestBuilder;
 import dev.themisdb.client.generated.Dropped;
 import dev.themisdb.client.generated.EdgeDefinition;
 import dev.themisdb.client.generated.ErrorCode;
@@ -36,7 +36,7 @@ abstract class GraphCalls extends IndexCalls {
    * @return the graphs, in the order of their names
    */
   public List<Graph> listGraphs(CallOptions options) {
-    Ask ask = new Ask(Operation.LIST_GRAPHS, options);
+    var ask = new RequestBuilder(Operation.LIST_GRAPHS, options);
     return run(() -> ask.pages(core(), GraphList.class, GraphList::items, GraphList::cursor));
   }
 
@@ -96,8 +96,8 @@ abstract class GraphCalls extends IndexCalls {
       List<EdgeDefinition> edgeDefinitions,
       CreateGraphOptions more,
       CallOptions options) {
-    Ask ask = new Ask(Operation.CREATE_GRAPH, options);
-    ask.member("name", name, Ask.NAME);
+    var ask = new RequestBuilder(Operation.CREATE_GRAPH, options);
+    ask.member("name", name, RequestBuilder.NAME);
     ask.member("edge_definitions", edgeDefinitions, null);
     ask.member("orphan_collections", more.orphanCollections(), null);
     return run(() -> ask.answer(core(), Graph.class));
@@ -126,8 +126,8 @@ abstract class GraphCalls extends IndexCalls {
    * @return a graph
    */
   public Graph getGraph(String graph, CallOptions options) {
-    Ask ask = new Ask(Operation.GET_GRAPH, options);
-    ask.path("graph", graph, Ask.NAME);
+    var ask = new RequestBuilder(Operation.GET_GRAPH, options);
+    ask.path("graph", graph, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), Graph.class));
   }
 
@@ -154,8 +154,8 @@ abstract class GraphCalls extends IndexCalls {
    * @return the name
    */
   public String dropGraph(String graph, CallOptions options) {
-    Ask ask = new Ask(Operation.DROP_GRAPH, options);
-    ask.path("graph", graph, Ask.NAME);
+    var ask = new RequestBuilder(Operation.DROP_GRAPH, options);
+    ask.path("graph", graph, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), Dropped.class, Dropped::dropped));
   }
 }

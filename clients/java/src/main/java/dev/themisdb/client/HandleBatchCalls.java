@@ -1,7 +1,7 @@
 package dev.themisdb.client;
 
+import dev.themisdb.client.core.BatchAddressing;
 import dev.themisdb.client.core.BatchFlows;
-import dev.themisdb.client.core.Places;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +30,7 @@ abstract class HandleBatchCalls extends HandleUuidCalls {
    */
   public BatchGetResult batchGet(Collection<?> keys, ReadOptions options) {
     ReadOptions here = options.within(namespace());
-    List<CharSequence> items = Places.keys(keys);
+    List<CharSequence> items = BatchAddressing.keys(keys);
     CharSequence key = items.isEmpty() ? null : items.get(0);
     return run(
         () ->
@@ -38,7 +38,8 @@ abstract class HandleBatchCalls extends HandleUuidCalls {
                 .run(
                     core(),
                     key,
-                    model -> BatchFlows.get(core(), new Places(model, name()), items, here)));
+                    model ->
+                        BatchFlows.get(core(), new BatchAddressing(model, name()), items, here)));
   }
 
   /**
@@ -68,7 +69,8 @@ abstract class HandleBatchCalls extends HandleUuidCalls {
                 .run(
                     core(),
                     key,
-                    model -> BatchFlows.put(core(), new Places(model, name()), items, here)));
+                    model ->
+                        BatchFlows.put(core(), new BatchAddressing(model, name()), items, here)));
   }
 
   /**
@@ -109,7 +111,9 @@ abstract class HandleBatchCalls extends HandleUuidCalls {
                 .run(
                     core(),
                     key,
-                    model -> BatchFlows.delete(core(), new Places(model, name()), items, here)));
+                    model ->
+                        BatchFlows.delete(
+                            core(), new BatchAddressing(model, name()), items, here)));
   }
 
   /**

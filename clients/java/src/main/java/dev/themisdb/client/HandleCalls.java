@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.core.CollectionRef;
 import dev.themisdb.client.core.Core;
 import dev.themisdb.client.core.EntityFlows;
+import dev.themisdb.client.core.EntityLocator;
 import dev.themisdb.client.core.HandleFlows;
 import dev.themisdb.client.core.PutMany;
 import dev.themisdb.client.core.Step;
-import dev.themisdb.client.core.Where;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
@@ -56,7 +56,7 @@ abstract class HandleCalls {
                 .run(
                     core(),
                     key,
-                    model -> EntityFlows.get(core(), Where.of(model, name(), key), here)));
+                    model -> EntityFlows.get(core(), EntityLocator.of(model, name(), key), here)));
   }
 
   /**
@@ -88,7 +88,8 @@ abstract class HandleCalls {
                 .run(
                     core(),
                     key,
-                    model -> EntityFlows.get(core(), Where.of(model, name(), key), type, here)));
+                    model ->
+                        EntityFlows.get(core(), EntityLocator.of(model, name(), key), type, here)));
   }
 
   /**
@@ -121,7 +122,8 @@ abstract class HandleCalls {
                     core(),
                     key,
                     model ->
-                        HandleFlows.put(core(), Where.of(model, name(), key), document, here)));
+                        HandleFlows.put(
+                            core(), EntityLocator.of(model, name(), key), document, here)));
   }
 
   /**
@@ -184,7 +186,8 @@ abstract class HandleCalls {
                     core(),
                     key,
                     model ->
-                        HandleFlows.patch(core(), Where.of(model, name(), key), changes, here)));
+                        HandleFlows.patch(
+                            core(), EntityLocator.of(model, name(), key), changes, here)));
   }
 
   /**
@@ -212,7 +215,8 @@ abstract class HandleCalls {
                 .run(
                     core(),
                     key,
-                    model -> EntityFlows.delete(core(), Where.of(model, name(), key), here)));
+                    model ->
+                        EntityFlows.delete(core(), EntityLocator.of(model, name(), key), here)));
   }
 
   /**
@@ -330,7 +334,8 @@ abstract class HandleCalls {
                 .run(
                     core(),
                     key,
-                    model -> EntityFlows.getEntity(core(), Where.of(model, name(), key), here)));
+                    model ->
+                        EntityFlows.getEntity(core(), EntityLocator.of(model, name(), key), here)));
   }
 
   /**
@@ -363,7 +368,7 @@ abstract class HandleCalls {
                     key,
                     model ->
                         EntityFlows.getEntityIfNoneMatch(
-                            core(), Where.of(model, name(), key), versions, here)));
+                            core(), EntityLocator.of(model, name(), key), versions, here)));
   }
 
   /**
@@ -391,6 +396,7 @@ abstract class HandleCalls {
                 .run(
                     core(),
                     key,
-                    model -> EntityFlows.exists(core(), Where.of(model, name(), key), here)));
+                    model ->
+                        EntityFlows.exists(core(), EntityLocator.of(model, name(), key), here)));
   }
 }

@@ -2,8 +2,8 @@
 
 package dev.themisdb.client;
 
-import dev.themisdb.client.core.Ask;
 import dev.themisdb.client.core.Provisioning;
+import dev.themisdb.client.core.RequestBuilder;
 import dev.themisdb.client.generated.Collection;
 import dev.themisdb.client.generated.Dropped;
 import dev.themisdb.client.generated.ErrorCode;
@@ -63,9 +63,9 @@ abstract class HandleCollectionCalls extends HandleIndexCalls {
    * @return a collection
    */
   public Collection create(String model, CollectionSettings settings, CallOptions options) {
-    Ask ask = new Ask(Operation.CREATE_COLLECTION, options.within(namespace()));
-    ask.member("name", name(), Ask.NAME);
-    ask.member("model", model, Ask.MODEL);
+    var ask = new RequestBuilder(Operation.CREATE_COLLECTION, options.within(namespace()));
+    ask.member("name", name(), RequestBuilder.NAME);
+    ask.member("model", model, RequestBuilder.MODEL);
     ask.option("description", settings.description(), null);
     ask.option("cache_max_age_s", settings.cacheMaxAgeSeconds(), null);
     ask.option("change_feed", settings.changeFeed(), null);
@@ -138,8 +138,8 @@ abstract class HandleCollectionCalls extends HandleIndexCalls {
    * @return a collection
    */
   public Collection describe(CallOptions options) {
-    Ask ask = new Ask(Operation.GET_COLLECTION, options.within(namespace()));
-    ask.path("collection", name(), Ask.NAME);
+    var ask = new RequestBuilder(Operation.GET_COLLECTION, options.within(namespace()));
+    ask.path("collection", name(), RequestBuilder.NAME);
     return run(() -> ask.answer(core(), Collection.class));
   }
 
@@ -166,8 +166,8 @@ abstract class HandleCollectionCalls extends HandleIndexCalls {
    * @return a collection
    */
   public Collection alter(CollectionSettings settings, CallOptions options) {
-    Ask ask = new Ask(Operation.ALTER_COLLECTION, options.within(namespace()));
-    ask.path("collection", name(), Ask.NAME);
+    var ask = new RequestBuilder(Operation.ALTER_COLLECTION, options.within(namespace()));
+    ask.path("collection", name(), RequestBuilder.NAME);
     ask.option("description", settings.description(), null);
     ask.option("cache_max_age_s", settings.cacheMaxAgeSeconds(), null);
     ask.option("change_feed", settings.changeFeed(), null);
@@ -197,8 +197,8 @@ abstract class HandleCollectionCalls extends HandleIndexCalls {
    * @return the name
    */
   public String drop(CallOptions options) {
-    Ask ask = new Ask(Operation.DROP_COLLECTION, options.within(namespace()));
-    ask.path("collection", name(), Ask.NAME);
+    var ask = new RequestBuilder(Operation.DROP_COLLECTION, options.within(namespace()));
+    ask.path("collection", name(), RequestBuilder.NAME);
     return run(() -> ask.answer(core(), Dropped.class, Dropped::dropped));
   }
 }

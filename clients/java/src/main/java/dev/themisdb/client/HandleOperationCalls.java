@@ -2,7 +2,7 @@
 
 package dev.themisdb.client;
 
-import dev.themisdb.client.core.Ask;
+import dev.themisdb.client.core.RequestBuilder;
 import dev.themisdb.client.generated.ErrorCode;
 import dev.themisdb.client.generated.GraphNodes;
 import dev.themisdb.client.generated.GraphPath;
@@ -68,10 +68,10 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
    * @return the entities, the nearest first
    */
   public List<String> graphTraverse(String start, GraphTraverseOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.GRAPH_TRAVERSE, options.within(namespace()));
+    var ask = new RequestBuilder(Operation.GRAPH_TRAVERSE, options.within(namespace()));
     ask.member("start", start, null);
     ask.member("max_depth", more.maxDepth(), null);
-    ask.member("edge_type", name(), Ask.NAME);
+    ask.member("edge_type", name(), RequestBuilder.NAME);
     ask.member("min_depth", more.minDepth(), null);
     ask.member("direction", more.direction(), null);
     ask.member("limit", more.limit(), null);
@@ -133,12 +133,12 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
    */
   public List<GraphPath> graphPaths(
       String start, String target, GraphPathsOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.GRAPH_PATHS, options.within(namespace()));
+    var ask = new RequestBuilder(Operation.GRAPH_PATHS, options.within(namespace()));
     ask.member("start", start, null);
     ask.member("target", target, null);
     ask.member("k", more.k(), null);
     ask.member("weight", more.weight(), null);
-    ask.member("edge_type", name(), Ask.NAME);
+    ask.member("edge_type", name(), RequestBuilder.NAME);
     ask.member("direction", more.direction(), null);
     ask.namespace();
     return run(() -> ask.answer(core(), GraphPathList.class, GraphPathList::paths));
@@ -195,11 +195,11 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
    */
   public List<VectorMatch> vectorSearch(
       List<Double> embedding, VectorSearchOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.VECTOR_SEARCH, options.within(namespace()));
+    var ask = new RequestBuilder(Operation.VECTOR_SEARCH, options.within(namespace()));
     ask.member("embedding", embedding, null);
     ask.member("k", more.k(), null);
     ask.member("filter", more.filter(), null);
-    ask.member("collection", name(), Ask.NAME);
+    ask.member("collection", name(), RequestBuilder.NAME);
     ask.member("attribute", more.attribute(), null);
     ask.member("metric", more.metric(), null);
     ask.member("recall", more.recall(), null);
@@ -217,7 +217,7 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
    * @return the nearest first
    */
   public List<VectorMatch> vectorSearch(float[] embedding) {
-    return vectorSearch(Ask.numbers(embedding), CallOptions.DEFAULT);
+    return vectorSearch(RequestBuilder.numbers(embedding), CallOptions.DEFAULT);
   }
 
   /**
@@ -228,7 +228,7 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
    * @return the nearest first
    */
   public List<VectorMatch> vectorSearch(float[] embedding, CallOptions options) {
-    return vectorSearch(Ask.numbers(embedding), options);
+    return vectorSearch(RequestBuilder.numbers(embedding), options);
   }
 
   /**
@@ -239,7 +239,7 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
    * @return the nearest first
    */
   public List<VectorMatch> vectorSearch(float[] embedding, VectorSearchOptions more) {
-    return vectorSearch(Ask.numbers(embedding), more, CallOptions.DEFAULT);
+    return vectorSearch(RequestBuilder.numbers(embedding), more, CallOptions.DEFAULT);
   }
 
   /**
@@ -252,7 +252,7 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
    */
   public List<VectorMatch> vectorSearch(
       float[] embedding, VectorSearchOptions more, CallOptions options) {
-    return vectorSearch(Ask.numbers(embedding), more, options);
+    return vectorSearch(RequestBuilder.numbers(embedding), more, options);
   }
 
   /**
@@ -262,7 +262,7 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
    * @return the nearest first
    */
   public List<VectorMatch> vectorSearch(double[] embedding) {
-    return vectorSearch(Ask.numbers(embedding), CallOptions.DEFAULT);
+    return vectorSearch(RequestBuilder.numbers(embedding), CallOptions.DEFAULT);
   }
 
   /**
@@ -273,7 +273,7 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
    * @return the nearest first
    */
   public List<VectorMatch> vectorSearch(double[] embedding, CallOptions options) {
-    return vectorSearch(Ask.numbers(embedding), options);
+    return vectorSearch(RequestBuilder.numbers(embedding), options);
   }
 
   /**
@@ -284,7 +284,7 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
    * @return the nearest first
    */
   public List<VectorMatch> vectorSearch(double[] embedding, VectorSearchOptions more) {
-    return vectorSearch(Ask.numbers(embedding), more, CallOptions.DEFAULT);
+    return vectorSearch(RequestBuilder.numbers(embedding), more, CallOptions.DEFAULT);
   }
 
   /**
@@ -297,6 +297,6 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
    */
   public List<VectorMatch> vectorSearch(
       double[] embedding, VectorSearchOptions more, CallOptions options) {
-    return vectorSearch(Ask.numbers(embedding), more, options);
+    return vectorSearch(RequestBuilder.numbers(embedding), more, options);
   }
 }

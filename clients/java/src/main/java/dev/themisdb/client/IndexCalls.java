@@ -3,8 +3,8 @@
 package dev.themisdb.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.themisdb.client.core.Ask;
 import dev.themisdb.client.core.Provisioning;
+import dev.themisdb.client.core.RequestBuilder;
 import dev.themisdb.client.generated.CollectionSchema;
 import dev.themisdb.client.generated.Dropped;
 import dev.themisdb.client.generated.ErrorCode;
@@ -45,8 +45,8 @@ abstract class IndexCalls extends AdminCalls {
    * @return the indexes, in creation order
    */
   public List<Index> listIndexes(String collection, CallOptions options) {
-    Ask ask = new Ask(Operation.LIST_INDEXES, options);
-    ask.path("collection", collection, Ask.NAME);
+    var ask = new RequestBuilder(Operation.LIST_INDEXES, options);
+    ask.path("collection", collection, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), IndexList.class, IndexList::items));
   }
 
@@ -106,14 +106,14 @@ abstract class IndexCalls extends AdminCalls {
    */
   public Index createIndex(
       String collection, List<String> fields, CreateIndexOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.CREATE_INDEX, options);
-    ask.path("collection", collection, Ask.NAME);
+    var ask = new RequestBuilder(Operation.CREATE_INDEX, options);
+    ask.path("collection", collection, RequestBuilder.NAME);
     ask.member("fields", fields, null);
-    ask.member("name", more.name(), Ask.NAME);
+    ask.member("name", more.name(), RequestBuilder.NAME);
     ask.member("type", more.type(), null);
     ask.member("sparse", more.sparse(), null);
     ask.member("unique", more.unique(), null);
-    ask.member("expire_after_s", Ask.seconds(more.expireAfter()), null);
+    ask.member("expire_after_s", RequestBuilder.seconds(more.expireAfter()), null);
     ask.member("stored", more.stored(), null);
     return run(() -> Provisioning.untilReady(core(), ask, collection, more.waitUntilReady()));
   }
@@ -143,9 +143,9 @@ abstract class IndexCalls extends AdminCalls {
    * @return an index
    */
   public Index getIndex(String collection, String index, CallOptions options) {
-    Ask ask = new Ask(Operation.GET_INDEX, options);
-    ask.path("collection", collection, Ask.NAME);
-    ask.path("index", index, Ask.NAME);
+    var ask = new RequestBuilder(Operation.GET_INDEX, options);
+    ask.path("collection", collection, RequestBuilder.NAME);
+    ask.path("index", index, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), Index.class));
   }
 
@@ -174,9 +174,9 @@ abstract class IndexCalls extends AdminCalls {
    * @return the name
    */
   public String dropIndex(String collection, String index, CallOptions options) {
-    Ask ask = new Ask(Operation.DROP_INDEX, options);
-    ask.path("collection", collection, Ask.NAME);
-    ask.path("index", index, Ask.NAME);
+    var ask = new RequestBuilder(Operation.DROP_INDEX, options);
+    ask.path("collection", collection, RequestBuilder.NAME);
+    ask.path("index", index, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), Dropped.class, Dropped::dropped));
   }
 
@@ -207,9 +207,9 @@ abstract class IndexCalls extends AdminCalls {
    * @return the result of verifying an index against the documents
    */
   public IndexVerified verifyIndex(String collection, String index, CallOptions options) {
-    Ask ask = new Ask(Operation.VERIFY_INDEX, options);
-    ask.path("collection", collection, Ask.NAME);
-    ask.path("index", index, Ask.NAME);
+    var ask = new RequestBuilder(Operation.VERIFY_INDEX, options);
+    ask.path("collection", collection, RequestBuilder.NAME);
+    ask.path("index", index, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), IndexVerified.class));
   }
 
@@ -262,8 +262,8 @@ abstract class IndexCalls extends AdminCalls {
    */
   public FieldSample sampleFields(
       String collection, SampleFieldsOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.SAMPLE_FIELDS, options);
-    ask.path("collection", collection, Ask.NAME);
+    var ask = new RequestBuilder(Operation.SAMPLE_FIELDS, options);
+    ask.path("collection", collection, RequestBuilder.NAME);
     ask.query("sample", more.sample(), null);
     return run(() -> ask.answer(core(), FieldSample.class));
   }
@@ -291,8 +291,8 @@ abstract class IndexCalls extends AdminCalls {
    * @return a collection's schema and constraints, and their validation state
    */
   public CollectionSchema getSchema(String collection, CallOptions options) {
-    Ask ask = new Ask(Operation.GET_SCHEMA, options);
-    ask.path("collection", collection, Ask.NAME);
+    var ask = new RequestBuilder(Operation.GET_SCHEMA, options);
+    ask.path("collection", collection, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), CollectionSchema.class));
   }
 
@@ -356,8 +356,8 @@ abstract class IndexCalls extends AdminCalls {
    */
   public CollectionSchema setSchema(
       String collection, ObjectNode schema, SetSchemaOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.SET_SCHEMA, options);
-    ask.path("collection", collection, Ask.NAME);
+    var ask = new RequestBuilder(Operation.SET_SCHEMA, options);
+    ask.path("collection", collection, RequestBuilder.NAME);
     ask.member("schema", schema, null);
     ask.member("primary_key", more.primaryKey(), null);
     ask.member("checks", more.checks(), null);
@@ -388,8 +388,8 @@ abstract class IndexCalls extends AdminCalls {
    * @return the name
    */
   public String dropSchema(String collection, CallOptions options) {
-    Ask ask = new Ask(Operation.DROP_SCHEMA, options);
-    ask.path("collection", collection, Ask.NAME);
+    var ask = new RequestBuilder(Operation.DROP_SCHEMA, options);
+    ask.path("collection", collection, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), Dropped.class, Dropped::dropped));
   }
 
@@ -413,7 +413,7 @@ abstract class IndexCalls extends AdminCalls {
    * @return the queries, in the order of their names
    */
   public List<SavedQuery> listSavedQueries(CallOptions options) {
-    Ask ask = new Ask(Operation.LIST_SAVED_QUERIES, options);
+    var ask = new RequestBuilder(Operation.LIST_SAVED_QUERIES, options);
     return run(
         () ->
             ask.pages(core(), SavedQueryList.class, SavedQueryList::items, SavedQueryList::cursor));
@@ -470,8 +470,8 @@ abstract class IndexCalls extends AdminCalls {
    */
   public SavedQuery saveQuery(
       String name, String query, SaveQueryOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.SAVE_QUERY, options);
-    ask.path("name", name, Ask.NAME);
+    var ask = new RequestBuilder(Operation.SAVE_QUERY, options);
+    ask.path("name", name, RequestBuilder.NAME);
     ask.member("query", query, null);
     ask.member("title", more.title(), null);
     ask.member("params", more.params(), null);
@@ -502,8 +502,8 @@ abstract class IndexCalls extends AdminCalls {
    * @return the name
    */
   public String dropSavedQuery(String name, CallOptions options) {
-    Ask ask = new Ask(Operation.DROP_SAVED_QUERY, options);
-    ask.path("name", name, Ask.NAME);
+    var ask = new RequestBuilder(Operation.DROP_SAVED_QUERY, options);
+    ask.path("name", name, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), Dropped.class, Dropped::dropped));
   }
 }

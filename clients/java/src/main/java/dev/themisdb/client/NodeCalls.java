@@ -2,7 +2,7 @@
 
 package dev.themisdb.client;
 
-import dev.themisdb.client.core.Ask;
+import dev.themisdb.client.core.RequestBuilder;
 import dev.themisdb.client.generated.ClusterNodeDetail;
 import dev.themisdb.client.generated.ClusterNodeList;
 import dev.themisdb.client.generated.ErrorCode;
@@ -35,7 +35,7 @@ abstract class NodeCalls extends ClusterCalls {
    * @return the nodes of the cluster
    */
   public ClusterNodeList adminNodes(CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_NODES, options);
+    var ask = new RequestBuilder(Operation.ADMIN_NODES, options);
     return run(() -> ask.answer(core(), ClusterNodeList.class));
   }
 
@@ -62,8 +62,8 @@ abstract class NodeCalls extends ClusterCalls {
    * @return a node with its own report
    */
   public ClusterNodeDetail adminNode(String nodeId, CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_NODE, options);
-    ask.path("node_id", nodeId, Ask.NAME);
+    var ask = new RequestBuilder(Operation.ADMIN_NODE, options);
+    ask.path("node_id", nodeId, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), ClusterNodeDetail.class));
   }
 
@@ -116,8 +116,8 @@ abstract class NodeCalls extends ClusterCalls {
    * @return a node that was removed
    */
   public NodeRemoved adminRemoveNode(String nodeId, boolean force, CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_REMOVE_NODE, options);
-    ask.path("node_id", nodeId, Ask.NAME);
+    var ask = new RequestBuilder(Operation.ADMIN_REMOVE_NODE, options);
+    ask.path("node_id", nodeId, RequestBuilder.NAME);
     ask.query("force", force ? true : null, null);
     return run(() -> ask.answer(core(), NodeRemoved.class));
   }
@@ -148,8 +148,8 @@ abstract class NodeCalls extends ClusterCalls {
    * @return a node whose state was changed
    */
   public NodeChanged adminDrainNode(String nodeId, CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_DRAIN_NODE, options);
-    ask.path("node_id", nodeId, Ask.NAME);
+    var ask = new RequestBuilder(Operation.ADMIN_DRAIN_NODE, options);
+    ask.path("node_id", nodeId, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), NodeChanged.class));
   }
 
@@ -176,8 +176,8 @@ abstract class NodeCalls extends ClusterCalls {
    * @return a node whose state was changed
    */
   public NodeChanged adminUndrainNode(String nodeId, CallOptions options) {
-    Ask ask = new Ask(Operation.ADMIN_UNDRAIN_NODE, options);
-    ask.path("node_id", nodeId, Ask.NAME);
+    var ask = new RequestBuilder(Operation.ADMIN_UNDRAIN_NODE, options);
+    ask.path("node_id", nodeId, RequestBuilder.NAME);
     return run(() -> ask.answer(core(), NodeChanged.class));
   }
 }

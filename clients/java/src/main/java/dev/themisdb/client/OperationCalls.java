@@ -2,7 +2,7 @@
 
 package dev.themisdb.client;
 
-import dev.themisdb.client.core.Ask;
+import dev.themisdb.client.core.RequestBuilder;
 import dev.themisdb.client.generated.ErrorCode;
 import dev.themisdb.client.generated.GraphNodes;
 import dev.themisdb.client.generated.GraphPath;
@@ -72,10 +72,10 @@ abstract class OperationCalls extends SeriesCalls {
    * @return the entities, the nearest first
    */
   public List<String> graphTraverse(String start, GraphTraverseOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.GRAPH_TRAVERSE, options);
+    var ask = new RequestBuilder(Operation.GRAPH_TRAVERSE, options);
     ask.member("start", start, null);
     ask.member("max_depth", more.maxDepth(), null);
-    ask.member("edge_type", more.edgeType(), Ask.NAME);
+    ask.member("edge_type", more.edgeType(), RequestBuilder.NAME);
     ask.member("min_depth", more.minDepth(), null);
     ask.member("direction", more.direction(), null);
     ask.member("limit", more.limit(), null);
@@ -137,12 +137,12 @@ abstract class OperationCalls extends SeriesCalls {
    */
   public List<GraphPath> graphPaths(
       String start, String target, GraphPathsOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.GRAPH_PATHS, options);
+    var ask = new RequestBuilder(Operation.GRAPH_PATHS, options);
     ask.member("start", start, null);
     ask.member("target", target, null);
     ask.member("k", more.k(), null);
     ask.member("weight", more.weight(), null);
-    ask.member("edge_type", more.edgeType(), Ask.NAME);
+    ask.member("edge_type", more.edgeType(), RequestBuilder.NAME);
     ask.member("direction", more.direction(), null);
     ask.namespace();
     return run(() -> ask.answer(core(), GraphPathList.class, GraphPathList::paths));
@@ -199,11 +199,11 @@ abstract class OperationCalls extends SeriesCalls {
    */
   public List<VectorMatch> vectorSearch(
       List<Double> embedding, VectorSearchOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.VECTOR_SEARCH, options);
+    var ask = new RequestBuilder(Operation.VECTOR_SEARCH, options);
     ask.member("embedding", embedding, null);
     ask.member("k", more.k(), null);
     ask.member("filter", more.filter(), null);
-    ask.member("collection", more.collection(), Ask.NAME);
+    ask.member("collection", more.collection(), RequestBuilder.NAME);
     ask.member("attribute", more.attribute(), null);
     ask.member("metric", more.metric(), null);
     ask.member("recall", more.recall(), null);
@@ -221,7 +221,7 @@ abstract class OperationCalls extends SeriesCalls {
    * @return the nearest first
    */
   public List<VectorMatch> vectorSearch(float[] embedding) {
-    return vectorSearch(Ask.numbers(embedding), CallOptions.DEFAULT);
+    return vectorSearch(RequestBuilder.numbers(embedding), CallOptions.DEFAULT);
   }
 
   /**
@@ -232,7 +232,7 @@ abstract class OperationCalls extends SeriesCalls {
    * @return the nearest first
    */
   public List<VectorMatch> vectorSearch(float[] embedding, CallOptions options) {
-    return vectorSearch(Ask.numbers(embedding), options);
+    return vectorSearch(RequestBuilder.numbers(embedding), options);
   }
 
   /**
@@ -243,7 +243,7 @@ abstract class OperationCalls extends SeriesCalls {
    * @return the nearest first
    */
   public List<VectorMatch> vectorSearch(float[] embedding, VectorSearchOptions more) {
-    return vectorSearch(Ask.numbers(embedding), more, CallOptions.DEFAULT);
+    return vectorSearch(RequestBuilder.numbers(embedding), more, CallOptions.DEFAULT);
   }
 
   /**
@@ -256,7 +256,7 @@ abstract class OperationCalls extends SeriesCalls {
    */
   public List<VectorMatch> vectorSearch(
       float[] embedding, VectorSearchOptions more, CallOptions options) {
-    return vectorSearch(Ask.numbers(embedding), more, options);
+    return vectorSearch(RequestBuilder.numbers(embedding), more, options);
   }
 
   /**
@@ -266,7 +266,7 @@ abstract class OperationCalls extends SeriesCalls {
    * @return the nearest first
    */
   public List<VectorMatch> vectorSearch(double[] embedding) {
-    return vectorSearch(Ask.numbers(embedding), CallOptions.DEFAULT);
+    return vectorSearch(RequestBuilder.numbers(embedding), CallOptions.DEFAULT);
   }
 
   /**
@@ -277,7 +277,7 @@ abstract class OperationCalls extends SeriesCalls {
    * @return the nearest first
    */
   public List<VectorMatch> vectorSearch(double[] embedding, CallOptions options) {
-    return vectorSearch(Ask.numbers(embedding), options);
+    return vectorSearch(RequestBuilder.numbers(embedding), options);
   }
 
   /**
@@ -288,7 +288,7 @@ abstract class OperationCalls extends SeriesCalls {
    * @return the nearest first
    */
   public List<VectorMatch> vectorSearch(double[] embedding, VectorSearchOptions more) {
-    return vectorSearch(Ask.numbers(embedding), more, CallOptions.DEFAULT);
+    return vectorSearch(RequestBuilder.numbers(embedding), more, CallOptions.DEFAULT);
   }
 
   /**
@@ -301,7 +301,7 @@ abstract class OperationCalls extends SeriesCalls {
    */
   public List<VectorMatch> vectorSearch(
       double[] embedding, VectorSearchOptions more, CallOptions options) {
-    return vectorSearch(Ask.numbers(embedding), more, options);
+    return vectorSearch(RequestBuilder.numbers(embedding), more, options);
   }
 
   /**
@@ -322,7 +322,7 @@ abstract class OperationCalls extends SeriesCalls {
    * @return queries of several nodes
    */
   public QueryList runningQueries(CallOptions options) {
-    Ask ask = new Ask(Operation.QUERY_RUNNING, options);
+    var ask = new RequestBuilder(Operation.QUERY_RUNNING, options);
     return run(() -> ask.answer(core(), QueryList.class));
   }
 
@@ -347,8 +347,8 @@ abstract class OperationCalls extends SeriesCalls {
    * @return the result of stopping a query
    */
   public QueryStopped stopQuery(String queryId, CallOptions options) {
-    Ask ask = new Ask(Operation.QUERY_STOP, options);
-    var queryIdForm = Ask.form("[A-Za-z0-9._-]+", "letters, digits, _ . and - only");
+    var ask = new RequestBuilder(Operation.QUERY_STOP, options);
+    var queryIdForm = RequestBuilder.form("[A-Za-z0-9._-]+", "letters, digits, _ . and - only");
     ask.path("query_id", queryId, queryIdForm);
     return run(() -> ask.answer(core(), QueryStopped.class));
   }
@@ -372,7 +372,7 @@ abstract class OperationCalls extends SeriesCalls {
    * @return queries of several nodes
    */
   public QueryList slowQueries(CallOptions options) {
-    Ask ask = new Ask(Operation.QUERY_SLOW, options);
+    var ask = new RequestBuilder(Operation.QUERY_SLOW, options);
     return run(() -> ask.answer(core(), QueryList.class));
   }
 
@@ -395,7 +395,7 @@ abstract class OperationCalls extends SeriesCalls {
    * @return the keywords, operations and functions of AQL
    */
   public QueryLanguage queryLanguage(CallOptions options) {
-    Ask ask = new Ask(Operation.QUERY_LANGUAGE, options);
+    var ask = new RequestBuilder(Operation.QUERY_LANGUAGE, options);
     return run(() -> ask.answer(core(), QueryLanguage.class));
   }
 
@@ -421,7 +421,7 @@ abstract class OperationCalls extends SeriesCalls {
    * @return the server's version and features
    */
   public VersionInfo version(CallOptions options) {
-    Ask ask = new Ask(Operation.GET_VERSION, options);
+    var ask = new RequestBuilder(Operation.GET_VERSION, options);
     return run(() -> ask.answer(core(), VersionInfo.class));
   }
 }

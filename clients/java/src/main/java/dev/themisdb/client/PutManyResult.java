@@ -1,6 +1,6 @@
 package dev.themisdb.client;
 
-import dev.themisdb.client.core.Reasons;
+import dev.themisdb.client.core.FailureSummary;
 import java.util.List;
 
 /**
@@ -23,6 +23,6 @@ public record PutManyResult(long written, List<String> keys) {
 
   @Override
   public String toString() {
-    return "PutManyResult[" + Reasons.count(written) + " written]";
+    return "PutManyResult[" + FailureSummary.count(written) + " written]";
   }
 }

@@ -2,7 +2,7 @@ package dev.themisdb.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.core.EntityFlows;
-import dev.themisdb.client.core.Where;
+import dev.themisdb.client.core.EntityLocator;
 import dev.themisdb.client.generated.Model;
 import java.util.Optional;
 
@@ -34,7 +34,7 @@ abstract class ReadCalls extends BatchCalls {
    */
   public Optional<ObjectNode> get(
       String model, String collection, String key, ReadOptions options) {
-    return run(() -> EntityFlows.get(core(), Where.of(model, collection, key), options));
+    return run(() -> EntityFlows.get(core(), EntityLocator.of(model, collection, key), options));
   }
 
   /**
@@ -80,7 +80,7 @@ abstract class ReadCalls extends BatchCalls {
    * @return the document, empty when there is no such entity
    */
   public Optional<ObjectNode> getByUrn(CharSequence urn, ReadOptions options) {
-    return run(() -> EntityFlows.get(core(), Where.of(urn), options));
+    return run(() -> EntityFlows.get(core(), EntityLocator.of(urn), options));
   }
 
   /**
@@ -110,7 +110,8 @@ abstract class ReadCalls extends BatchCalls {
    */
   public <T> Optional<T> get(
       String model, String collection, String key, Class<T> type, ReadOptions options) {
-    return run(() -> EntityFlows.get(core(), Where.of(model, collection, key), type, options));
+    return run(
+        () -> EntityFlows.get(core(), EntityLocator.of(model, collection, key), type, options));
   }
 
   /**
@@ -165,7 +166,7 @@ abstract class ReadCalls extends BatchCalls {
    * @return the object, empty when there is no such entity
    */
   public <T> Optional<T> getByUrn(CharSequence urn, Class<T> type, ReadOptions options) {
-    return run(() -> EntityFlows.get(core(), Where.of(urn), type, options));
+    return run(() -> EntityFlows.get(core(), EntityLocator.of(urn), type, options));
   }
 
   /**
@@ -191,7 +192,8 @@ abstract class ReadCalls extends BatchCalls {
    */
   public Optional<Entity> getEntity(
       String model, String collection, String key, ReadOptions options) {
-    return run(() -> EntityFlows.getEntity(core(), Where.of(model, collection, key), options));
+    return run(
+        () -> EntityFlows.getEntity(core(), EntityLocator.of(model, collection, key), options));
   }
 
   /**
@@ -238,7 +240,7 @@ abstract class ReadCalls extends BatchCalls {
    * @return the entity, empty when there is none
    */
   public Optional<Entity> getEntityByUrn(CharSequence urn, ReadOptions options) {
-    return run(() -> EntityFlows.getEntity(core(), Where.of(urn), options));
+    return run(() -> EntityFlows.getEntity(core(), EntityLocator.of(urn), options));
   }
 
   /**
@@ -270,7 +272,7 @@ abstract class ReadCalls extends BatchCalls {
     return run(
         () ->
             EntityFlows.getEntityIfNoneMatch(
-                core(), Where.of(model, collection, key), versions, options));
+                core(), EntityLocator.of(model, collection, key), versions, options));
   }
 
   /**
@@ -323,7 +325,8 @@ abstract class ReadCalls extends BatchCalls {
    */
   public ConditionalRead getEntityIfNoneMatchByUrn(
       CharSequence urn, VersionMatch versions, ReadOptions options) {
-    return run(() -> EntityFlows.getEntityIfNoneMatch(core(), Where.of(urn), versions, options));
+    return run(
+        () -> EntityFlows.getEntityIfNoneMatch(core(), EntityLocator.of(urn), versions, options));
   }
 
   /**
@@ -348,7 +351,7 @@ abstract class ReadCalls extends BatchCalls {
    * @return true or false
    */
   public boolean exists(String model, String collection, String key, ReadOptions options) {
-    return run(() -> EntityFlows.exists(core(), Where.of(model, collection, key), options));
+    return run(() -> EntityFlows.exists(core(), EntityLocator.of(model, collection, key), options));
   }
 
   /**
@@ -394,6 +397,6 @@ abstract class ReadCalls extends BatchCalls {
    * @return true or false
    */
   public boolean existsByUrn(CharSequence urn, ReadOptions options) {
-    return run(() -> EntityFlows.exists(core(), Where.of(urn), options));
+    return run(() -> EntityFlows.exists(core(), EntityLocator.of(urn), options));
   }
 }

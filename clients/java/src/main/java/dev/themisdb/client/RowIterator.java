@@ -1,6 +1,6 @@
 package dev.themisdb.client;
 
-import dev.themisdb.client.core.Keeper;
+import dev.themisdb.client.core.CursorKeepAlive;
 import dev.themisdb.client.core.Rows;
 import dev.themisdb.client.core.Step;
 import dev.themisdb.client.errors.ClientClosedException;
@@ -45,7 +45,7 @@ public final class RowIterator<T> implements Iterator<T>, Iterable<T>, AutoClose
   /** One request at a time: those of the reader, and those that keep the query for it. */
   private record Fetching(
       Rows<?> rows, Function<Supplier<Step<Boolean>>, Boolean> run, ReentrantLock turn)
-      implements Keeper {
+      implements CursorKeepAlive {
 
     Fetching(Rows<?> rows, Function<Supplier<Step<Boolean>>, Boolean> run) {
       this(rows, run, new ReentrantLock());

@@ -1,7 +1,7 @@
 package dev.themisdb.client;
 
 import dev.themisdb.client.core.EntityFlows;
-import dev.themisdb.client.core.Where;
+import dev.themisdb.client.core.EntityLocator;
 import dev.themisdb.client.generated.Model;
 import java.util.Optional;
 
@@ -87,7 +87,8 @@ abstract class WriteCalls extends ReadCalls {
    */
   public WriteResult put(
       String model, String collection, String key, Object document, WriteOptions options) {
-    return run(() -> EntityFlows.put(core(), Where.of(model, collection, key), document, options));
+    return run(
+        () -> EntityFlows.put(core(), EntityLocator.of(model, collection, key), document, options));
   }
 
   /**
@@ -144,7 +145,7 @@ abstract class WriteCalls extends ReadCalls {
    * @return the write
    */
   public WriteResult putByUrn(CharSequence urn, Object document, WriteOptions options) {
-    return run(() -> EntityFlows.put(core(), Where.of(urn), document, options));
+    return run(() -> EntityFlows.put(core(), EntityLocator.of(urn), document, options));
   }
 
   /**
@@ -174,7 +175,9 @@ abstract class WriteCalls extends ReadCalls {
    */
   public WriteResult patch(
       String model, String collection, String key, Object changes, WriteOptions options) {
-    return run(() -> EntityFlows.patch(core(), Where.of(model, collection, key), changes, options));
+    return run(
+        () ->
+            EntityFlows.patch(core(), EntityLocator.of(model, collection, key), changes, options));
   }
 
   /**
@@ -229,7 +232,7 @@ abstract class WriteCalls extends ReadCalls {
    * @return the write
    */
   public WriteResult patchByUrn(CharSequence urn, Object changes, WriteOptions options) {
-    return run(() -> EntityFlows.patch(core(), Where.of(urn), changes, options));
+    return run(() -> EntityFlows.patch(core(), EntityLocator.of(urn), changes, options));
   }
 
   /**
@@ -255,7 +258,7 @@ abstract class WriteCalls extends ReadCalls {
    */
   public Optional<WriteResult> delete(
       String model, String collection, String key, WriteOptions options) {
-    return run(() -> EntityFlows.delete(core(), Where.of(model, collection, key), options));
+    return run(() -> EntityFlows.delete(core(), EntityLocator.of(model, collection, key), options));
   }
 
   /**
@@ -302,6 +305,6 @@ abstract class WriteCalls extends ReadCalls {
    * @return the write, empty when there was nothing to delete
    */
   public Optional<WriteResult> deleteByUrn(CharSequence urn, WriteOptions options) {
-    return run(() -> EntityFlows.delete(core(), Where.of(urn), options));
+    return run(() -> EntityFlows.delete(core(), EntityLocator.of(urn), options));
   }
 }

@@ -6,10 +6,10 @@ import dev.themisdb.client.errors.InvalidNameException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where an entity is, and the name that its caller gave it there.
+ * The resolved address of an entity.
  *
  * @param urn its URN
- * @param name its name, null where it was called by its uuid
+ * @param name its name, null if it was addressed by its uuid
  */
 record Address(Urn urn, @Nullable String name) {
 

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Carries out effects by futures: the driver behind AsyncThemisClient. No thread waits. */
+/** Executes effects with futures, without blocking a thread: the driver of AsyncThemisClient. */
 public final class AsyncDriver implements Refresher.Refreshable, AutoCloseable {
 
   private static final long REFRESH_TIMEOUT_NANOS = 5_000_000_000L;
@@ -21,7 +21,7 @@ public final class AsyncDriver implements Refresher.Refreshable, AutoCloseable {
   private final Core core;
   private final Transport transport;
   private final Refresher.Slot refresher;
-  private final Introductions introductions;
+  private final EndpointProber introductions;
   private final Object lock = new Object();
   private @Nullable CompletableFuture<Boolean> loading;
   private @Nullable CompletableFuture<String> fetching;
@@ -41,7 +41,7 @@ public final class AsyncDriver implements Refresher.Refreshable, AutoCloseable {
     this.core = core;
     this.transport = transport;
     this.refresher = new Refresher.Slot(this, core);
-    this.introductions = new Introductions(core, transport);
+    this.introductions = new EndpointProber(core, transport);
     core.refreshWanted = refresher::wake;
   }
 

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Flows run side by side, at most so many at once. Cancelling it cancels those that run. */
+/** Runs flows with bounded concurrency. Cancelling it cancels those that run. */
 @SuppressWarnings("CollectionUndefinedEquality") // futures are looked for by identity
 final class AsyncGather<T> extends CompletableFuture<List<Effect.Outcome<T>>> {
 

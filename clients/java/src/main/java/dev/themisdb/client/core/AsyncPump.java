@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** Flows as somebody has them, some side by side. Cancelling it cancels those that run. */
+/** Runs flows concurrently as a source produces them. Cancelling it cancels those that run. */
 @SuppressWarnings("CollectionUndefinedEquality") // futures are looked for by identity
 final class AsyncPump<T> extends CompletableFuture<Boolean> {
 

@@ -6,8 +6,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One flow on its way, and the future that its caller has. However that future ends, what is in
- * flight for it is given up, and the flow is told, so that it can report its end.
+ * One running flow and its future. When the future completes for any reason, pending effects are
+ * cancelled and the flow is notified.
  */
 final class AsyncRun<T> extends CompletableFuture<T> {
 

@@ -47,9 +47,9 @@ public final class BatchFlows {
    * @return what became of each
    */
   public static Step<BatchGetResult> get(
-      Core core, Places places, List<? extends CharSequence> names, ReadOptions options) {
-    Where.Asked asked =
-        new Where.Asked(options.namespace(), options.timeout(), core.clock.getAsLong());
+      Core core, BatchAddressing places, List<? extends CharSequence> names, ReadOptions options) {
+    EntityLocator.Asked asked =
+        new EntityLocator.Asked(options.namespace(), options.timeout(), core.clock.getAsLong());
     Freshness freshness = core.freshness(options.consistency(), options.maxLag());
     return places.then(core, asked, names, find -> get(core, find, names, asked, freshness));
   }
@@ -58,7 +58,7 @@ public final class BatchFlows {
       Core core,
       Function<CharSequence, Address> find,
       List<? extends CharSequence> names,
-      Where.Asked asked,
+      EntityLocator.Asked asked,
       Freshness freshness) {
     BatchItems board = new BatchItems(names.size());
     @Nullable Address[] addresses = new Address[names.size()];
@@ -100,7 +100,7 @@ public final class BatchFlows {
         places.add(failure(board, addresses, names, i));
       }
     }
-    return BatchGetResult.of(places, index -> OwnNames.keyOf(addresses[index]));
+    return BatchGetResult.of(places, index -> SystemAttributes.keyOf(addresses[index]));
   }
 
   /**
@@ -113,7 +113,7 @@ public final class BatchFlows {
    * @return what became of each
    */
   public static Step<BatchResult<WriteResult>> put(
-      Core core, Places places, List<PutEntry> entries, CallOptions options) {
+      Core core, BatchAddressing places, List<PutEntry> entries, CallOptions options) {
     Json json = core.options.json();
     return write(
         core,
@@ -140,7 +140,7 @@ public final class BatchFlows {
    * @return what became of each
    */
   public static Step<BatchResult<WriteResult>> delete(
-      Core core, Places places, List<DeleteEntry> entries, CallOptions options) {
+      Core core, BatchAddressing places, List<DeleteEntry> entries, CallOptions options) {
     return write(
         core,
         Operation.BATCH_DELETE,
@@ -153,12 +153,12 @@ public final class BatchFlows {
   private static Step<BatchResult<WriteResult>> write(
       Core core,
       Operation operation,
-      Places places,
+      BatchAddressing places,
       List<CharSequence> names,
       IntFunction<String> rest,
       CallOptions options) {
-    Where.Asked asked =
-        new Where.Asked(options.namespace(), options.timeout(), core.clock.getAsLong());
+    EntityLocator.Asked asked =
+        new EntityLocator.Asked(options.namespace(), options.timeout(), core.clock.getAsLong());
     Map<String, String> headers = new LinkedHashMap<>();
     Headers.addKey(core, headers, options);
     headers.put(Headers.CONTENT_TYPE, Headers.JSON);
@@ -202,7 +202,7 @@ public final class BatchFlows {
       } else if (operation == Operation.BATCH_DELETE
           && EntityFlows.ABSENT_CODES.contains(board.code(i))) {
         missing.add(addresses[i].urn());
-        missingKeys.add(OwnNames.keyOf(addresses[i]));
+        missingKeys.add(SystemAttributes.keyOf(addresses[i]));
       } else {
         failed.add(failure(board, addresses, names, i));
       }

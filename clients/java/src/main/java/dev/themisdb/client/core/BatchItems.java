@@ -12,7 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The items of one logical batch: on their way, and what has become of each so far. */
+/** The items of one batch, and the result of each so far. */
 final class BatchItems {
 
   /** One item on its way: its place, its name, and its piece of the request's JSON. */
@@ -38,15 +38,15 @@ final class BatchItems {
   private static final int NO_STATUS = 200;
 
   private final Outcome[] outcomes;
-  private final @Nullable Answer[] answers;
+  private final @Nullable CallResult[] answers;
 
   BatchItems(int asked) {
     outcomes = new Outcome[asked];
     Arrays.fill(outcomes, new Nothing());
-    answers = new Answer[asked];
+    answers = new CallResult[asked];
   }
 
-  void note(int index, Outcome outcome, @Nullable Answer answer) {
+  void note(int index, Outcome outcome, @Nullable CallResult answer) {
     outcomes[index] = outcome;
     answers[index] = answer;
   }
@@ -81,7 +81,7 @@ final class BatchItems {
     if (outcome instanceof Failure failure) {
       return new BatchFailure(index, urn, failure.error, key);
     }
-    Answer answer = answers[index];
+    CallResult answer = answers[index];
     int attempts = answer == null ? 0 : answer.attempts();
     String requestId = answer == null ? "-" : answer.requestId();
     ObjectNode problem;
@@ -105,7 +105,7 @@ final class BatchItems {
   }
 
   /** The outcomes of an answer; throws TransportException when it is no answer to a batch. */
-  static List<Outcome> read(Answer answer, int expected) {
+  static List<Outcome> read(CallResult answer, int expected) {
     List<Outcome> found = new ArrayList<>(expected);
     try {
       JsonNode items = Json.decodeObject(answer.response().body()).path("items");

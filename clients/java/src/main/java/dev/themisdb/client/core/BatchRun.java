@@ -53,7 +53,7 @@ final class BatchRun {
       List<Item> items,
       List<Outcome> outcomes,
       @Nullable ThemisException error,
-      @Nullable Answer answer) {}
+      @Nullable CallResult answer) {}
 
   /** Items that travel to one node; null where nobody is known to lead their shards. */
   private record Group(@Nullable Endpoint node, List<Item> items) {}
@@ -137,7 +137,7 @@ final class BatchRun {
   private Step<BatchItems> loadTopology(List<Item> items) {
     return Step.await(
         new Effect.LoadTopology(
-            Math.min(deadline - core.clock.getAsLong(), Course.TOPOLOGY_TIMEOUT_NANOS)),
+            Math.min(deadline - core.clock.getAsLong(), RetryLoop.TOPOLOGY_TIMEOUT_NANOS)),
         (value, failure) -> {
           noInterruption(failure, false);
           return round(items);
@@ -188,7 +188,7 @@ final class BatchRun {
       return round(pending);
     }
     retries++;
-    long wait = Course.waitNanos(core, retries, board.retryAfterNanos(pending));
+    long wait = RetryLoop.waitNanos(core, retries, board.retryAfterNanos(pending));
     boolean late = core.clock.getAsLong() + wait - deadline >= 0;
     if (retries > core.options.retry().retriesMax() || late || !core.options.budget().spend()) {
       return Step.done(board);
@@ -355,7 +355,7 @@ final class BatchRun {
     call.context = context;
     return Step.recovering(
         () ->
-            Course.perform(core, call)
+            RetryLoop.perform(core, call)
                 .map(
                     answer ->
                         List.of(

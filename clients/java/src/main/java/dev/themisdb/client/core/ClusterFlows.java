@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What the cluster says about itself, as flows. */
+/** Flows that read the cluster's topology, health and metrics. */
 public final class ClusterFlows {
 
   private static final Set<Integer> NOT_READY = Set.of(503);
@@ -31,7 +31,7 @@ public final class ClusterFlows {
   public static Step<Topology> topology(Core core, CallOptions options) {
     Operation operation = Operation.GET_TOPOLOGY;
     Call call = new Call(operation, operation.path(), core.timeoutNanos(options.timeout()));
-    return Course.perform(core, call)
+    return RetryLoop.perform(core, call)
         .map(
             answer -> {
               Topology found = answer.decoded(Topology.class);
@@ -60,7 +60,7 @@ public final class ClusterFlows {
     call.expected = NOT_READY;
     call.retriesMax = 0;
     return Step.recovering(
-        () -> Course.perform(core, call).map(answer -> health(node, answer)),
+        () -> RetryLoop.perform(core, call).map(answer -> health(node, answer)),
         error -> Step.done(dead(node, error)));
   }
 
@@ -75,7 +75,7 @@ public final class ClusterFlows {
     }
   }
 
-  private static NodeHealth health(Endpoint node, Answer answer) {
+  private static NodeHealth health(Endpoint node, CallResult answer) {
     if (answer.response().status() != 503) {
       return new NodeHealth(node.url(), true, true, "");
     }
@@ -101,7 +101,7 @@ public final class ClusterFlows {
     Operation operation = Operation.GET_METRICS;
     Call call = new Call(operation, operation.path(), core.timeoutNanos(options.timeout()));
     call.headers.put("Accept", "text/plain");
-    return Course.perform(core, call)
+    return RetryLoop.perform(core, call)
         .map(answer -> new String(answer.response().body(), StandardCharsets.UTF_8));
   }
 }

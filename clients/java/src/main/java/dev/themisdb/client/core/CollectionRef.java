@@ -136,8 +136,10 @@ public final class CollectionRef {
       return Step.done(said);
     }
     // The answer to a HEAD has no body that would say it.
-    Ask ask = new Ask(Operation.GET_COLLECTION, CallOptions.builder().namespace(namespace).build());
-    ask.path("collection", name, Ask.NAME);
+    RequestBuilder ask =
+        new RequestBuilder(
+            Operation.GET_COLLECTION, CallOptions.builder().namespace(namespace).build());
+    ask.path("collection", name, RequestBuilder.NAME);
     return ask.answer(core, Collection.class, Collection::model);
   }
 }

@@ -27,7 +27,7 @@ public final class Core {
   final Router router;
   final @Nullable Session session;
   final HookList hooks;
-  final Models models = new Models();
+  final ModelCache models = new ModelCache();
   final Map<String, String> headers;
   final boolean tokenIsFetched;
   volatile @Nullable String token;

@@ -9,9 +9,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a flow needs from the world. A driver carries it out: one by blocking, one by futures.
+ * An I/O action that a flow requests. A driver executes it, by blocking or with futures.
  *
- * @param <E> what it results in
+ * @param <E> the type of its result
  */
 @SuppressWarnings("unused") // E ties an effect to what its flow is resumed with
 public sealed interface Effect<E> {

@@ -53,7 +53,8 @@ public final class EntityFlows {
    * @param options the call's
    * @return empty when there is no such entity
    */
-  public static Step<Optional<ObjectNode>> get(Core core, Where where, ReadOptions options) {
+  public static Step<Optional<ObjectNode>> get(
+      Core core, EntityLocator where, ReadOptions options) {
     return read(core, Operation.GET_ENTITY, where, options, call -> {})
         .map(read -> isAbsent(read.answer) ? Optional.empty() : Optional.of(read.document()));
   }
@@ -69,7 +70,7 @@ public final class EntityFlows {
    * @return empty when there is no such entity
    */
   public static <T> Step<Optional<T>> get(
-      Core core, Where where, Class<T> type, ReadOptions options) {
+      Core core, EntityLocator where, Class<T> type, ReadOptions options) {
     return get(core, where, options)
         .map(found -> found.map(document -> core.options.json().convert(document, type)));
   }
@@ -82,7 +83,8 @@ public final class EntityFlows {
    * @param options the call's
    * @return empty when there is no such entity
    */
-  public static Step<Optional<Entity>> getEntity(Core core, Where where, ReadOptions options) {
+  public static Step<Optional<Entity>> getEntity(
+      Core core, EntityLocator where, ReadOptions options) {
     return read(core, Operation.GET_ENTITY, where, options, call -> {})
         .map(read -> isAbsent(read.answer) ? Optional.empty() : Optional.of(read.entity()));
   }
@@ -97,7 +99,7 @@ public final class EntityFlows {
    * @return what there is
    */
   public static Step<ConditionalRead> getEntityIfNoneMatch(
-      Core core, Where where, VersionMatch versions, ReadOptions options) {
+      Core core, EntityLocator where, VersionMatch versions, ReadOptions options) {
     return read(
             core,
             Operation.GET_ENTITY,
@@ -123,7 +125,7 @@ public final class EntityFlows {
    * @param options the call's
    * @return true or false
    */
-  public static Step<Boolean> exists(Core core, Where where, ReadOptions options) {
+  public static Step<Boolean> exists(Core core, EntityLocator where, ReadOptions options) {
     return read(core, Operation.HEAD_ENTITY, where, options, call -> {})
         .map(
             read -> {
@@ -149,7 +151,7 @@ public final class EntityFlows {
    * @return the write
    */
   public static Step<WriteResult> put(
-      Core core, Where where, Object document, WriteOptions options) {
+      Core core, EntityLocator where, Object document, WriteOptions options) {
     return write(core, Operation.PUT_ENTITY, where, options, call -> fill(core, call, document))
         .map(read -> read.written(read.answer.response().status() == 201));
   }
@@ -177,7 +179,7 @@ public final class EntityFlows {
           if (own == null) {
             throw error;
           }
-          return create(core, Where.of(model, collection, own), document, options)
+          return create(core, EntityLocator.of(model, collection, own), document, options)
               .map(written -> own);
         });
   }
@@ -191,7 +193,7 @@ public final class EntityFlows {
             ? UUID.randomUUID()
             : Uuids.ofName(KEYS, key.getBytes(StandardCharsets.US_ASCII));
     String uuid = made.toString();
-    Where where = Where.of(model, collection, uuid);
+    EntityLocator where = EntityLocator.of(model, collection, uuid);
     return write(
             core,
             Operation.PUT_ENTITY,
@@ -222,7 +224,8 @@ public final class EntityFlows {
    * @param options the call's
    * @return the write
    */
-  static Step<WriteResult> create(Core core, Where where, Object document, WriteOptions options) {
+  static Step<WriteResult> create(
+      Core core, EntityLocator where, Object document, WriteOptions options) {
     noVersion(options);
     Consumer<Call> absent =
         call -> {
@@ -286,7 +289,7 @@ public final class EntityFlows {
    * @return the write
    */
   public static Step<WriteResult> patch(
-      Core core, Where where, Object changes, WriteOptions options) {
+      Core core, EntityLocator where, Object changes, WriteOptions options) {
     noIfAbsent(options);
     byte[] body = core.options.json().encodeDocument(changes);
     return write(
@@ -309,7 +312,8 @@ public final class EntityFlows {
    * @param options the call's
    * @return empty when there was nothing to delete
    */
-  public static Step<Optional<WriteResult>> delete(Core core, Where where, WriteOptions options) {
+  public static Step<Optional<WriteResult>> delete(
+      Core core, EntityLocator where, WriteOptions options) {
     noIfAbsent(options);
     return write(
             core, Operation.DELETE_ENTITY, where, options, call -> call.expected = DELETE_EXPECTED)
@@ -317,7 +321,7 @@ public final class EntityFlows {
   }
 
   /** What was answered about an entity. */
-  private record Found(Address address, Answer answer) {
+  private record Found(Address address, CallResult answer) {
 
     ObjectNode document() {
       return answer.document();
@@ -333,10 +337,14 @@ public final class EntityFlows {
   }
 
   private static Step<Found> read(
-      Core core, Operation operation, Where where, ReadOptions options, Consumer<Call> more) {
+      Core core,
+      Operation operation,
+      EntityLocator where,
+      ReadOptions options,
+      Consumer<Call> more) {
     Freshness freshness = core.freshness(options.consistency(), options.maxLag());
-    Where.Asked asked =
-        new Where.Asked(options.namespace(), options.timeout(), core.clock.getAsLong());
+    EntityLocator.Asked asked =
+        new EntityLocator.Asked(options.namespace(), options.timeout(), core.clock.getAsLong());
     return where.then(
         core,
         asked,
@@ -349,14 +357,18 @@ public final class EntityFlows {
           call.expected = READ_EXPECTED;
           call.reads(freshness);
           more.accept(call);
-          return Course.perform(core, call).map(answer -> new Found(address, answer));
+          return RetryLoop.perform(core, call).map(answer -> new Found(address, answer));
         });
   }
 
   private static Step<Found> write(
-      Core core, Operation operation, Where where, WriteOptions options, Consumer<Call> more) {
-    Where.Asked asked =
-        new Where.Asked(options.namespace(), options.timeout(), core.clock.getAsLong());
+      Core core,
+      Operation operation,
+      EntityLocator where,
+      WriteOptions options,
+      Consumer<Call> more) {
+    EntityLocator.Asked asked =
+        new EntityLocator.Asked(options.namespace(), options.timeout(), core.clock.getAsLong());
     return where.then(
         core,
         asked,
@@ -376,7 +388,7 @@ public final class EntityFlows {
           call.repeatable = call.headers.containsKey(Headers.IDEMPOTENCY_KEY);
           more.accept(call);
           return Step.recovering(
-              () -> Course.perform(core, call).map(answer -> new Found(address, answer)),
+              () -> RetryLoop.perform(core, call).map(answer -> new Found(address, answer)),
               error -> {
                 throw withName(error, address);
               });
@@ -384,7 +396,7 @@ public final class EntityFlows {
   }
 
   private static Call callOf(
-      Core core, Operation operation, String target, Address address, Where.Asked asked) {
+      Core core, Operation operation, String target, Address address, EntityLocator.Asked asked) {
     Call call = new Call(operation, target, core.timeoutNanos(asked.timeout()));
     call.began = asked.began();
     call.keyHash = TokenTable.keyHash(address.urn().uuid());
@@ -399,7 +411,7 @@ public final class EntityFlows {
   }
 
   /** Whether an answer says that there is no such thing; throws for any other 404. */
-  static boolean isAbsent(Answer answer) {
+  static boolean isAbsent(CallResult answer) {
     if (answer.response().status() != 404) {
       if (answer.response().status() == 304) {
         throw answer.malformed("nothing was asked conditionally");
@@ -412,18 +424,19 @@ public final class EntityFlows {
     return true;
   }
 
-  private static Entity entity(Answer answer, Urn urn) {
+  private static Entity entity(CallResult answer, Urn urn) {
     long version = version(answer);
     ObjectNode document = answer.document();
     Response response = answer.response();
     String lag = response.header("themis-lag-ms");
-    Long lagMs = lag != null && Lessons.isNumber(lag) ? Long.valueOf(lag) : null;
-    String role = response.header(Lessons.ROLE);
+    Long lagMs = lag != null && ResponseObserver.isNumber(lag) ? Long.valueOf(lag) : null;
+    String role = response.header(ResponseObserver.ROLE);
     String name = Headers.decoded(response.header("themis-name"));
-    return new Entity(urn, version, document, role, lagMs, response.header(Lessons.NODE), name);
+    return new Entity(
+        urn, version, document, role, lagMs, response.header(ResponseObserver.NODE), name);
   }
 
-  private static long version(Answer answer) {
+  private static long version(CallResult answer) {
     String tag = answer.response().header("etag");
     if (tag != null) {
       // A proxy that compresses makes a tag weak; it is the same version.
@@ -435,7 +448,7 @@ public final class EntityFlows {
     throw answer.malformed("its ETag is no version");
   }
 
-  private static WriteResult written(Answer answer, Address address, boolean created) {
+  private static WriteResult written(CallResult answer, Address address, boolean created) {
     JsonNode version;
     try {
       version = Json.decodeObject(answer.response().body()).path("version");

@@ -28,7 +28,7 @@ public final class HandleFlows {
    * @return the write
    */
   public static Step<WriteResult> put(
-      Core core, Where where, Object document, WriteOptions options) {
+      Core core, EntityLocator where, Object document, WriteOptions options) {
     return EntityFlows.put(core, where, plain(core, where, document, options), options);
   }
 
@@ -42,16 +42,17 @@ public final class HandleFlows {
    * @return the write
    */
   public static Step<WriteResult> patch(
-      Core core, Where where, Object changes, WriteOptions options) {
+      Core core, EntityLocator where, Object changes, WriteOptions options) {
     return EntityFlows.patch(core, where, plain(core, where, changes, options), options);
   }
 
-  private static Object plain(Core core, Where where, Object document, WriteOptions options) {
+  private static Object plain(
+      Core core, EntityLocator where, Object document, WriteOptions options) {
     Urn any = any(core, where, options);
-    return OwnNames.under(core.options.json(), where.text(), document, any);
+    return SystemAttributes.under(core.options.json(), where.text(), document, any);
   }
 
-  private static Urn any(Core core, Where where, WriteOptions options) {
+  private static Urn any(Core core, EntityLocator where, WriteOptions options) {
     if (where.model() == null || where.collection() == null) {
       throw new IllegalStateException("a handle knows its collection");
     }
@@ -70,13 +71,15 @@ public final class HandleFlows {
    */
   public static Step<String> insert(
       Core core, String model, String collection, Object document, WriteOptions options) {
-    Where somewhere = Where.of(model, collection, "");
-    OwnNames own = OwnNames.of(core.options.json(), document, any(core, somewhere, options));
+    EntityLocator somewhere = EntityLocator.of(model, collection, "");
+    SystemAttributes own =
+        SystemAttributes.of(core.options.json(), document, any(core, somewhere, options));
     if (own.address() == null) {
       return EntityFlows.insert(core, model, collection, own.document(), options);
     }
-    String key = OwnNames.keyOf(own.address());
-    return EntityFlows.create(core, Where.of(model, collection, key), own.document(), options)
+    String key = SystemAttributes.keyOf(own.address());
+    return EntityFlows.create(
+            core, EntityLocator.of(model, collection, key), own.document(), options)
         .map(written -> key);
   }
 
@@ -91,8 +94,8 @@ public final class HandleFlows {
   public static Step<Long> count(Core core, String collection, ReadOptions options) {
     return Step.recovering(
         () -> {
-          Ask ask = new Ask(Operation.COUNT_COLLECTION, options);
-          ask.path("collection", collection, Ask.NAME);
+          RequestBuilder ask = new RequestBuilder(Operation.COUNT_COLLECTION, options);
+          ask.path("collection", collection, RequestBuilder.NAME);
           return ask.answer(core, CollectionCount.class, CollectionCount::count);
         },
         error -> {

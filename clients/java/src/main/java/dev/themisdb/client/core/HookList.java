@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 
-/** All hooks of a client, behind one door that keeps their mistakes from the call. */
+/** Calls all hooks of a client, and keeps their exceptions from failing the call. */
 final class HookList {
 
   static final System.Logger LOGGER = System.getLogger("dev.themisdb.client");

@@ -55,7 +55,7 @@ public final class ListingFlows {
     String target = Targets.withQuery(path, parameters);
     Call call = new Call(Operation.LIST_ENTITIES, target, core.timeoutNanos(options.timeout()));
     call.reads(freshness);
-    return Course.perform(core, call)
+    return RetryLoop.perform(core, call)
         .map(
             answer -> {
               EntityList page = answer.decoded(EntityList.class);

@@ -48,7 +48,7 @@ public record Options(
     int parallel,
     Json json,
     Freshness freshness,
-    Nearness nearness,
+    Locality nearness,
     boolean sessions,
     @Nullable String model,
     boolean discovers) {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What both iterators know: the page at hand and where the next one begins. */
+/** The state of a paged listing: the current page and the cursor of the next. */
 public final class Pages {
 
   private final ArrayDeque<ListedEntity> buffer = new ArrayDeque<>();

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Points of time series on their way to the server: from rows or columns to a few requests. */
+/** Encodes time series points, given as rows or columns, into a few requests. */
 public final class PointsFlows {
 
   private static final String TIME = "time";
@@ -158,8 +158,8 @@ public final class PointsFlows {
     if (next == portions.size()) {
       return Step.done(0L);
     }
-    Ask ask = new Ask(Operation.APPEND_POINTS, options);
-    ask.member("collection", collection, Ask.NAME);
+    RequestBuilder ask = new RequestBuilder(Operation.APPEND_POINTS, options);
+    ask.member("collection", collection, RequestBuilder.NAME);
     ask.member("series", portions.get(next).stream().map(PointsFlows::encoded).toList(), null);
     ask.namespace();
     return ask.answer(core, PointsAppended.class, PointsAppended::points)

@@ -9,7 +9,7 @@ import dev.themisdb.client.generated.Operation;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** What creating a collection or an index may do beyond its one request, as flows. */
+/** Flows for create-if-missing, and for waiting until an index is built. */
 public final class Provisioning {
 
   private static final long PAUSE_NANOS_MIN = Duration.ofMillis(20).toNanos();
@@ -27,7 +27,7 @@ public final class Provisioning {
    * @return the collection
    */
   public static Step<Collection> orExisting(
-      Core core, Ask creation, String name, @Nullable Boolean existOk) {
+      Core core, RequestBuilder creation, String name, @Nullable Boolean existOk) {
     long began = core.clock.getAsLong();
     return Step.recovering(
         () -> creation.answer(core, Collection.class),
@@ -35,8 +35,8 @@ public final class Provisioning {
           if (existOk == null || !existOk || !(error instanceof AlreadyExistsException)) {
             throw error;
           }
-          Ask ask = creation.followedBy(Operation.GET_COLLECTION);
-          ask.path("collection", name, Ask.NAME);
+          RequestBuilder ask = creation.followedBy(Operation.GET_COLLECTION);
+          ask.path("collection", name, RequestBuilder.NAME);
           return ask.answer(core, Collection.class, began);
         });
   }
@@ -51,7 +51,7 @@ public final class Provisioning {
    * @return the index
    */
   public static Step<Index> untilReady(
-      Core core, Ask creation, String collection, @Nullable Boolean wait) {
+      Core core, RequestBuilder creation, String collection, @Nullable Boolean wait) {
     long began = core.clock.getAsLong();
     Step<Index> created = creation.answer(core, Index.class);
     return wait == null || !wait
@@ -60,7 +60,7 @@ public final class Provisioning {
   }
 
   private static Step<Index> poll(
-      Core core, Ask creation, String collection, Index index, long began, long pause) {
+      Core core, RequestBuilder creation, String collection, Index index, long began, long pause) {
     if (index.state().equals("ready")) {
       return Step.done(index);
     }
@@ -71,9 +71,9 @@ public final class Provisioning {
       throw new TimeoutException(
           built + ", and the build goes on: give a longer timeout", 1, "-", false, null);
     }
-    Ask ask = creation.followedBy(Operation.GET_INDEX);
-    ask.path("collection", collection, Ask.NAME);
-    ask.path("index", index.name(), Ask.NAME);
+    RequestBuilder ask = creation.followedBy(Operation.GET_INDEX);
+    ask.path("collection", collection, RequestBuilder.NAME);
+    ask.path("index", index.name(), RequestBuilder.NAME);
     long longer = Math.min(2 * pause, PAUSE_NANOS_MAX);
     return Step.await(
             new Effect.Sleep(pause),

@@ -171,8 +171,8 @@ public final class PutMany {
   }
 
   private Step<Boolean> fetchSchema() {
-    Ask ask = new Ask(Operation.GET_SCHEMA, options);
-    ask.path("collection", collection.name(), Ask.NAME);
+    RequestBuilder ask = new RequestBuilder(Operation.GET_SCHEMA, options);
+    ask.path("collection", collection.name(), RequestBuilder.NAME);
     return Step.recovering(
         () ->
             ask.answer(core, CollectionSchema.class)
@@ -243,7 +243,7 @@ public final class PutMany {
       Json json = core.options.json();
       Json.Encoded document;
       if (entry == null) {
-        OwnNames own = OwnNames.of(json, given, collection.any(null));
+        SystemAttributes own = SystemAttributes.of(json, given, collection.any(null));
         document = own.document();
         Address address = own.address() == null ? derived(document) : own.address();
         // A uuid of the client's, so that a repeated attempt writes nothing twice.
@@ -252,7 +252,7 @@ public final class PutMany {
       } else {
         key = entry.name().toString();
         Urn any = collection.any(key);
-        document = OwnNames.under(json, key, entry.document(), any);
+        document = SystemAttributes.under(json, key, entry.document(), any);
         key = note(Address.of(any, key), batch);
       }
       batch.entries.add(new PutEntry(key, document, entry == null ? null : entry.ifMatch()));
@@ -271,7 +271,7 @@ public final class PutMany {
     if (known == null || known.primaryKey().isEmpty()) {
       return null;
     }
-    String key = OwnNames.primaryKeyOf(core.options.json().document(document), known);
+    String key = SystemAttributes.primaryKeyOf(core.options.json().document(document), known);
     try {
       return key == null ? null : Address.of(collection.any(null), key);
     } catch (InvalidUrnException e) {
@@ -282,7 +282,7 @@ public final class PutMany {
 
   private static String note(Address address, Batch batch) {
     batch.named.add(address.urn().uuid());
-    return OwnNames.keyOf(address);
+    return SystemAttributes.keyOf(address);
   }
 
   /** A key and its document, where that is what was given; null for a document. */
@@ -291,7 +291,7 @@ public final class PutMany {
       return entry;
     }
     if (given instanceof Map.Entry<?, ?> pair) {
-      return PutEntry.of(Places.key(pair.getKey()), pair.getValue());
+      return PutEntry.of(BatchAddressing.key(pair.getKey()), pair.getValue());
     }
     if (given instanceof ListedEntity entity && entity.doc() != null) {
       return PutEntry.of(entity.key(), entity.doc());
@@ -318,7 +318,8 @@ public final class PutMany {
   }
 
   private Step<BatchResult<WriteResult>> put(String model, Batch batch) {
-    return BatchFlows.put(core, new Places(model, collection.name()), batch.entries, options);
+    return BatchFlows.put(
+        core, new BatchAddressing(model, collection.name()), batch.entries, options);
   }
 
   // Settling
@@ -380,7 +381,7 @@ public final class PutMany {
         fail(place, key, key, sent.error);
       } else if (own != null) {
         repeated.add(own.urn().uuid());
-        again.entries.add(PutEntry.of(OwnNames.keyOf(own), entry.document()));
+        again.entries.add(PutEntry.of(SystemAttributes.keyOf(own), entry.document()));
         again.places.add(place);
       } else if (failure != null) {
         fail(place, failure.key(), failure.urn(), failure.error());

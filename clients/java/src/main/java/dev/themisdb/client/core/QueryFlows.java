@@ -91,7 +91,7 @@ public final class QueryFlows {
   public static Step<QueryPlan> explain(
       Core core, String text, Map<String, ?> params, QueryOptions options) {
     Call call = calling(core, Operation.QUERY_EXPLAIN, text, params, options, null);
-    return Course.perform(core, call).map(answer -> answer.decoded(QueryPlan.class));
+    return RetryLoop.perform(core, call).map(answer -> answer.decoded(QueryPlan.class));
   }
 
   /** The call that asks a query, or for its plan. */
@@ -144,7 +144,8 @@ public final class QueryFlows {
     call.retriesMax = 0;
     return Step.recovering(
         () ->
-            Course.perform(core, call).map(answer -> answer.decoded(QueryStopped.class).stopped()),
+            RetryLoop.perform(core, call)
+                .map(answer -> answer.decoded(QueryStopped.class).stopped()),
         error -> {
           HookList.LOGGER.log(System.Logger.Level.DEBUG, "a cursor was not closed", error);
           return Step.done(false);
@@ -173,12 +174,12 @@ public final class QueryFlows {
             options.count(),
             options.profile(),
             options.stream(),
-            Ask.millis(options.maxRuntime()),
+            RequestBuilder.millis(options.maxRuntime()),
             options.memoryLimit(),
             options.failOnWarning(),
             options.maxWarningCount(),
             consistency == null ? null : ReadLevel.of(consistency.wire()),
-            Ask.millis(maxLag),
+            RequestBuilder.millis(maxLag),
             options.cache(),
             idleTtl == null ? null : Math.toIntExact(idleTtl.toSeconds()),
             rules == null ? null : new QueryOptimizer(rules));

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * no key ───────────────────────────────────────────────────────────────────────────────────┴▶ nearest nodes ▶ seeds
  * </pre>
  *
- * <p>Nodes where nobody has answered yet as the cluster that is meant (see {@link Identity}) are
- * left out everywhere.
+ * <p>Nodes where nobody has answered yet as the cluster that is meant (see {@link
+ * EndpointVerifier}) are left out everywhere.
  *
  * <p>When all are out, the one whose time is nearest is used: better a refused connection than no
  * attempt. Being <em>down</em> is what the cluster says of a node: such a node is asked when nobody
@@ -41,12 +41,12 @@ final class Router {
   private static final long LOAD_AGAIN_NANOS = 1_000_000_000L;
 
   /** Where the requests about one shard may go; the voters are those that are not down. */
-  private record Routes(Nearness.Tiers near, List<Endpoint> voters) {}
+  private record Routes(Locality.Tiers near, List<Endpoint> voters) {}
 
   /** A topology with everything that is chosen from, replaced as a whole. */
   private record Chart(
       TopologyView view,
-      Nearness.Tiers nodes,
+      Locality.Tiers nodes,
       Set<Endpoint> down,
       Set<Endpoint> strangers,
       Map<String, Routes> shards) {}
@@ -54,9 +54,9 @@ final class Router {
   private final List<Endpoint> seeds;
   private final LongSupplier clock;
   private final DoubleSupplier random;
-  private final Nearness nearness;
-  private final Outages outages;
-  private final Identity identity;
+  private final Locality nearness;
+  private final CircuitBreaker outages;
+  private final EndpointVerifier identity;
   private volatile Leaders leaders = new Leaders();
   private volatile @Nullable Chart chart;
   private volatile long epochSeen = -1;
@@ -75,14 +75,14 @@ final class Router {
       List<Endpoint> seeds,
       LongSupplier clock,
       DoubleSupplier random,
-      Nearness nearness,
+      Locality nearness,
       boolean discovers) {
     this.seeds = List.copyOf(new LinkedHashSet<>(seeds));
     this.clock = clock;
     this.random = random;
     this.nearness = nearness;
-    this.identity = new Identity(this.seeds, discovers);
-    this.outages = new Outages(clock, random);
+    this.identity = new EndpointVerifier(this.seeds, discovers);
+    this.outages = new CircuitBreaker(clock, random);
     this.loadAt = clock.getAsLong();
   }
 
@@ -119,12 +119,12 @@ final class Router {
    * @param from who answered it
    */
   synchronized boolean install(TopologyView newer, Endpoint from) {
-    Identity.Whose whose = identity.judge(newer.clusterId(), from);
-    if (whose == Identity.Whose.OTHER) {
+    EndpointVerifier.Whose whose = identity.judge(newer.clusterId(), from);
+    if (whose == EndpointVerifier.Whose.OTHER) {
       chartAnew();
       return false;
     }
-    if (whose == Identity.Whose.NEW) {
+    if (whose == EndpointVerifier.Whose.NEW) {
       // Its epochs and terms begin anew.
       chart = null;
       leaders = new Leaders();
@@ -177,16 +177,16 @@ final class Router {
                         nearness.tiers(without(strangers, places.replicas())),
                         without(strangers, places.voters()).stream()
                             .filter(place -> !place.isDown())
-                            .map(NodePlace::endpoint)
+                            .map(NodeLocation::endpoint)
                             .toList())));
     Set<Endpoint> down = new HashSet<>();
-    view.nodes().stream().filter(NodePlace::isDown).forEach(place -> down.add(place.endpoint()));
-    Nearness.Tiers nodes = nearness.tiers(without(strangers, view.nodes()));
+    view.nodes().stream().filter(NodeLocation::isDown).forEach(place -> down.add(place.endpoint()));
+    Locality.Tiers nodes = nearness.tiers(without(strangers, view.nodes()));
     return new Chart(view, nodes, down, strangers, shards);
   }
 
-  private static Collection<NodePlace> without(
-      Set<Endpoint> strangers, Collection<NodePlace> places) {
+  private static Collection<NodeLocation> without(
+      Set<Endpoint> strangers, Collection<NodeLocation> places) {
     return strangers.isEmpty()
         ? places
         : places.stream().filter(place -> !strangers.contains(place.endpoint())).toList();

@@ -39,7 +39,7 @@ public final class Rows<T> {
   private @Nullable Endpoint node;
   private String queryId = "";
   private @Nullable QueryExtra extra;
-  private volatile @Nullable Renewal renewal;
+  private volatile @Nullable CursorRenewal renewal;
 
   /**
    * A query that has not begun.
@@ -79,8 +79,8 @@ public final class Rows<T> {
    * @param reader who reads
    * @param keeper does it; it must not hold the reader
    */
-  public void keep(Object reader, Keeper keeper) {
-    renewal = new Renewal(idleTtl(), reader, keeper);
+  public void keep(Object reader, CursorKeepAlive keeper) {
+    renewal = new CursorRenewal(idleTtl(), reader, keeper);
   }
 
   private Duration idleTtl() {
@@ -102,7 +102,7 @@ public final class Rows<T> {
     return fetch(began, pageSize)
         .map(
             more -> {
-              Renewal keeping = renewal;
+              CursorRenewal keeping = renewal;
               if (more && keeping != null) {
                 keeping.read();
               }
@@ -125,7 +125,7 @@ public final class Rows<T> {
       return Step.done(false);
     }
     call.began = began;
-    return Course.perform(core, call)
+    return RetryLoop.perform(core, call)
         .then(
             answer -> {
               String left = take(answer);
@@ -172,7 +172,7 @@ public final class Rows<T> {
   }
 
   /** Takes a page in; returns a cursor that nobody wants any more. */
-  private synchronized @Nullable String take(Answer answer) {
+  private synchronized @Nullable String take(CallResult answer) {
     QueryResult page = answer.decoded(QueryResult.class);
     queryId = page.queryId();
     extra = page.extra();

@@ -26,7 +26,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Carries out effects by blocking: the driver behind ThemisClient. Threads share it. */
+/** Executes effects by blocking: the driver of ThemisClient. Thread-safe. */
 public final class SyncDriver implements Refresher.Refreshable, AutoCloseable {
 
   private static final long REFRESH_TIMEOUT_NANOS = 5_000_000_000L;
@@ -35,7 +35,7 @@ public final class SyncDriver implements Refresher.Refreshable, AutoCloseable {
   private final Core core;
   private final Transport transport;
   private final Refresher.Slot refresher;
-  private final Introductions introductions;
+  private final EndpointProber introductions;
   private final ReentrantLock loading = new ReentrantLock();
   private final AtomicReference<@Nullable Question> question = new AtomicReference<>();
   private volatile boolean closed;
@@ -59,7 +59,7 @@ public final class SyncDriver implements Refresher.Refreshable, AutoCloseable {
     this.core = core;
     this.transport = transport;
     this.refresher = new Refresher.Slot(this, core);
-    this.introductions = new Introductions(core, transport);
+    this.introductions = new EndpointProber(core, transport);
     core.refreshWanted = refresher::wake;
   }
 

@@ -15,9 +15,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the cluster looks like, as a client needs it: who owns a hash, and where that is. One
- * epoch's picture, immutable; the router holds the newest one and replaces it as a whole. Who leads
- * is only a claim here: leaders move without a new epoch.
+ * An immutable view of one topology epoch: which shard owns a hash, and which nodes host it. Its
+ * leaders are only claims, because leaders change without a new epoch.
  */
 final class TopologyView {
 
@@ -28,13 +27,13 @@ final class TopologyView {
    * @param replicas all that have a replica
    * @param voters those of them that vote
    */
-  record ShardPlaces(Leaders.Claim claim, List<NodePlace> replicas, List<NodePlace> voters) {}
+  record ShardPlaces(Leaders.Claim claim, List<NodeLocation> replicas, List<NodeLocation> voters) {}
 
   private final long epoch;
   private final @Nullable String clusterId;
   private final @Nullable String etag;
   private final TokenTable table;
-  private final Map<String, NodePlace> nodes = new LinkedHashMap<>();
+  private final Map<String, NodeLocation> nodes = new LinkedHashMap<>();
   private final Map<String, ShardPlaces> shards = new HashMap<>();
 
   /** Throws IllegalArgumentException when the topology makes no sense. */
@@ -43,7 +42,7 @@ final class TopologyView {
     this.clusterId = topology.clusterId();
     this.etag = etag;
     for (Node node : topology.nodes()) {
-      nodes.put(node.nodeId(), NodePlace.of(node));
+      nodes.put(node.nodeId(), NodeLocation.of(node));
     }
     this.table = TokenTable.fromWire(topology.tokens());
     for (Shard shard : topology.shards()) {
@@ -58,10 +57,10 @@ final class TopologyView {
   }
 
   private ShardPlaces places(Shard shard) {
-    List<NodePlace> replicas = new ArrayList<>();
-    List<NodePlace> voters = new ArrayList<>();
+    List<NodeLocation> replicas = new ArrayList<>();
+    List<NodeLocation> voters = new ArrayList<>();
     for (Replica replica : shard.replicas()) {
-      NodePlace place = nodes.get(replica.nodeId());
+      NodeLocation place = nodes.get(replica.nodeId());
       if (place != null) {
         replicas.add(place);
         if (!replica.role().equals("learner")) {
@@ -71,7 +70,7 @@ final class TopologyView {
     }
     Endpoint leader = shard.leader() == null ? null : endpointOf(shard.leader());
     long term = shard.leaderTerm() == null ? 0 : shard.leaderTerm();
-    List<Endpoint> endpoints = replicas.stream().map(NodePlace::endpoint).toList();
+    List<Endpoint> endpoints = replicas.stream().map(NodeLocation::endpoint).toList();
     return new ShardPlaces(new Leaders.Claim(leader, term, endpoints), replicas, voters);
   }
 
@@ -88,13 +87,13 @@ final class TopologyView {
     return etag;
   }
 
-  Collection<NodePlace> nodes() {
+  Collection<NodeLocation> nodes() {
     return nodes.values();
   }
 
   /** Where all nodes are reached, as they say it. */
   List<Endpoint> endpoints() {
-    return nodes.values().stream().map(NodePlace::endpoint).toList();
+    return nodes.values().stream().map(NodeLocation::endpoint).toList();
   }
 
   Map<String, ShardPlaces> shards() {
@@ -108,7 +107,7 @@ final class TopologyView {
 
   /** Where a node is reached; null for a stranger. */
   @Nullable Endpoint endpointOf(String nodeId) {
-    NodePlace place = nodes.get(nodeId);
+    NodeLocation place = nodes.get(nodeId);
     return place == null ? null : place.endpoint();
   }
 }

@@ -1,7 +1,7 @@
 package dev.themisdb.client.errors;
 
 import dev.themisdb.client.BatchFailure;
-import dev.themisdb.client.core.Reasons;
+import dev.themisdb.client.core.FailureSummary;
 import java.util.List;
 
 /** Some items of a batch failed; the others are done. */
@@ -51,10 +51,10 @@ public sealed class BatchException extends ThemisException permits PutManyExcept
   }
 
   private static String describe(List<BatchFailure> failures, int asked) {
-    return Reasons.count(failures.size())
+    return FailureSummary.count(failures.size())
         + " of "
-        + Reasons.count(asked)
+        + FailureSummary.count(asked)
         + " items failed: "
-        + Reasons.of(failures, failures.size());
+        + FailureSummary.of(failures, failures.size());
   }
 }

@@ -1,7 +1,7 @@
 package dev.themisdb.client.errors;
 
 import dev.themisdb.client.BatchFailure;
-import dev.themisdb.client.core.Reasons;
+import dev.themisdb.client.core.FailureSummary;
 import java.util.List;
 
 /**
@@ -40,12 +40,12 @@ public final class PutManyException extends BatchException {
     super(
         failures,
         (int) Math.min(failed + written, Integer.MAX_VALUE),
-        Reasons.count(failed)
+        FailureSummary.count(failed)
             + " of "
-            + Reasons.count(failed + written)
+            + FailureSummary.count(failed + written)
             + " documents were not written"
             + (endedEarly ? ", and no more were taken: " : ": ")
-            + Reasons.of(failures, failed));
+            + FailureSummary.of(failures, failed));
     this.failed = failed;
     this.written = written;
     this.keys = List.copyOf(keys);

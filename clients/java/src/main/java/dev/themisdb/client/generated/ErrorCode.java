@@ -438,7 +438,7 @@ public enum ErrorCode {
    *
    * <p>What to do: Request the affected items in another batch.
    */
-  BATCH_RESPONSE_LIMIT("batch_response_limit", 413, "Batch response too large", Retryable.YES, true),
+  BATCH_RESPONSE_LIMIT("batch_response_limit", 413, "Response too large", Retryable.YES, true),
 
   /**
    * 414: The request target is longer than {@code limit} bytes.

@@ -3,7 +3,7 @@ package dev.themisdb.client.transport;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Carries a blocking exchange out for somebody who waits for a future. */
+/** Adapts a blocking exchange to a future. */
 final class BlockingSend {
 
   private BlockingSend() {}

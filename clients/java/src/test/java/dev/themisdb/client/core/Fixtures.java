@@ -37,7 +37,7 @@ final class Fixtures {
         4,
         new Json(Json.defaultMapper()),
         Freshness.UNSAID,
-        Nearness.NOWHERE,
+        Locality.NOWHERE,
         true,
         null,
         true);

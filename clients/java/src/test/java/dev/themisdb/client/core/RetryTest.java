@@ -20,7 +20,7 @@ class RetryTest {
   }
 
   private static double waitMs(double drawn, int retry) {
-    return Course.waitNanos(core(drawn), retry, null) / 1e6;
+    return RetryLoop.waitNanos(core(drawn), retry, null) / 1e6;
   }
 
   @Test
@@ -34,8 +34,8 @@ class RetryTest {
 
   @Test
   void noWaitIsShorterThanTheServerAskedFor() {
-    assertEquals(7_000_000L, Course.waitNanos(core(0), 1, 7_000_000L));
-    assertTrue(Course.waitNanos(core(0.9), 1, 7_000_000L) > 7_000_000L);
+    assertEquals(7_000_000L, RetryLoop.waitNanos(core(0), 1, 7_000_000L));
+    assertTrue(RetryLoop.waitNanos(core(0.9), 1, 7_000_000L) > 7_000_000L);
   }
 
   @Test

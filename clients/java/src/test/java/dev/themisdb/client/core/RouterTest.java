@@ -28,7 +28,7 @@ class RouterTest {
   private final AtomicLong now = new AtomicLong();
   private double drawn = 0.5;
   private final Router router =
-      new Router(List.of(SEED), now::get, () -> drawn, Nearness.NOWHERE, true);
+      new Router(List.of(SEED), now::get, () -> drawn, Locality.NOWHERE, true);
 
   private static boolean install(Router of, TopologyView view) {
     return of.install(view, SEED);
@@ -190,7 +190,7 @@ class RouterTest {
   @Test
   void nearNodesAreAskedFirstAndHealthyOnesOfThem() {
     Router near =
-        new Router(List.of(SEED), now::get, () -> drawn, new Nearness("east", "r1"), true);
+        new Router(List.of(SEED), now::get, () -> drawn, new Locality("east", "r1"), true);
     install(
         near,
         new Cluster(5, 5)
@@ -215,7 +215,7 @@ class RouterTest {
   @Test
   void aDatacenterAloneMakesItsRacksEquallyNear() {
     Router near =
-        new Router(List.of(SEED), now::get, () -> drawn, new Nearness("east", null), true);
+        new Router(List.of(SEED), now::get, () -> drawn, new Locality("east", null), true);
     install(
         near,
         new Cluster(3, 3)
@@ -226,8 +226,8 @@ class RouterTest {
     assertEquals(nodes(1, 2), asked(near, true, null));
     drawn = 0.9;
     assertEquals(NODE2, near.choose(null, false, null), "any node will do: a near one");
-    assertThrows(ConfigurationException.class, () -> new Nearness(null, "r1"));
-    assertThrows(ConfigurationException.class, () -> new Nearness("a b", null));
+    assertThrows(ConfigurationException.class, () -> new Locality(null, "r1"));
+    assertThrows(ConfigurationException.class, () -> new Locality("a b", null));
   }
 
   @Test
@@ -279,7 +279,7 @@ class RouterTest {
 
   @Test
   void aClientCanKeepToTheEndpointsThatItWasGiven() {
-    Router home = new Router(List.of(SEED), now::get, () -> drawn, Nearness.NOWHERE, false);
+    Router home = new Router(List.of(SEED), now::get, () -> drawn, Locality.NOWHERE, false);
     for (String id : new String[] {null, "a"}) {
       install(home, new Cluster(3, 2).id(id).view());
       assertEquals(List.of(), home.strangers());

@@ -6,12 +6,12 @@ import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Which endpoints are out. Threads share it.
+ * A thread-safe circuit breaker for endpoints.
  *
- * <p>An endpoint that failed is out for a while that doubles with each failure; then one request
- * tries it again, and a success brings it back.
+ * <p>A failed endpoint is skipped for a time that doubles with each failure; then one request
+ * probes it, and a success restores it.
  */
-final class Outages {
+final class CircuitBreaker {
 
   private static final long OUT_FIRST_NANOS = 500_000_000L;
   private static final long OUT_LONGEST_NANOS = 30_000_000_000L;
@@ -28,7 +28,7 @@ final class Outages {
    * @param clock monotonic nanoseconds
    * @param random uniform in [0, 1)
    */
-  Outages(LongSupplier clock, DoubleSupplier random) {
+  CircuitBreaker(LongSupplier clock, DoubleSupplier random) {
     this.clock = clock;
     this.random = random;
   }

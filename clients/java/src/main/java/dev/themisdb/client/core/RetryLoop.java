@@ -46,9 +46,9 @@ import org.jspecify.annotations.Nullable;
  * when it cannot have reached the server, or when the server says so. Anything else is given back
  * to the caller with {@code outcomeUnknown}.
  *
- * <p>Every answer teaches, see {@link Lessons}.
+ * <p>Every answer teaches, see {@link ResponseObserver}.
  */
-final class Course {
+final class RetryLoop {
 
   static final long TOPOLOGY_TIMEOUT_NANOS = 5_000_000_000L;
 
@@ -92,7 +92,7 @@ final class Course {
   private boolean staleRetried;
   private @Nullable CallException waitedAfter;
 
-  private Course(Core core, Call call, long began) {
+  private RetryLoop(Core core, Call call, long began) {
     this.core = core;
     this.call = call;
     this.target = call.target;
@@ -102,9 +102,9 @@ final class Course {
   }
 
   /** Carries out one logical call; an expected answer, or a CallException. */
-  static Step<Answer> perform(Core core, Call call) {
+  static Step<CallResult> perform(Core core, Call call) {
     long began = core.clock.getAsLong();
-    Course course = new Course(core, call, began);
+    RetryLoop course = new RetryLoop(core, call, began);
     core.options.budget().earn();
     if (core.hooks.isEmpty()) {
       course.fillHeaders();
@@ -127,7 +127,7 @@ final class Course {
     headers.put("X-Request-Id", requestId);
   }
 
-  private Step<Answer> attempt() {
+  private Step<CallResult> attempt() {
     if (core.tokenIsFetched && core.token == null) {
       // Before the topology, which needs it, too: a callback that hangs must not keep others from
       // loading that.
@@ -145,7 +145,7 @@ final class Course {
     return choose();
   }
 
-  private Step<Answer> choose() {
+  private Step<CallResult> choose() {
     tellSession();
     Endpoint chosen = call.endpoint != null ? call.endpoint : redirect;
     Endpoint first = attempts == 0 && anyReplica ? call.first : null;
@@ -189,7 +189,7 @@ final class Course {
     anyReplica &= fits;
   }
 
-  private Step<Answer> fetchToken(@Nullable String stale, Supplier<Step<Answer>> next) {
+  private Step<CallResult> fetchToken(@Nullable String stale, Supplier<Step<CallResult>> next) {
     return Step.await(
         new Effect.FetchToken(stale, remaining()),
         (fetched, failure) -> {
@@ -201,7 +201,7 @@ final class Course {
         });
   }
 
-  private Step<Answer> send(Endpoint node) {
+  private Step<CallResult> send(Endpoint node) {
     String token = core.token;
     if (token != null) {
       headers.put("Authorization", "Bearer " + token);
@@ -241,7 +241,7 @@ final class Course {
         || (call.retriesMax == null && retries >= core.options.retry().retriesMax());
   }
 
-  private Step<Answer> failed(Endpoint node, TransportFailure failure) {
+  private Step<CallResult> failed(Endpoint node, TransportFailure failure) {
     asked.add(node);
     boolean poolWasBusy = failure.kind() == TransportFailure.Kind.TIMEOUT && !failure.sent();
     boolean isAtWork = call.isPatient && failure.kind() == TransportFailure.Kind.TIMEOUT;
@@ -281,15 +281,15 @@ final class Course {
         message, kind, target.url(), attempts, requestId, unknown, failure);
   }
 
-  private Step<Answer> answered(Endpoint node, Response response, @Nullable String token) {
+  private Step<CallResult> answered(Endpoint node, Response response, @Nullable String token) {
     int code = response.status();
     status = code;
-    Lessons.learn(core, call, response);
+    ResponseObserver.learn(core, call, response);
     if (code < 300 || call.expected.contains(code)) {
       core.router.answered(node);
-      return Step.done(new Answer(response, node, attempts, requestId, call.writes));
+      return Step.done(new CallResult(response, node, attempts, requestId, call.writes));
     }
-    ObjectNode problem = Answer.problem(response);
+    ObjectNode problem = CallResult.problem(response);
     if (problem.path("code").asText().equals(SHUTTING_DOWN)) {
       core.router.failed(node);
     } else {
@@ -322,7 +322,7 @@ final class Course {
   }
 
   /** What an error answer means: the error it is, and whether another attempt may follow. */
-  private Step<Answer> refused(Endpoint node, Response response, ObjectNode problem) {
+  private Step<CallResult> refused(Endpoint node, Response response, ObjectNode problem) {
     int code = response.status();
     // What a header says names the problem, and says nothing of retries.
     boolean isProblem = !problem.isEmpty() && response.body().length > 0;
@@ -363,7 +363,7 @@ final class Course {
   }
 
   /** Waits and goes on, or throws the error when there is to be no other attempt. */
-  private Step<Answer> again(
+  private Step<CallResult> again(
       CallException error, boolean repeatable, String reason, @Nullable Long retryAfter) {
     if (!repeatable) {
       throw error;

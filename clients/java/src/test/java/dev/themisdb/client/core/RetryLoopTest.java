@@ -25,7 +25,7 @@ import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
 /** How much time calls give to their attempts, with a clock of the test's own. */
-class CourseTest {
+class RetryLoopTest {
 
   private static final long MS = 1_000_000L;
   private static final Optional<Response> NONE_IN_TIME = Optional.empty();
@@ -81,7 +81,7 @@ class CourseTest {
   @Test
   void anAttemptLeavesTimeForTheNextAndTheLastOneTakesAllThatIsLeft() {
     World world = new World(ONCE_AGAIN, List.of(NONE_IN_TIME, Optional.of(Response.of(200))));
-    world.run(Course.perform(world.core, version(300_000)));
+    world.run(RetryLoop.perform(world.core, version(300_000)));
     assertEquals(List.of(10_000L, 289_500L), world.allowedMs);
   }
 
@@ -100,7 +100,7 @@ class CourseTest {
     world.oversleepsMs = 60_000;
     ApiException error =
         assertThrows(
-            ApiException.class, () -> world.run(Course.perform(world.core, version(10_000))));
+            ApiException.class, () -> world.run(RetryLoop.perform(world.core, version(10_000))));
     assertEquals(1, error.attempts());
   }
 
@@ -115,7 +115,7 @@ class CourseTest {
             TimeoutException.class,
             () ->
                 world.run(
-                    new Ask(Operation.LIST_NAMESPACES, options)
+                    new RequestBuilder(Operation.LIST_NAMESPACES, options)
                         .pages(
                             world.core,
                             NamespaceList.class,

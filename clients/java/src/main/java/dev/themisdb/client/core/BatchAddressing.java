@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  * @param model the collection's model, null for addresses
  * @param collection the collection, null for addresses
  */
-public record Places(@Nullable String model, @Nullable String collection) {
+public record BatchAddressing(@Nullable String model, @Nullable String collection) {
 
   /** The items name URNs, or {@code collection/key}. */
-  public static final Places ANYWHERE = new Places(null, null);
+  public static final BatchAddressing ANYWHERE = new BatchAddressing(null, null);
 
   /**
    * Keys as texts.
@@ -63,7 +63,7 @@ public record Places(@Nullable String model, @Nullable String collection) {
    */
   <T> Step<T> then(
       Core core,
-      Where.Asked asked,
+      EntityLocator.Asked asked,
       List<? extends CharSequence> names,
       Function<Function<CharSequence, Address>, Step<T>> next) {
     String place = core.namespace(asked.namespace());
@@ -85,7 +85,11 @@ public record Places(@Nullable String model, @Nullable String collection) {
 
   /** Asks for the models of the collections that addresses name without one, one by one. */
   private static Step<Boolean> ask(
-      Core core, String place, Where.Asked asked, Deque<String> unknown, Map<String, Urn> found) {
+      Core core,
+      String place,
+      EntityLocator.Asked asked,
+      Deque<String> unknown,
+      Map<String, Urn> found) {
     String in = unknown.poll();
     if (in == null) {
       return Step.done(true);

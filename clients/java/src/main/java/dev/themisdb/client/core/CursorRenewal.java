@@ -6,17 +6,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Looks after a query on the server while its rows are read: asks for a row now and then, so that a
- * reader that is busy is not taken for one that has gone, and ends the query of one that has.
+ * Keeps a cursor from expiring by fetching a row now and then while its reader is busy, and closes
+ * the cursor of a reader that is gone.
  */
-final class Renewal {
+final class CursorRenewal {
 
   // A reader that is busy for so long is not coming back: the query is not kept for it any more.
   private static final long PATIENCE_NANOS = TimeUnit.HOURS.toNanos(1);
 
   private final long everyNanos;
   private final WeakReference<Object> reader;
-  private final Keeper keeper;
+  private final CursorKeepAlive keeper;
   private long readAt;
   private boolean runs;
   private boolean stopped;
@@ -28,7 +28,7 @@ final class Renewal {
    * @param reader who reads; gone when nobody holds it any more
    * @param keeper asks and closes; does not hold the reader
    */
-  Renewal(Duration idleTtl, Object reader, Keeper keeper) {
+  CursorRenewal(Duration idleTtl, Object reader, CursorKeepAlive keeper) {
     this.everyNanos = idleTtl.toNanos() / 3;
     this.reader = new WeakReference<>(reader);
     this.keeper = keeper;

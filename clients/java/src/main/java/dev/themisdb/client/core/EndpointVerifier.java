@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  * <p>The user gives some addresses, the topology publishes others. A published one may be somebody
  * else's here: through a forwarded port, the address that a node has on its own machine may be that
  * of another database on this one. Behind a gateway it leads nowhere. So it gets neither documents
- * nor tokens before a node there has named the same cluster, which {@link Introductions} asks for.
+ * nor tokens before a node there has named the same cluster, which {@link EndpointProber} asks for.
  * Until then the given addresses serve.
  *
  * <p>Which cluster is meant is what the topology of a given address says. Nodes before 0.2 do not
  * say it; what they publish is used as it is. The router calls what changes anything under its own
  * lock.
  */
-final class Identity {
+final class EndpointVerifier {
 
   /** Whose a topology is. */
   enum Whose {
@@ -44,7 +44,7 @@ final class Identity {
    * @param given the addresses that the user named: they are never doubted
    * @param discovers whether others are used at all
    */
-  Identity(Collection<Endpoint> given, boolean discovers) {
+  EndpointVerifier(Collection<Endpoint> given, boolean discovers) {
     this.given = Set.copyOf(given);
     this.discovers = discovers;
   }

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param collection the collection, null where the text says it
  * @param text a key, or an address
  */
-public record Where(@Nullable String model, @Nullable String collection, CharSequence text) {
+public record EntityLocator(
+    @Nullable String model, @Nullable String collection, CharSequence text) {
 
   /**
    * A key of a collection.
@@ -23,8 +24,8 @@ public record Where(@Nullable String model, @Nullable String collection, CharSeq
    * @param key a name or a uuid
    * @return where that is
    */
-  public static Where of(String model, String collection, CharSequence key) {
-    return new Where(model, collection, key);
+  public static EntityLocator of(String model, String collection, CharSequence key) {
+    return new EntityLocator(model, collection, key);
   }
 
   /**
@@ -33,8 +34,8 @@ public record Where(@Nullable String model, @Nullable String collection, CharSeq
    * @param address a URN, or {@code collection/key}
    * @return where that is
    */
-  public static Where of(CharSequence address) {
-    return new Where(null, null, address);
+  public static EntityLocator of(CharSequence address) {
+    return new EntityLocator(null, null, address);
   }
 
   /**

@@ -8,12 +8,12 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Why items failed, in one line for people. */
-public final class Reasons {
+/** Summarizes the errors of failed items in one line. */
+public final class FailureSummary {
 
   private static final int SHOWN = 3;
 
-  private Reasons() {}
+  private FailureSummary() {}
 
   /**
    * The first reasons, each with the key of its item.

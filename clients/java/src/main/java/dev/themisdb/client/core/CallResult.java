@@ -9,8 +9,8 @@ import dev.themisdb.client.transport.Response;
 import java.io.IOException;
 import java.util.regex.Pattern;
 
-/** The response that ended a call, and how it was come by. */
-record Answer(
+/** The final response of a call, with its endpoint and attempts. */
+record CallResult(
     Response response, Endpoint endpoint, int attempts, String requestId, boolean ofWrite) {
 
   private static final String PROBLEM_TYPE = "application/problem+json";

@@ -9,14 +9,14 @@ import dev.themisdb.client.transport.Endpoint;
  * @param isDown the cluster has not heard of it
  * @param isDegraded it serves, but something is wrong with it
  */
-record NodePlace(
+record NodeLocation(
     Endpoint endpoint, String datacenter, String rack, boolean isDown, boolean isDegraded) {
 
   private static final String DOWN = "down";
 
   /** Throws IllegalArgumentException when its endpoint is none. */
-  static NodePlace of(Node node) {
-    return new NodePlace(
+  static NodeLocation of(Node node) {
+    return new NodeLocation(
         Endpoint.parse(node.endpoint()),
         node.datacenter(),
         node.rack(),

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param address what the document says that it is, null where it says nothing
  * @param document it without that
  */
-record OwnNames(@Nullable Address address, Json.Encoded document) {
+record SystemAttributes(@Nullable Address address, Json.Encoded document) {
 
   private static final String KEY = "_key";
   private static final String ID = "_id";
@@ -33,34 +33,34 @@ record OwnNames(@Nullable Address address, Json.Encoded document) {
    *
    * @param any the URN of any entity of the collection
    */
-  static OwnNames of(Json json, Object document, Urn any) {
+  static SystemAttributes of(Json json, Object document, Urn any) {
     Json.Encoded encoded = new Json.Encoded(json.encodeDocument(document));
     // Of most documents a look at their bytes is enough.
     if (!new String(encoded.json(), StandardCharsets.ISO_8859_1).contains("\"_")) {
-      return new OwnNames(null, encoded);
+      return new SystemAttributes(null, encoded);
     }
     ObjectNode members = json.document(encoded);
     JsonNode key = members.remove(KEY);
     JsonNode id = members.remove(ID);
     if (key == null && id == null && members.remove(REV) == null) {
-      return new OwnNames(null, encoded);
+      return new SystemAttributes(null, encoded);
     }
     members.remove(REV);
     Json.Encoded rest = new Json.Encoded(json.encodeDocument(members));
     if (isAbsent(key)) {
-      return new OwnNames(isAbsent(id) ? null : address(any, id, ID), rest);
+      return new SystemAttributes(isAbsent(id) ? null : address(any, id, ID), rest);
     }
     Address address = address(any, key, KEY);
     // An _id of another collection tells where it was copied from.
     if (id != null && id.isTextual() && id.textValue().startsWith(any.collection() + "/")) {
       checkSame(address, address(any, id, ID));
     }
-    return new OwnNames(address, rest);
+    return new SystemAttributes(address, rest);
   }
 
   /** A document that is to be written under a key, without what it says of that. */
   static Json.Encoded under(Json json, CharSequence key, Object document, Urn any) {
-    OwnNames found = of(json, document, any);
+    SystemAttributes found = of(json, document, any);
     if (found.address != null) {
       checkSame(found.address, Address.of(any, key));
     }

@@ -8,11 +8,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The models of collections, for addresses that do not say them: {@code users/alice}. Unless the
- * client has one for all, the catalogue is asked once, and again when a server says that it is
- * another one.
+ * Caches the model of each collection, for addresses that lack it, such as {@code users/alice}. An
+ * entry is fetched again when a server reports a mismatch.
  */
-final class Models {
+final class ModelCache {
 
   private static final int COLLECTIONS_MAX = 4096;
   private static final Set<Integer> EXPECTED = Set.of(404);
@@ -26,7 +25,7 @@ final class Models {
   }
 
   /** Asks for the model of a collection; that of a new one where there is none. */
-  Step<String> ask(Core core, String namespace, String collection, Where.Asked asked) {
+  Step<String> ask(Core core, String namespace, String collection, EntityLocator.Asked asked) {
     String ofClient = core.options.model();
     if (ofClient != null) {
       return Step.done(ofClient);
@@ -36,7 +35,7 @@ final class Models {
     Call call = new Call(operation, target, core.timeoutNanos(asked.timeout()));
     call.began = asked.began();
     call.expected = EXPECTED;
-    return Course.perform(core, call)
+    return RetryLoop.perform(core, call)
         .map(
             answer -> {
               if (EntityFlows.isAbsent(answer)) {

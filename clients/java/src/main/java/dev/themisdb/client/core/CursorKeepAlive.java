@@ -1,7 +1,7 @@
 package dev.themisdb.client.core;
 
-/** What can be done for a query whose reader does nothing. Throws nothing. */
-public interface Keeper {
+/** Keeps the cursor of an idle reader alive, or closes it. Throws nothing. */
+public interface CursorKeepAlive {
 
   /** Asks for a row, by {@link Rows#fetchOne}, so that the server goes on to keep the query. */
   void renew();

@@ -15,11 +15,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks published nodes which cluster they belong to, beside all calls and without a token; {@link
- * Identity} says what for. A node that does not answer is asked again when the topology is
- * refreshed.
+ * Fetches the cluster id of published endpoints in the background, without a token; see {@link
+ * EndpointVerifier}. One that does not respond is tried again with the next topology refresh.
  */
-final class Introductions {
+final class EndpointProber {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final byte[] NOTHING = {};
@@ -28,7 +27,7 @@ final class Introductions {
   private final Transport transport;
   private final Set<Endpoint> underway = ConcurrentHashMap.newKeySet();
 
-  Introductions(Core core, Transport transport) {
+  EndpointProber(Core core, Transport transport) {
     this.core = core;
     this.transport = transport;
   }

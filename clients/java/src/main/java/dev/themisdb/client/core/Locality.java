@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  * @param datacenter the client's, null: all nodes are equally near
  * @param rack the client's within it, null: all of the datacenter are
  */
-public record Nearness(@Nullable String datacenter, @Nullable String rack) {
+public record Locality(@Nullable String datacenter, @Nullable String rack) {
 
   /** All nodes are equally near. */
-  public static final Nearness NOWHERE = new Nearness(null, null);
+  public static final Locality NOWHERE = new Locality(null, null);
 
   private static final int RANKS_OF_A_DISTANCE = 2;
 
@@ -31,7 +31,7 @@ public record Nearness(@Nullable String datacenter, @Nullable String rack) {
    * @param datacenter the client's, null: all nodes are equally near
    * @param rack the client's within it, null: all of the datacenter are
    */
-  public Nearness {
+  public Locality {
     if (datacenter != null) {
       Checks.name(datacenter, "datacenter");
     }
@@ -50,22 +50,22 @@ public record Nearness(@Nullable String datacenter, @Nullable String rack) {
   record Tiers(List<List<Endpoint>> up, List<List<Endpoint>> down) {}
 
   /** Sorts candidates: by distance, and of equally near ones the healthy before the degraded. */
-  Tiers tiers(Collection<NodePlace> places) {
+  Tiers tiers(Collection<NodeLocation> places) {
     return new Tiers(
         sorted(places.stream().filter(place -> !place.isDown()).toList()),
-        sorted(places.stream().filter(NodePlace::isDown).toList()));
+        sorted(places.stream().filter(NodeLocation::isDown).toList()));
   }
 
-  private List<List<Endpoint>> sorted(List<NodePlace> places) {
+  private List<List<Endpoint>> sorted(List<NodeLocation> places) {
     TreeMap<Integer, List<Endpoint>> ranked = new TreeMap<>();
-    for (NodePlace place : places) {
+    for (NodeLocation place : places) {
       int rank = RANKS_OF_A_DISTANCE * distance(place) + (place.isDegraded() ? 1 : 0);
       ranked.computeIfAbsent(rank, unused -> new ArrayList<>()).add(place.endpoint());
     }
     return List.copyOf(ranked.values());
   }
 
-  private int distance(NodePlace place) {
+  private int distance(NodeLocation place) {
     if (datacenter == null) {
       return 0;
     }

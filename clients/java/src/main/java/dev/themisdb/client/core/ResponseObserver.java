@@ -2,11 +2,8 @@ package dev.themisdb.client.core;
 
 import dev.themisdb.client.transport.Response;
 
-/**
- * What every answer teaches beyond what it answers: the epoch of the cluster's topology, who leads
- * the shard of the entity it is about, and what the session has seen.
- */
-final class Lessons {
+/** Updates the topology epoch, the known leaders and the session from the headers of a response. */
+final class ResponseObserver {
 
   /** Which replica has answered. */
   static final String ROLE = "themis-role";
@@ -16,7 +13,7 @@ final class Lessons {
 
   private static final int DIGITS_MAX = 18;
 
-  private Lessons() {}
+  private ResponseObserver() {}
 
   /** Takes from the headers of an answer what it says. */
   static void learn(Core core, Call call, Response response) {

@@ -18,13 +18,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operation and what its caller gives for it. The generated methods consist of these.
+ * Builds the request of an operation from its arguments. The generated methods use it.
  *
- * <p>What must be said of a call beside that (where it goes, whether it may be repeated, which
- * headers it takes) is in the table of operations. Values are checked when the flow begins, so that
- * a refusal is its failure.
+ * <p>The operation table says where a call is routed, whether it may be retried, and which headers
+ * it takes. Arguments are validated when the flow begins, so an invalid one fails the flow.
  */
-public final class Ask {
+public final class RequestBuilder {
 
   /** Checks an argument; throws ConfigurationException, which names it and the rule. */
   @FunctionalInterface
@@ -67,7 +66,7 @@ public final class Ask {
    * @param operation what is asked for
    * @param options the call's
    */
-  public Ask(Operation operation, CallOptions options) {
+  public RequestBuilder(Operation operation, CallOptions options) {
     this.operation = operation;
     this.namespace = options.namespace();
     this.timeout = options.timeout();
@@ -81,7 +80,7 @@ public final class Ask {
    * @param operation what is asked for
    * @param options the call's
    */
-  public Ask(Operation operation, ReadOptions options) {
+  public RequestBuilder(Operation operation, ReadOptions options) {
     this.operation = operation;
     this.namespace = options.namespace();
     this.timeout = options.timeout();
@@ -144,8 +143,8 @@ public final class Ask {
   }
 
   /** A further request of the same call. */
-  Ask followedBy(Operation next) {
-    return new Ask(next, options);
+  RequestBuilder followedBy(Operation next) {
+    return new RequestBuilder(next, options);
   }
 
   long timeoutNanos(Core core) {
@@ -271,7 +270,7 @@ public final class Ask {
             });
   }
 
-  private Step<Answer> perform(Core core, long began, List<String> more) {
+  private Step<CallResult> perform(Core core, long began, List<String> more) {
     Freshness freshness =
         read == null ? Freshness.UNSAID : core.freshness(read.consistency(), read.maxLag());
     List<String> parameters = new ArrayList<>();
@@ -293,7 +292,7 @@ public final class Ask {
       call.headers.put(Headers.CONTENT_TYPE, Headers.JSON);
       call.body = Json.encodeModel(body(core));
     }
-    return Course.perform(core, call);
+    return RetryLoop.perform(core, call);
   }
 
   /** What stands in the path: what was given, else the namespace of the call. */
