@@ -18,7 +18,7 @@ from tools.tests.small_api import small_api
 NAME = Constraints(pattern="^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}$")
 
 PAINT = """  public Painted paintWall(String wallId, Shade shade, PaintWallOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.PAINT_WALL, options);
+    var ask = new RequestBuilder(Operation.PAINT_WALL, options);
     ask.path("wall_id", wallId, Ask.NAME);
     ask.member("shade", shade, null);
     ask.member("layers_max", more.layersMax(), null);
@@ -146,7 +146,7 @@ def test_every_method_of_the_specification_has_its_class() -> None:
 
 def constant_of(operation: Operation, text: str) -> bool:
     constant = "".join(f"_{letter}" if letter.isupper() else letter.upper() for letter in operation.operation_id)
-    return f"new Ask(Operation.{constant}, options);" in text
+    return f"new RequestBuilder(Operation.{constant}, options);" in text
 
 
 def test_the_async_twin_answers_by_futures() -> None:
