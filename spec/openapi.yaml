@@ -2390,7 +2390,7 @@ paths:
                       - {id: 2, depth: 1, operation: FILTER, text: 'f.dest == "LAX"', note: while reading, rows_estimated: 33677}
                       - {id: 3, depth: 1, operation: LIMIT, text: '3', note: '', rows_estimated: 3}
                       - {id: 4, depth: 1, operation: RETURN, text: f.carrier, note: '', rows_estimated: 3}
-                    rules: [read-only-used-fields]
+                    rules: [read-used-attributes]
                     collections: [{name: flights, access: read}]
                     warnings: []
   /query/running:

@@ -19,10 +19,10 @@ NAME = Constraints(pattern="^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}$")
 
 PAINT = """  public Painted paintWall(String wallId, Shade shade, PaintWallOptions more, CallOptions options) {
     var ask = new RequestBuilder(Operation.PAINT_WALL, options);
-    ask.path("wall_id", wallId, Ask.NAME);
+    ask.path("wall_id", wallId, RequestBuilder.NAME);
     ask.member("shade", shade, null);
     ask.member("layers_max", more.layersMax(), null);
-    ask.member("dry_after_s", Ask.seconds(more.dryAfter()), null);
+    ask.member("dry_after_s", RequestBuilder.seconds(more.dryAfter()), null);
     ask.member("colours", more.colours(), null);
     ask.query("dry_run", more.dryRun(), null);
     return run(() -> ask.answer(core(), Painted.class));
