@@ -1,8 +1,8 @@
-"""The repository's own programs: what `./themis VERB` runs.
+"""Developer tooling: the programs behind `./themis VERB`.
 
-Invariant: everything that `./themis` needs before `.venv` exists (this package's own modules and `demo.node`) imports
-the standard library only. A verb whose work needs installed packages is a program of its own (`python -m
-tools.demo`), started with the tree's interpreter once `bootstrap` has made it.
+Invariant: everything `./themis` needs before `.venv` exists (this package's top-level modules and `demo.node`) imports
+only the standard library. A verb that needs installed packages is a separate program (`python -m tools.demo`), run with
+the virtual environment's interpreter after `bootstrap` has created it.
 
-It must not know how the server or a client works inside: it drives them as a user would.
+The tools use only the public interfaces of the server and the clients.
 """

@@ -1,4 +1,4 @@
-"""The verbs of `./themis`: what each takes, and the program that does its work."""
+"""The `./themis` command line: each verb's arguments and the program that implements it."""
 
 from __future__ import annotations
 
@@ -20,26 +20,26 @@ _Verb = Callable[[argparse.Namespace, list[str]], int]
 # Verbs that are programs with actions and flags of their own: what each does, its module, what it needs installed.
 _PROGRAMS: dict[str, tuple[str, str, bootstrap.Extent]] = {
     "cluster": ("run a cluster of several nodes on this machine", "tools.cluster", "run"),
-    "simulate": ("search for faults in a simulated cluster, seed by seed", "robustness.simulation", "tests"),
+    "simulate": ("run seeded fault simulations of a cluster", "robustness.simulation", "tests"),
     "console": ("build the web console from admin-ui/", "tools.console", "run"),
-    "package": ("build what users install into dist/, with checksums", "tools.package", "run"),
-    "chaos": ("put a real cluster under load and faults, and judge what it did", "robustness.chaos", "tests"),
+    "package": ("build the release packages into dist/, with checksums", "tools.package", "run"),
+    "chaos": ("run a real cluster under load and faults, and check the results", "robustness.chaos", "tests"),
 }
 
 # Those of themis-python, whose flags are its own.
 _CLIENT_VERBS = {
-    "shell": "ask the demo, or another node, in AQL",
-    "import": "load files of many kinds into a collection",
-    "export": "write a collection, or the rows of a query, into a file",
+    "shell": "open an AQL shell on the demo or another node",
+    "import": "import files into a collection",
+    "export": "export a collection or a query result to a file",
 }
 
 _EPILOG = """\
 Start here:
   ./themis demo     a running database with real data in it, in a few minutes
-  ./themis shell    ask it something
+  ./themis shell    query it in AQL
   ./themis test     everything that continuous integration checks
 
-Everything is installed into .venv inside this tree. `./themis VERB --help` says more about a verb.
+Everything is installed into .venv inside this tree. `./themis VERB --help` describes a verb.
 """
 
 
@@ -50,7 +50,7 @@ def main(arguments: Sequence[str]) -> int:
         arguments: The command line after the program's name.
 
     Returns:
-        The exit status: 0 well, 1 failed, 2 not understood, 130 interrupted.
+        The exit status: 0 success, 1 failure, 2 usage error, 130 interrupted.
     """
     if arguments and arguments[0] in _PROGRAMS:  # its flags are its own
         return _program(arguments[0], arguments[1:])
@@ -60,7 +60,7 @@ def main(arguments: Sequence[str]) -> int:
     parser = _parser()
     options = parser.parse_args(own)
     if rest and not options.passes_on:
-        parser.error(f"nothing can follow -- here: {' '.join(rest)}")
+        parser.error(f"this verb takes no arguments after --: {' '.join(rest)}")
     verb: _Verb = options.verb
     try:
         return verb(options, rest)
@@ -88,7 +88,7 @@ def _split(arguments: list[str]) -> tuple[list[str], list[str]]:
 def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(
         prog="./themis",
-        description="ThemisDB: run it, test it, work on it.",
+        description="Run, test and develop ThemisDB.",
         epilog=_EPILOG,
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
@@ -102,10 +102,10 @@ def _parser() -> argparse.ArgumentParser:
         "Python SDK, read some of it back, and keep the node running until Ctrl-C. A second run on the same data finds "
         "it loaded and changes nothing.",
     )
-    demo.add_argument("--nodes", metavar="N", type=_count, default=1, help="a cluster of so many nodes (default: 1)")
+    demo.add_argument("--nodes", metavar="N", type=_count, default=1, help="number of nodes to start (default: 1)")
     demo.add_argument("--once", action="store_true", help="stop the node after loading and exit")
     demo.add_argument("--open", action="store_true", help="open the console in a browser")
-    demo.add_argument("--uuids", action="store_true", help="store airports under uuids, not under their codes")
+    demo.add_argument("--uuids", action="store_true", help="key airports by UUID instead of by airport code")
     demo.add_argument(
         "--data", metavar="DIR", type=_absolute, help="the node's data (default: .cache/demo in this tree)"
     )
@@ -126,7 +126,7 @@ def _parser() -> argparse.ArgumentParser:
 
     conformance = verbs.add_parser(
         "conformance",
-        help="judge the SDKs and the server by one suite",
+        help="run the conformance suite on the SDKs and the server",
         description="Build the SDKs, start a node, and run the conformance suite: each SDK against the scripted server "
         "and the node, and the node itself. Ends with the matrix and one line for each; reports are in .cache/test.",
     )
@@ -137,9 +137,11 @@ def _parser() -> argparse.ArgumentParser:
         choices=(*SDKS, SERVER),
         help=f"{', '.join(SDKS)} or {SERVER}; may be repeated (default: all of them)",
     )
-    conformance.add_argument("--filter", metavar="TEXT", help="only the cases whose names contain it")
-    conformance.add_argument("--jobs", metavar="N", type=int, help="how many cases at once (default: the runner's)")
-    conformance.add_argument("--quick", action="store_true", help="without a real node")
+    conformance.add_argument("--filter", metavar="TEXT", help="run only the cases whose names contain this text")
+    conformance.add_argument(
+        "--jobs", metavar="N", type=int, help="number of cases to run in parallel (default: set by the runner)"
+    )
+    conformance.add_argument("--quick", action="store_true", help="do not start a real node")
     conformance.set_defaults(verb=_conformance)
 
     for name, about in _CLIENT_VERBS.items():
@@ -162,17 +164,20 @@ def _parser() -> argparse.ArgumentParser:
 
     doctor = verbs.add_parser(
         "doctor",
-        help="say what this machine lacks, and the command that installs it",
-        description="Look for everything that running, testing and measuring this tree needs. Exits 1 if something "
-        "that is required is missing. Changes nothing.",
+        help="check prerequisites and show how to install missing ones",
+        description=(
+            "Check the prerequisites for running, testing and benchmarking. Exits 1 if a required one "
+            "is missing. Changes nothing."
+        ),
     )
     doctor.set_defaults(verb=_doctor)
 
     gen = verbs.add_parser(
         "gen",
-        help="write the generated code anew",
-        description="Write all that is generated anew: code and pages from spec/, its vectors, and the reference of "
-        "settings and metrics.",
+        help="regenerate generated code and documentation",
+        description=(
+            "Regenerate the code, pages and test vectors derived from spec/, and the settings and metrics references."
+        ),
     )
     gen.add_argument("--check", action="store_true", help="change nothing; fail if something would change")
     gen.set_defaults(verb=_gen)
@@ -186,10 +191,12 @@ def _parser() -> argparse.ArgumentParser:
 
     bench = verbs.add_parser(
         "bench",
-        help="measure speed",
+        help="run the benchmarks",
         usage="./themis bench [-h] [ARGUMENT ...]",
-        description="Run the benchmarks and write benchmarks/results. What follows goes to them: `./themis bench get "
-        "--quick` measures one scenario in short rounds, `./themis bench -- --help` says what there is.",
+        description=(
+            "Run the benchmarks and write benchmarks/results. Arguments are passed on: `./themis bench get "
+            "--quick` runs one scenario in short rounds, `./themis bench -- --help` lists the options."
+        ),
     )
     bench.set_defaults(verb=_bench, passes_on=True)
 
@@ -205,10 +212,10 @@ def _parser() -> argparse.ArgumentParser:
 
     lock = verbs.add_parser(
         "lock",
-        help="write the lock files anew",
+        help="regenerate the lock files",
         description="Resolve requirements/*.in and the packages' pyproject.toml, and write requirements/*.lock.",
     )
-    lock.add_argument("--upgrade", action="store_true", help="take the newest versions of everything")
+    lock.add_argument("--upgrade", action="store_true", help="upgrade all dependencies to their newest versions")
     lock.set_defaults(verb=_lock)
     return parser
 

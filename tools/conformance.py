@@ -1,9 +1,8 @@
-"""`python -m tools.conformance`: what `./themis conformance` becomes once the SDKs are built.
+"""`python -m tools.conformance`: the program behind `./themis conformance`, run after the SDKs are built.
 
-It starts a real node and a real cluster, and lets `themis-conformance` judge the SDKs (against its own scripted
-cluster, the node, and the cluster, whose nodes it kills and pauses) and the node itself, and ends with the matrix and
-one line for each. The reports stand beside those of the test suite:
-`.cache/test/conformance-NAME.xml`, `.md` and `.json`.
+Starts a node and a cluster, then runs `themis-conformance` on the SDKs (against its scripted cluster, the node, and the
+cluster, whose nodes it kills and pauses) and on the node itself. Prints the result matrix and a summary line for each.
+Reports are written to `.cache/test/conformance-NAME.xml`, `.md` and `.json`.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
-"""`python -m tools.docgen [--check]`: the pages that are rendered from what is written down elsewhere.
+"""`python -m tools.docgen [--check]`: renders documentation that is derived from other sources.
 
-The settings and the metrics are described once, where the server declares them; these pages are that, as Markdown. The
-READMEs of the SDKs are one text, told in three languages, and Grafana's dashboards are tables of panels. What is
-rendered from spec/ (the HTTP API, the errors) is the work of tools/codegen.
+This covers the settings and metrics references (from their declarations in the server), the SDK READMEs (from one
+template) and the Grafana dashboards. Pages derived from spec/ (HTTP API, errors) are rendered by tools/codegen.
 """
 
 from __future__ import annotations

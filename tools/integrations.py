@@ -1,7 +1,7 @@
-"""`python -m tools.integrations`: connectors to other programs' worlds, checked in an environment of their own.
+"""`python -m tools.integrations`: tests the framework connectors in a separate virtual environment.
 
-What LangChain and LlamaIndex need is much, and their test suites bring plugins for pytest that would change all other
-tests. So it is installed apart, as requirements/integrations.lock says, when this is run. Arguments go to pytest.
+LangChain and LlamaIndex have many dependencies, and their test suites install pytest plugins that would affect all
+other tests. They are installed separately, on demand, from requirements/integrations.lock. Arguments go to pytest.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""The reference page of limits. Each figure is read from where it is enforced, so the page cannot drift."""
+"""Renders the limits reference page. Each value is read from the code that enforces it, so it cannot drift."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
-"""Writing requirements/*.lock anew from requirements/*.in: `./themis lock [--upgrade]`.
+"""Regenerates requirements/*.lock from requirements/*.in: `./themis lock [--upgrade]`.
 
-A lock names versions and hashes and no address: where the files come from is the machine's business (its pip and uv
-configuration), what they contain is ours. One lock serves every platform and every Python from 3.11 on.
+A lock file holds versions and hashes but no index URL, which comes from the machine's pip and uv configuration. One
+lock file serves every platform and Python 3.11 or newer.
 """
 
 from __future__ import annotations

@@ -1,7 +1,6 @@
-"""What this machine has to have before anything can be built, and the command that installs what it lacks.
+"""Checks the build prerequisites of this machine and suggests the command that installs missing ones.
 
-Everything is looked at before anything is reported, so that a newcomer hears of all that is missing at once and not
-half-way through an installation.
+All checks run before anything is reported, so that everything missing is listed at once.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Long matrices of tests: whole, unless continuous integration asks for a fixed sample of each."""
+"""Large test matrices: run in full, unless CI asks for a fixed sample of each."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
-"""Ports for the servers of tests and benchmarks, handed out in turns to all processes of this tree.
+"""Allocates ports for test and benchmark servers, round-robin across all processes of this checkout.
 
-That a port is free does not make it safe: a server needs seconds until it listens, and tests stop and start it. So a
-port is given again only when all others have had their turn. All are below those that the system gives to connections.
+A free port is not necessarily safe: a server takes seconds to start listening, and tests restart servers. A port is
+therefore reused only after all others have been. All are below the system's ephemeral port range.
 """
 
 from __future__ import annotations

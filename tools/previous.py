@@ -1,4 +1,4 @@
-"""The release before this one, made runnable, and the first one: upgrades are tested with real nodes of them.
+"""Prepares runnable copies of the previous release and the first release, for upgrade tests.
 
 Their sources are in the tree as archives (`robustness/upgrade/`), so a checkout without history has them too. Once for
 each archive, `.cache/previous/` gets them with an environment of their own: packages by the locks of that release, its
@@ -56,7 +56,7 @@ class PreviousError(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class Previous:
+class PreviousRelease:
     """Which release it is, and the archive of its sources."""
 
     version: str
@@ -75,13 +75,13 @@ class Previous:
         return self.home / "themis-server"
 
 
-def known(which: str = PREVIOUS) -> Previous:
+def known(which: str = PREVIOUS) -> PreviousRelease:
     """Return which release the manifest of that name names."""
     said = tomllib.loads((_FOLDER / f"{which}.toml").read_text(encoding="utf-8"))
-    return Previous(said["version"], said["commit"], _FOLDER / said["archive"], said["sha256"])
+    return PreviousRelease(said["version"], said["commit"], _FOLDER / said["archive"], said["sha256"])
 
 
-def prepare(which: str = PREVIOUS) -> Previous:
+def prepare(which: str = PREVIOUS) -> PreviousRelease:
     """Make the release before (or the first one) runnable, if it is not yet; takes up to two minutes the first time.
 
     Raises:
@@ -98,7 +98,7 @@ def prepare(which: str = PREVIOUS) -> Previous:
     return previous
 
 
-def unpack(previous: Previous, home: Path) -> None:
+def unpack(previous: PreviousRelease, home: Path) -> None:
     """Put its sources into a folder; raises `PreviousError` if the archive is not what the manifest says."""
     packed = previous.archive.read_bytes()
     if hashlib.sha256(packed).hexdigest() != previous.sha256:
@@ -108,7 +108,7 @@ def unpack(previous: Previous, home: Path) -> None:
         archive.extractall(home)
 
 
-def _make(previous: Previous) -> None:
+def _make(previous: PreviousRelease) -> None:
     home = previous.home
     shutil.rmtree(home)
     unpack(previous, home)
@@ -164,7 +164,7 @@ def _run(command: list[str], **environment: str) -> None:
         raise PreviousError(f"{' '.join(command)} failed with {done.returncode}:\n{said}")
 
 
-def pack(revision: str) -> Previous:
+def pack(revision: str) -> PreviousRelease:
     """Make a revision of this tree's history the release before: write its archive and the manifest.
 
     Raises:
@@ -176,7 +176,7 @@ def pack(revision: str) -> Previous:
     packed = lzma.compress(_git("archive", "--format=tar", commit, *_PACKED), preset=9 | lzma.PRESET_EXTREME)
     if len(packed) > _ARCHIVE_BYTES_MAX:
         raise PreviousError(f"the archive would have {len(packed)} bytes, more than {_ARCHIVE_BYTES_MAX}")
-    made = Previous(version, commit, _FOLDER / "previous.tar.xz", hashlib.sha256(packed).hexdigest())
+    made = PreviousRelease(version, commit, _FOLDER / "previous.tar.xz", hashlib.sha256(packed).hexdigest())
     made.archive.write_bytes(packed)
     lines = [f"{name} = {value!r}".replace("'", '"') for name, value in _said(made)]
     text = "\n".join(["# Written by `python -m tools.previous --pack REV`.", *lines, ""])
@@ -184,7 +184,7 @@ def pack(revision: str) -> Previous:
     return made
 
 
-def _said(previous: Previous) -> list[tuple[str, str]]:
+def _said(previous: PreviousRelease) -> list[tuple[str, str]]:
     return [
         ("version", previous.version),
         ("commit", previous.commit),

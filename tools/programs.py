@@ -1,7 +1,6 @@
-"""Programs that tests use and the system's package manager has: installed on a machine of continuous integration.
+"""Installs the system packages that tests need, on CI machines only.
 
-On a developer's machine nothing is installed behind their back: there, a test without its program skips and says
-which it is.
+On a developer's machine nothing is installed: a test whose program is missing is skipped and names the program.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Showing a person what is going on: steps with their times, and bars.
+"""Progress output: timed steps and progress bars.
 
 On a terminal one line is redrawn; anywhere else (a file, CI) whole lines are written, few enough to read later.
 """

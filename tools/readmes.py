@@ -1,4 +1,4 @@
-"""The READMEs of the SDKs: one template, and what each language says in its own words.
+"""Renders the SDK READMEs from one template and per-language texts.
 
 `clients/README.template.md` is the text; `clients/LANGUAGE/about.yaml` fills it in. Between double braces stands
 
@@ -50,7 +50,7 @@ def render(language: str, template: str | None = None, texts: Mapping[str, objec
         template = _TEMPLATE.read_text(encoding="utf-8")
     if texts is None:
         texts = load_yaml(_texts(language))
-    words = _Words(language, texts)
+    words = _LanguageTexts(language, texts)
     page = _PLACE.sub(lambda place: words.fill(place[1], place[2]), template)
     if "{{" in page:
         line = next(line for line in page.splitlines() if "{{" in line)
@@ -101,7 +101,7 @@ def _texts(language: str) -> Path:
     return tree.ROOT / "clients" / language / "about.yaml"
 
 
-class _Words:
+class _LanguageTexts:
     """What a language says, and which of it has been said."""
 
     def __init__(self, language: str, texts: Mapping[str, object]) -> None:

@@ -1,4 +1,4 @@
-"""What the JUnit reports of a part say: how many tests passed, and why others did not."""
+"""Summarizes the JUnit reports of a test suite part: pass counts and the reasons for other outcomes."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""`python -m tools.rust_tests REPORT`: run themis-native's own tests, and say in JUnit's XML how many there were."""
+"""`python -m tools.rust_tests REPORT`: runs themis-native's Rust tests and writes a JUnit XML report."""
 
 from __future__ import annotations
 

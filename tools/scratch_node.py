@@ -1,4 +1,4 @@
-"""A real node on an empty directory and a free port, for as long as something has to talk to one."""
+"""A temporary node on an empty directory and a free port."""
 
 from __future__ import annotations
 

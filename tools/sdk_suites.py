@@ -1,4 +1,4 @@
-"""Which checks make up the suites of the SDKs that are not Python and of the console: what is run where.
+"""Defines the checks that make up the test suites of the non-Python SDKs and the console.
 
 The scripts and goals themselves are the SDKs' own (clients/javascript/package.json, clients/java/pom.xml).
 """

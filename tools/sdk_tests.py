@@ -1,8 +1,7 @@
-"""`python -m tools.sdk_tests SUITE`: what an SDK's own tools check of it, one after the other, and counted.
+"""`python -m tools.sdk_tests SUITE`: runs an SDK's own checks in sequence and counts the results.
 
-The programs are the SDK's: scripts of package.json, goals of Maven. This one runs them all, also after one has failed,
-and collects what they counted as JUnit's XML for the suite's table: the reports that a check writes, or one case for a
-check that writes none.
+The checks are package.json scripts and Maven goals. All run even if one fails. Results are collected as JUnit XML: the
+reports that a check writes, or a single test case for a check that writes none.
 """
 
 from __future__ import annotations

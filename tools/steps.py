@@ -1,8 +1,7 @@
-"""Doing what has not been done: steps whose results are kept, each repeated when what it reads has changed.
+"""Incremental build steps: each is rerun only when its inputs have changed.
 
-Invariant: a step is skipped only if its stamp holds the fingerprint of everything that the step reads and its result is
-there, and a step's fingerprint is written only after the step has ended well; so an interrupted run goes on where it
-stopped.
+Invariant: a step is skipped only if its stamp holds the fingerprint of all its inputs and its output exists. The
+fingerprint is written only after the step succeeds, so an interrupted run resumes where it stopped.
 """
 
 from __future__ import annotations

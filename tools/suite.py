@@ -1,4 +1,4 @@
-"""Running the parts of the test suite, and adding up what they counted.
+"""Runs the parts of the test suite and totals their results.
 
 What a part does is written in tox.ini, so that `tox -e NAME` does the same; this program runs them side by side
 (`scheduling.py`), and adds the times and the sums.

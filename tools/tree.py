@@ -1,4 +1,4 @@
-"""Where things are in this tree: the one place that names its directories."""
+"""Paths of the repository's directories."""
 
 from __future__ import annotations
 

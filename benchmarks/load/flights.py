@@ -8,14 +8,14 @@ from pathlib import Path
 import msgspec
 
 from benchmarks.load.rows import Rows
-from tools.demo.entities import FLIGHTS, NAMESPACE, PLANES, Ends, Table, airport_codes, entities
+from tools.demo.entities import FLIGHTS, NAMESPACE, PLANES, EdgeEndpoints, Table, airport_codes, entities
 
 ALL: int = FLIGHTS.count
 
 
 def write(folder: Path, flights_max: int) -> list[Rows]:
     """Write the first flights, and all planes, into files."""
-    ends = Ends(airport_codes())
+    ends = EdgeEndpoints(airport_codes())
     written = []
     for table, count in ((PLANES, PLANES.count), (FLIGHTS, flights_max)):
         rows = Rows(table.collection, urn(table, ""), folder / f"{table.collection}.rows")

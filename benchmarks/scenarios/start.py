@@ -10,7 +10,7 @@ from benchmarks.bench import Bench
 from benchmarks.figures import Bar, Figure, Series
 from themis import AsyncThemisClient
 from tools.demo import load
-from tools.demo.entities import NAMESPACE, TABLES, Ends, airport_codes
+from tools.demo.entities import NAMESPACE, TABLES, EdgeEndpoints, airport_codes
 
 EMPTY_BAR = Bar(2, at_least=False)
 CRASHED_BAR = Bar(10, at_least=False)
@@ -77,7 +77,7 @@ def _idle(node: servers.Running) -> tuple[float, float]:
 
 
 async def _load(port: int) -> int:
-    ends = Ends(airport_codes())
+    ends = EdgeEndpoints(airport_codes())
     async with AsyncThemisClient([f"http://{servers.HOST}:{port}"], namespace=NAMESPACE, timeout=60) as db:
         return sum([(await load.load(db, table, ends)).count for table in TABLES])
 

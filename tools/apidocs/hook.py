@@ -1,7 +1,7 @@
-"""What makes typedoc's and javadoc's pages part of the documentation's site: a hook that mkdocs.yml names.
+"""MkDocs hook (named in mkdocs.yml) that adds the typedoc and javadoc pages to the documentation site.
 
-The pages become files of the site before it is built, so that links to them are checked like all others, and `mkdocs
-serve` shows them too. Where they have not been made, a page says so in their place.
+The pages are added before the build, so links to them are checked and `mkdocs serve` shows them. A placeholder page
+stands in for a reference that has not been built.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Public names, and whether somebody wrote what they are."""
+"""Public API symbols and whether each is documented."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""The etcd beside a cluster that keeps its metadata there: members with TLS on both sides, on ports of their own.
+"""Runs the etcd members of a local cluster that stores its metadata in etcd, with mutual TLS.
 
-Which etcd it is, is whatever the PATH has; nothing is downloaded.
+Uses the etcd on the PATH; nothing is downloaded.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""The log of a node over all its lives: each process appends to what the ones before it left."""
+"""Reads a node's log file, to which every restart of the node appends."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The process of a node, or of a member of etcd: spawned, found again, signalled, waited for."""
+"""Spawns, finds, signals and waits for the process of a node or etcd member."""
 
 from __future__ import annotations
 

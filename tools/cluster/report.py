@@ -1,4 +1,4 @@
-"""What `./themis cluster status` shows: each node's process, what the cluster says of it, and the etcd beside it."""
+"""Output of `./themis cluster status`: each node's process and cluster state, and the etcd members."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Emits docs/reference/http-api.md: each operation with its parameters, answers and an example to copy."""
+"""Emits docs/reference/http-api.md: each operation with its parameters, responses and an example."""
 
 from __future__ import annotations
 

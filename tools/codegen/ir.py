@@ -1,7 +1,7 @@
-"""The intermediate representation: what the specification says, in the terms a programming language has.
+"""The intermediate representation: the specification in programming-language terms.
 
-Frozen values only. Types are a small closed set; what JSON Schema can say beyond it, the reader refuses, so that no
-emitter has to guess.
+All values are immutable. Types form a small closed set; the reader rejects any JSON Schema outside it, so emitters
+never have to guess.
 """
 
 from __future__ import annotations

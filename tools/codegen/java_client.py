@@ -1,7 +1,7 @@
-"""The generated part of the Java client: methods of single operations, forms for UUIDs, and the async client's calls.
+"""Emits the generated parts of the Java client: per-operation methods, UUID overloads and async calls.
 
-They lie beside the classes that are written by hand, for only there can a client be made of them without showing more
-than itself; their first line says what they are made from.
+They are placed in the package of the hand-written classes, so that the client can use them without making them public.
+The first line of each file names its source.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Emits `Operation.java`: of each operation what an SDK needs to send it and to judge the answer's status."""
+"""Emits `Operation.java`: what the SDK needs to send each operation and check its response status."""
 
 from __future__ import annotations
 

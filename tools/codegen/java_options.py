@@ -1,6 +1,6 @@
-"""What callers may give to a generated method, and the values that hold it: immutable, made by a builder.
+"""Emits the immutable, builder-made option classes of generated Java methods.
 
-So a further option breaks no program, neither as source nor as a class file.
+Adding an option therefore keeps source and binary compatibility.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
-"""Makes of the sync client's classes of calls what is as mechanical: their async twins, and the forms for UUIDs.
+"""Derives the async variants and UUID overloads from the sync Java client's call classes.
 
-It works because such a class holds nothing but methods that run a flow, or call an overload of themselves. What they do
-is in the flows, which both clients share.
+This works because those classes contain only methods that run a flow or call one of their own overloads. The logic is
+in the flows, which both clients share.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
-"""The methods that SDKs get without a hand-written line: what a caller gives them, and where each part of it goes.
+"""Describes the fully generated SDK methods: their arguments and where each goes in the request.
 
-A language's emitter renders them in its manner. The order is that of a signature: what must be given (the path's
-parameters, then members of the body), then what may be.
+Each language's emitter renders them in its own style. Arguments are in signature order: required ones (path parameters,
+then body properties), then optional ones.
 """
 
 from __future__ import annotations

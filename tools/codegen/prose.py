@@ -1,4 +1,4 @@
-"""Descriptions of the specification as comments of a language: wrapped, and with nothing in them that would act.
+"""Renders descriptions from the specification as wrapped, escaped source comments.
 
 A description is one paragraph of plain text in which `backticks` mark code. The languages differ in what they
 escape, in what a code span looks like and in where a line may be broken.

@@ -1,4 +1,4 @@
-"""Emits the operations as tables: all that server and SDK know of them, and the little that the suite of cases does."""
+"""Emits the operation tables: full ones for the server and SDK, a reduced one for the conformance suite."""
 
 from __future__ import annotations
 

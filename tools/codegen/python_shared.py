@@ -1,6 +1,6 @@
-"""What server and SDK must read alike, written once in themis-python: the server gets a copy, so that it needs no SDK.
+"""Copies the modules that server and SDK share from themis-python, so the server does not depend on the SDK.
 
-A server that is installed from a git URL finds no other package of this repository.
+A server installed from a git URL cannot find the other packages of this repository.
 """
 
 from __future__ import annotations

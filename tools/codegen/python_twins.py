@@ -1,4 +1,4 @@
-"""Makes the async twin of a module of sync methods: the same text, with `async` and `await` where they belong.
+"""Derives the async variant of a module of sync methods by inserting `async` and `await`.
 
 It works because such a module holds nothing but a class of `Methods` whose public methods each run flows by
 `self._run(...)`, as a statement's whole value. What they do is in the flows, which both clients share. Those of a

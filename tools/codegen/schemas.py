@@ -1,4 +1,4 @@
-"""Reads the schemas of the bundle into structs and aliases, and refuses what no emitter could render faithfully."""
+"""Reads the bundle's schemas into structs and aliases, rejecting those that emitters cannot represent."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Reads YAML strictly: as YAML 1.2 has it, each key once, nothing interpreted that JSON does not know.
+"""Strict YAML loader: YAML 1.2 rules, no duplicate keys, JSON types only.
 
 PyYAML follows YAML 1.1, where `no` is false, `0777` octal, and `2026-01-01` a date. In a file that other tools read by
 1.2 rules that is a trap, so the loader here resolves what YAML 1.2's core schema resolves and leaves the rest text.

@@ -1,4 +1,4 @@
-"""What is generated, and where to: the one list of all generated files."""
+"""The list of all generated files and their emitters."""
 
 from __future__ import annotations
 
@@ -11,7 +11,6 @@ from tools.codegen.bundle import bundle
 from tools.codegen.docs_errors import emit_errors_page
 from tools.codegen.docs_http import emit_http_page
 from tools.codegen.errors import load_errors
-from tools.codegen.honesty import check_honesty
 from tools.codegen.ir import Api
 from tools.codegen.java_client import emit_java_client
 from tools.codegen.java_errors import emit_java_errors
@@ -26,6 +25,7 @@ from tools.codegen.python_shared import SHARED, copy_for_server
 from tools.codegen.python_text import docstring, format_python
 from tools.codegen.python_twins import emit_twin
 from tools.codegen.source import load_yaml
+from tools.codegen.spec_rules import check_spec_rules
 from tools.codegen.typescript_errors import emit_typescript_errors
 from tools.codegen.typescript_methods import emit_typescript_methods
 from tools.codegen.typescript_models import emit_typescript_models
@@ -75,7 +75,7 @@ def load_spec(directory: Path = SPEC) -> Spec:
     """Read, bundle and check openapi.yaml and errors.yaml of `directory`; raises `SpecError`."""
     errors = load_errors(directory / "errors.yaml")
     document = bundle(load_yaml(directory / "openapi.yaml"), errors)
-    check_honesty(document)
+    check_spec_rules(document)
     return Spec(document, read_api(document, errors))
 
 

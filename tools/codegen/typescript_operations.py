@@ -1,6 +1,6 @@
-"""Emits `operations.ts`: of each operation that the SDK has a method for, what it needs to send it.
+"""Emits `operations.ts`: what the SDK needs to send each operation that it has a method for.
 
-It is in every page that uses the SDK, so it says no more.
+Kept minimal, because it is part of every browser bundle that uses the SDK.
 """
 
 from __future__ import annotations

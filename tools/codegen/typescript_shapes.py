@@ -1,7 +1,7 @@
-"""Emits `shapes.ts`: of each record that an SDK may be answered, how to tell whether a value from JSON is one.
+"""Emits `shapes.ts`: runtime type checks for each response record.
 
-A shape is composed of the tests in the SDK's own `shapes.ts`. As in the models an enumeration is plain text: a newer
-server may know more values.
+A shape is composed of the checks in the SDK's own `shapes.ts`. As in the models, enumerations are plain strings,
+because a newer server may add values.
 """
 
 from __future__ import annotations

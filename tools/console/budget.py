@@ -1,4 +1,4 @@
-"""How much a browser has to fetch for the console, and how much it may."""
+"""Measures the console's download size against its budget."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ _PAGE = "index.html"
 _NAMED = re.compile(r'(?:src|href)="\./([^"]+)"')
 
 
-class Share(NamedTuple):
+class BudgetItem(NamedTuple):
     """A part of the console, with its packed size and its limit in KiB."""
 
     name: str
@@ -29,14 +29,14 @@ class Share(NamedTuple):
         return f"{self.name:<24} {self.size:>6,.0f} of {self.limit:>5,} KiB{'  TOO LARGE' if self.is_over else ''}"
 
 
-def shares(files: Mapping[str, bytes]) -> list[Share]:
+def shares(files: Mapping[str, bytes]) -> list[BudgetItem]:
     """Weigh a built console. The shell is the page with all that it names; the rest is fetched on demand."""
     sizes = {name: len(packed(content)) / _KIB for name, content in files.items()}
     shell = {_PAGE, *_NAMED.findall(files[_PAGE].decode())}
     monaco = {name for name in files if name.startswith("monaco-") and name.endswith(".js")}
     return [
-        Share("the shell", sum(sizes[name] for name in shell), 200),
-        Share("Monaco's script", sum(sizes[name] for name in monaco), 700),
-        Share("the largest other file", max(sizes[name] for name in sizes.keys() - shell - monaco), 150),
-        Share("all", sum(sizes.values()), 1400),
+        BudgetItem("the shell", sum(sizes[name] for name in shell), 200),
+        BudgetItem("Monaco's script", sum(sizes[name] for name in monaco), 700),
+        BudgetItem("the largest other file", max(sizes[name] for name in sizes.keys() - shell - monaco), 150),
+        BudgetItem("all", sum(sizes.values()), 1400),
     ]

@@ -1,4 +1,4 @@
-"""From the sources to a folder of packed files, and whether such a folder is of these sources."""
+"""Builds the console's compressed assets and checks whether a build matches the sources."""
 
 from __future__ import annotations
 

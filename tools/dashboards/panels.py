@@ -1,6 +1,6 @@
-"""Dashboards as Grafana's JSON, which is long and says the same thing many times.
+"""Builds Grafana dashboard JSON from short panel definitions.
 
-What a person decides about a panel is a title, a unit and its expressions.
+A panel is defined by a title, a unit and its expressions.
 
 Source: the dashboard JSON model, https://grafana.com/docs/grafana/latest/dashboards/build-dashboards/
 """

@@ -1,4 +1,4 @@
-"""`python -m tools.demo`: what `./themis demo` becomes once the tree is ready."""
+"""`python -m tools.demo`: the program behind `./themis demo`."""
 
 from __future__ import annotations
 
@@ -20,11 +20,11 @@ from types import FrameType
 from themis import AsyncThemisClient
 from themis.errors import ThemisError
 from tools import tree
-from tools.cluster import forming, state
+from tools.cluster import formation, state
 from tools.cluster.state import ClusterError
-from tools.demo import address, load, node, questions, report, saved
+from tools.demo import address, load, node, queries, report, saved
 from tools.demo.dataset import DatasetError
-from tools.demo.entities import AIRPORTS, NAMESPACE, TABLES, Ends, airport_codes
+from tools.demo.entities import AIRPORTS, NAMESPACE, TABLES, EdgeEndpoints, airport_codes
 from tools.progress import seconds
 
 _INTERRUPTED = 130
@@ -85,9 +85,9 @@ def _run(data: Path, port: int, fill: _Fill, *, once: bool, opens: bool) -> int:
 
 def _run_cluster(data: Path, port: int, nodes: int, fill: _Fill, *, once: bool, opens: bool) -> int:
     begun = time.monotonic()
-    plan = forming.Plan(directory=data, nodes=nodes, base_port=port, replicas=min(nodes, 3))
+    plan = formation.Plan(directory=data, nodes=nodes, base_port=port, replicas=min(nodes, 3))
     try:
-        cluster = forming.up(plan, lambda line: print(line, flush=True))
+        cluster = formation.up(plan, lambda line: print(line, flush=True))
         print(
             f"{len(cluster.nodes)} nodes, each shard on {cluster.replicas}, after {seconds(time.monotonic() - begun)}."
         )
@@ -101,7 +101,7 @@ def _run_cluster(data: Path, port: int, nodes: int, fill: _Fill, *, once: bool, 
         if (data / state.FILE).exists():
             with contextlib.suppress(OSError):  # where nobody reads any more
                 print("\nStopping all nodes ...", flush=True)
-            forming.stop_all(state.load(data))  # as `./themis cluster` may have left it meanwhile
+            formation.stop_all(state.load(data))  # as `./themis cluster` may have left it meanwhile
     print("All nodes are stopped.")
     return 0
 
@@ -112,7 +112,7 @@ async def _fill(endpoints: list[str], *, source: Path | None, unnamed: bool) -> 
         if len(endpoints) == 1:  # a node wants three, and would call all its shards degraded
             await db.admin_set_replicas(1)
         airports = await load.airports_of(db, unnamed=unnamed)
-        ends, tables = Ends(codes, airports), [airports if table is AIRPORTS else table for table in TABLES]
+        ends, tables = EdgeEndpoints(codes, airports), [airports if table is AIRPORTS else table for table in TABLES]
         if all([await load.count(db, table) == table.count for table in tables]):
             print("The data is already loaded; nothing to do.")
         else:
@@ -125,7 +125,7 @@ async def _fill(endpoints: list[str], *, source: Path | None, unnamed: bool) -> 
             print(f"\n{report.UNNAMED}")
         await load.read_back(db, airports, source=source)
         print("\nRead back, and equal to the files. Four questions about it:", flush=True)
-        async for answer in questions.answers(db):
+        async for answer in queries.answers(db):
             print(f"\n{answer}", flush=True)
         await saved.save(db)
 

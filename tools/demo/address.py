@@ -1,4 +1,4 @@
-"""Where the demo runs: noted while it does, so that `./themis shell` finds it."""
+"""Records the address of the running demo so that `./themis shell` can find it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Making rows into entities: which collection and model, which URN, which document.
+"""Converts CSV rows to entities: collection, model, URN and document.
 
 An airport has its code as its name. The uuid of any other row is the UUID v5 (RFC 9562, section 5.5) of its natural key
 under a namespace of the demo's own. So everybody who loads the data gets the same URNs, and a second load finds the
@@ -167,7 +167,7 @@ def uuid5(name: str) -> str:
 
 
 @dataclass(slots=True)
-class Ends:
+class EdgeEndpoints:
     """Where the edges lead: the URN of every airport met, and the edges to places that are not among the airports."""
 
     airports: frozenset[str]
@@ -190,7 +190,7 @@ def airport_codes(*, data: Path | None = None) -> frozenset[str]:
     return frozenset(row[0] for row in dataset.rows(AIRPORTS.collection, data=data))
 
 
-def entities(table: Table, ends: Ends, *, data: Path | None = None) -> Iterator[tuple[str, Document]]:
+def entities(table: Table, ends: EdgeEndpoints, *, data: Path | None = None) -> Iterator[tuple[str, Document]]:
     """Yield every row of a table as its name or uuid, and its document.
 
     Args:

@@ -1,7 +1,7 @@
-"""Putting the tables into a node through themis-python, and reading some of it back.
+"""Loads the tables into a node through themis-python and reads a sample back.
 
-Every entity is written with the condition "must not exist", in batches. So a load that was interrupted is completed,
-one that was complete changes nothing, and neither overwrites what somebody has changed since.
+Entities are written in batches with the condition "must not exist". An interrupted load therefore resumes, a repeated
+load changes nothing, and later edits are never overwritten.
 """
 
 from __future__ import annotations
@@ -15,7 +15,17 @@ from pathlib import Path
 
 from themis import AsyncThemisClient, BatchResult, WriteResult
 from themis.errors import BatchError, DiskFull, NotFound, PreconditionFailed, ThemisError
-from tools.demo.entities import AIRPORTS, FLIGHTS, PLANES, UNNAMED_AIRPORTS, WEATHER, Document, Ends, Table, entities
+from tools.demo.entities import (
+    AIRPORTS,
+    FLIGHTS,
+    PLANES,
+    UNNAMED_AIRPORTS,
+    WEATHER,
+    Document,
+    EdgeEndpoints,
+    Table,
+    entities,
+)
 from tools.progress import Bar
 
 BATCH_ITEMS = 1_000
@@ -31,7 +41,7 @@ class LoadError(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class Loaded:
+class LoadResult:
     """What loading one table came to: of `count` entities the server now holds, `new` are from this run."""
 
     table: Table
@@ -40,7 +50,7 @@ class Loaded:
     took_s: float
 
 
-async def load(db: AsyncThemisClient, table: Table, ends: Ends, *, source: Path | None = None) -> Loaded:
+async def load(db: AsyncThemisClient, table: Table, ends: EdgeEndpoints, *, source: Path | None = None) -> LoadResult:
     """Bring one table into the database, unless all of it is there already.
 
     Args:
@@ -63,7 +73,7 @@ async def load(db: AsyncThemisClient, table: Table, ends: Ends, *, source: Path 
                 f"The collection {table.collection} holds {held:,} entities where the demo has {table.count:,}: "
                 "somebody else writes into this data. Choose another directory: ./themis demo --data DIR"
             )
-    return Loaded(table, table.count, new, time.monotonic() - begun)
+    return LoadResult(table, table.count, new, time.monotonic() - begun)
 
 
 async def count(db: AsyncThemisClient, table: Table) -> int:
@@ -96,7 +106,7 @@ async def read_back(db: AsyncThemisClient, airports: Table = AIRPORTS, *, source
         LoadError: The database answers something else.
     """
     for table in (PLANES, WEATHER, FLIGHTS):
-        uuid, written = next(iter(entities(table, Ends(frozenset(), airports), data=source)))
+        uuid, written = next(iter(entities(table, EdgeEndpoints(frozenset(), airports), data=source)))
         found = await db.get(table.model, table.collection, uuid)
         if found != written:
             raise LoadError(f"{table.collection} {uuid}: written {written}, read {found}")
@@ -104,7 +114,7 @@ async def read_back(db: AsyncThemisClient, airports: Table = AIRPORTS, *, source
         raise LoadError(f"the airports of the flight {written} are not there")
 
 
-async def _write(db: AsyncThemisClient, table: Table, ends: Ends, source: Path | None) -> int:
+async def _write(db: AsyncThemisClient, table: Table, ends: EdgeEndpoints, source: Path | None) -> int:
     """Write every row, with several batches under way; returns how many did not exist before."""
     bar = Bar(table.collection, table.count, unit="entities")
     under_way: set[asyncio.Task[BatchResult[WriteResult]]] = set()
@@ -135,7 +145,7 @@ async def _write(db: AsyncThemisClient, table: Table, ends: Ends, source: Path |
     return new
 
 
-def _batches(table: Table, ends: Ends, source: Path | None) -> Iterator[_Batch]:
+def _batches(table: Table, ends: EdgeEndpoints, source: Path | None) -> Iterator[_Batch]:
     rows = ((uuid, document, MUST_NOT_EXIST) for uuid, document in entities(table, ends, data=source))
     while batch := list[tuple[str, Document, int | None]](islice(rows, BATCH_ITEMS)):
         yield batch

@@ -1,4 +1,4 @@
-"""What the demo tells a person: what was loaded, and what to try next."""
+"""The demo's output: what was loaded and what to try next."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from pathlib import Path
 
 from tools import tree
 from tools.demo.entities import NAMESPACE
-from tools.demo.load import Loaded
+from tools.demo.load import LoadResult
 from tools.progress import seconds
 
 UNNAMED = (
@@ -17,7 +17,7 @@ UNNAMED = (
 )
 
 
-def counts(results: Sequence[Loaded]) -> str:
+def counts(results: Sequence[LoadResult]) -> str:
     """Draw how many entities each collection holds on the server, and how fast they went in."""
     lines = [f"  {'collection':<10} {'model':<11} {'on the server':>13} {'new':>9} {'time':>9} {'rate':>12}"]
     for result in results:

@@ -1,4 +1,4 @@
-"""The questions that the console opens on, one for each kind of picture. They are saved queries like anybody's."""
+"""The saved queries that the console opens with, one for each kind of visualization."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from typing import Any, Final, Literal, NamedTuple
 from themis import AsyncThemisClient
 
 
-class Ready(NamedTuple):
+class SampleSavedQuery(NamedTuple):
     """A question, and how its rows are shown."""
 
     name: str
@@ -18,7 +18,7 @@ class Ready(NamedTuple):
 
 
 READY: Final = (
-    Ready(
+    SampleSavedQuery(
         "planes_by_maker",
         "Planes by maker",
         "table",
@@ -30,7 +30,7 @@ FOR p IN planes
   RETURN {maker, planes: fleet, seats: ROUND(seats), oldest}""",
         {},
     ),
-    Ready(
+    SampleSavedQuery(
         "routes",
         "Routes from JFK",
         "graph",
@@ -42,7 +42,7 @@ FOR start IN airports
     RETURN route""",
         {"airport": "JFK"},
     ),
-    Ready(
+    SampleSavedQuery(
         "airports",
         "Where the airports are",
         "map",
@@ -52,7 +52,7 @@ FOR a IN airports
   RETURN {name: a.name, faa: a.faa, feet: a.alt, lat: a.lat, lon: a.lon}""",
         {"feet": 100},
     ),
-    Ready(
+    SampleSavedQuery(
         "delay_by_hour",
         "Delay by hour of the day",
         "chart",
@@ -63,7 +63,7 @@ FOR f IN flights
   RETURN {hour, departure, arrival}  // minutes late""",
         {},
     ),
-    Ready(
+    SampleSavedQuery(
         "flight_with_weather",
         "The longest delay, with its weather",
         "json",

@@ -1,5 +1,5 @@
-"""Building what users install, `./themis package`: packages of all languages, in `dist/`, with their checksums.
+"""`./themis package`: builds the packages of all languages into `dist/`, with checksums.
 
-Its one job is to make them of the sources as they are; nothing is published. Server and SDKs say of which commit they
-are. What the SDKs' own tools build in their folders stays as it is: a package is built in a copy.
+Nothing is published. The server and SDK packages record their commit. Each package is built in a copy of its sources,
+so the SDKs' own build output is left untouched.
 """

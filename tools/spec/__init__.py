@@ -1,9 +1,9 @@
 """Lints the specification: `python -m tools.spec`.
 
-Three judges, in this order: our own rules (every operation has examples, every example fits its schema, every error
-answer is a problem), openapi-spec-validator, and Redocly where Node is there; where it is not, that is said loudly.
+Three linters run in order: the project's rules (every operation has examples, every example matches its schema, every
+error response is a problem document), openapi-spec-validator, and Redocly (skipped with a warning without Node).
 
-`python -m tools.spec --server URL` asks a running node every operation with its examples, and judges the answers.
+`python -m tools.spec --server URL` sends every operation's examples to a running node and validates the responses.
 
-Invariant: a rule that cannot fail is no rule; tools/tests/test_spec.py plants a fault for each.
+Invariant: every rule can fail; tools/tests/test_spec.py injects a fault for each.
 """

@@ -1,4 +1,4 @@
-"""`python -m tools.spec [--server URL]`: lint the specification, or judge a server by it; exit 1 on a finding."""
+"""`python -m tools.spec [--server URL]`: lint the specification or check a server; exit 1 on a finding."""
 
 from __future__ import annotations
 

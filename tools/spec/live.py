@@ -1,8 +1,7 @@
-"""Asks a running server every operation, with the examples of the specification, and judges what it answers.
+"""Sends every operation's examples to a running server and validates the responses.
 
-So the examples that readers copy are executed. The requests are those of the bundled document: path parameters and
-bodies as exemplified, once for each example of a body; and each operation once more with a query parameter that it does
-not know. The server is written to: ask one that was started for the purpose.
+Requests come from the bundled document: one per body example, with the example path parameters, plus one per operation
+with an unknown query parameter. This writes to the server, so use a disposable one.
 """
 
 from __future__ import annotations
@@ -15,7 +14,7 @@ from urllib.parse import quote, urlsplit
 
 from tools.codegen.ir import Api, Operation
 from tools.codegen.targets import Spec
-from tools.spec.answers import Answers
+from tools.spec.responses import ResponseValidator
 
 __all__ = ["Verdict", "ask_everything"]
 
@@ -36,7 +35,7 @@ class Verdict:
 
 def ask_everything(spec: Spec, base_url: str) -> Iterator[Verdict]:
     """Send every request to the server at `base_url`; yield a verdict for each. Raises OSError if it is not there."""
-    answers = Answers(spec.document)
+    answers = ResponseValidator(spec.document)
     host = urlsplit(base_url).netloc
     for operation in _in_order(spec.api):
         path = _path(operation)
@@ -66,7 +65,7 @@ def _bodies(operation: Operation) -> Iterator[tuple[str | None, bytes]]:
 
 
 def _ask(
-    answers: Answers,
+    answers: ResponseValidator,
     host: str,
     operation: Operation,
     target: str,

@@ -1,4 +1,4 @@
-"""Asks openapi-spec-validator whether the bundled document is OpenAPI 3.1."""
+"""Validates the bundled document as OpenAPI 3.1 with openapi-spec-validator."""
 
 from __future__ import annotations
 

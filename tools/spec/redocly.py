@@ -1,4 +1,4 @@
-"""Runs Redocly's linter where Node is there.
+"""Runs Redocly's linter if Node is installed.
 
 The package is pinned by package.json and package-lock.json beside this file and installed into the tree's .cache, once
 for each content of the lock file.

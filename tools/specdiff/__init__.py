@@ -1,4 +1,4 @@
-"""Compares two versions of the API and refuses what would break a program written against the older one.
+"""Compares two versions of the API and rejects changes that would break clients of the older one.
 
     python -m tools.specdiff OLD NEW          two documents: openapi.yaml with its errors.yaml beside it, or a snapshot
     python -m tools.specdiff                  the newest snapshot of spec/released with spec/openapi.yaml

@@ -1,4 +1,4 @@
-"""Compares two bundled documents: operations, parameters, bodies, answers and error codes."""
+"""Compares two bundled documents: operations, parameters, bodies, responses and error codes."""
 
 from __future__ import annotations
 

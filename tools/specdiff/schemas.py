@@ -1,4 +1,4 @@
-"""Compares two schemas for one direction of travel."""
+"""Compares two schemas for compatibility in one direction (request or response)."""
 
 from __future__ import annotations
 

@@ -22,11 +22,11 @@ import pytest
 from tools.codegen.__main__ import main
 from tools.codegen.bundle import bundle, operations_of
 from tools.codegen.errors import load_errors
-from tools.codegen.honesty import faults
 from tools.codegen.operations import read_api
 from tools.codegen.python_text import literal, python_pattern
 from tools.codegen.references import resolve
 from tools.codegen.source import SpecError, load_yaml, parse_yaml
+from tools.codegen.spec_rules import faults
 from tools.codegen.targets import ROOT, SPEC, Spec, generate, load_spec
 
 SERVER = ROOT / "server/src/themis_server/_generated"
@@ -300,7 +300,7 @@ def test_every_link_between_the_pages_leads_somewhere() -> None:
             assert anchor in anchors(pages[target or name]), (name, target, anchor)
 
 
-# --- Rules of honesty: each with a planted fault ----------------------------------------------------------------------
+# --- Specification rules: each with an injected fault -----------------------------------------------------------------
 
 
 def schema(document: dict[str, Any], name: str) -> dict[str, Any]:

@@ -17,7 +17,7 @@ from tools.demo.entities import (
     PLANES,
     UUID_NAMESPACE,
     WEATHER,
-    Ends,
+    EdgeEndpoints,
     Table,
     airport_codes,
     entities,
@@ -26,8 +26,8 @@ from tools.demo.entities import (
 
 
 @pytest.fixture
-def ends() -> Ends:
-    return Ends(airport_codes())
+def ends() -> EdgeEndpoints:
+    return EdgeEndpoints(airport_codes())
 
 
 @pytest.mark.parametrize("name", ["", "airports/JFK", "naïve/ключ", "x" * 300])
@@ -36,13 +36,13 @@ def test_the_fast_uuid5_is_the_standard_one(name: str) -> None:
 
 
 @pytest.mark.parametrize("table", [AIRPORTS, AIRLINES, PLANES, WEATHER], ids=lambda table: table.collection)
-def test_every_row_has_a_name_of_its_own(table: Table, ends: Ends) -> None:
+def test_every_row_has_a_name_of_its_own(table: Table, ends: EdgeEndpoints) -> None:
     uuids = [name for name, _document in entities(table, ends)]
 
     assert len(uuids) == len(set(uuids)) == table.count
 
 
-def test_values_are_typed_and_na_is_null(ends: Ends) -> None:
+def test_values_are_typed_and_na_is_null(ends: EdgeEndpoints) -> None:
     name, plane = next(iter(entities(PLANES, ends)))
 
     assert name == PLANES.uuid("N10156")
@@ -59,7 +59,7 @@ def test_values_are_typed_and_na_is_null(ends: Ends) -> None:
     }
 
 
-def test_a_flight_is_an_edge_between_airports(ends: Ends) -> None:
+def test_a_flight_is_an_edge_between_airports(ends: EdgeEndpoints) -> None:
     name, flight = next(iter(entities(FLIGHTS, ends)))
 
     assert name == FLIGHTS.uuid("2013-01-01/UA/1545/EWR/IAH/0515")
@@ -67,7 +67,7 @@ def test_a_flight_is_an_edge_between_airports(ends: Ends) -> None:
     assert (flight["carrier"], flight["dep_delay"], flight["time_hour"]) == ("UA", 2, "2013-01-01T10:00:00Z")
 
 
-def test_an_edge_to_an_unknown_airport_is_kept_and_counted(ends: Ends) -> None:
+def test_an_edge_to_an_unknown_airport_is_kept_and_counted(ends: EdgeEndpoints) -> None:
     flights = [document for _uuid, document in itertools.islice(entities(FLIGHTS, ends), 500)]
 
     to_san_juan = [flight for flight in flights if flight["dest"] == "SJU"]
@@ -76,7 +76,7 @@ def test_an_edge_to_an_unknown_airport_is_kept_and_counted(ends: Ends) -> None:
     assert to_san_juan[0]["_to"] == AIRPORTS.urn("SJU")
 
 
-def test_the_hour_that_came_twice_is_two_entities(ends: Ends) -> None:
+def test_the_hour_that_came_twice_is_two_entities(ends: EdgeEndpoints) -> None:
     uuids = [
         name
         for name, hour in entities(WEATHER, ends)
@@ -86,7 +86,7 @@ def test_the_hour_that_came_twice_is_two_entities(ends: Ends) -> None:
     assert len(set(uuids)) == 2
 
 
-def test_a_file_that_is_not_what_it_should_be_is_refused(tmp_path: Path, ends: Ends) -> None:
+def test_a_file_that_is_not_what_it_should_be_is_refused(tmp_path: Path, ends: EdgeEndpoints) -> None:
     def read(text: str) -> None:
         (tmp_path / "airlines.csv").write_text(text, encoding="utf-8")
         list(entities(dataclasses.replace(AIRLINES, count=2), ends, data=tmp_path))

@@ -15,7 +15,7 @@ from themis import AsyncThemisClient
 from themis.errors import ThemisError
 from themis.transport.message import Request, Response
 from tools.demo import load
-from tools.demo.entities import AIRLINES, AIRPORTS, NAMESPACE, PLANES, Ends
+from tools.demo.entities import AIRLINES, AIRPORTS, NAMESPACE, PLANES, EdgeEndpoints
 
 Work = Callable[[AsyncThemisClient], Awaitable[Any]]
 
@@ -89,8 +89,8 @@ def node() -> MemoryNode:
 
 
 def test_a_table_is_loaded_once(node: MemoryNode) -> None:
-    first = run(node, lambda db: load.load(db, AIRPORTS, Ends(frozenset())))
-    second = run(node, lambda db: load.load(db, AIRPORTS, Ends(frozenset())))
+    first = run(node, lambda db: load.load(db, AIRPORTS, EdgeEndpoints(frozenset())))
+    second = run(node, lambda db: load.load(db, AIRPORTS, EdgeEndpoints(frozenset())))
 
     assert (first.count, first.new, second.count, second.new) == (1458, 1458, 1458, 0)
     assert node.writes == 1458
@@ -98,11 +98,11 @@ def test_a_table_is_loaded_once(node: MemoryNode) -> None:
 
 
 def test_a_load_that_was_interrupted_is_completed_and_changes_nothing(node: MemoryNode) -> None:
-    run(node, lambda db: load.load(db, AIRLINES, Ends(frozenset())))
+    run(node, lambda db: load.load(db, AIRLINES, EdgeEndpoints(frozenset())))
     del node.entities[AIRLINES.urn("UA")]
     node.entities[AIRLINES.urn("AA")] = {"carrier": "AA", "name": "changed by somebody"}
 
-    again = run(node, lambda db: load.load(db, AIRLINES, Ends(frozenset())))
+    again = run(node, lambda db: load.load(db, AIRLINES, EdgeEndpoints(frozenset())))
 
     assert again.new == 1
     assert node.entities[AIRLINES.urn("UA")]["name"] == "United Air Lines Inc."
@@ -113,21 +113,21 @@ def test_somebody_elses_entities_are_noticed(node: MemoryNode) -> None:
     node.entities[AIRLINES.urn("no such airline")] = {}
 
     with pytest.raises(load.LoadError, match="holds 17 entities where the demo has 16"):
-        run(node, lambda db: load.load(db, AIRLINES, Ends(frozenset())))
+        run(node, lambda db: load.load(db, AIRLINES, EdgeEndpoints(frozenset())))
 
 
 def test_a_full_disk_is_explained(node: MemoryNode) -> None:
     node.refusal = problem("disk_full", 507)
 
     with pytest.raises(ThemisError) as failure:
-        run(node, lambda db: load.load(db, AIRLINES, Ends(frozenset())))
+        run(node, lambda db: load.load(db, AIRLINES, EdgeEndpoints(frozenset())))
 
     assert "The disk that holds data is full" in load.explain(failure.value, Path("data"))
 
 
 def test_what_is_read_back_is_compared_with_the_files(node: MemoryNode) -> None:
-    run(node, lambda db: load.load(db, AIRPORTS, Ends(frozenset())))
-    run(node, lambda db: load.load(db, PLANES, Ends(frozenset())))
+    run(node, lambda db: load.load(db, AIRPORTS, EdgeEndpoints(frozenset())))
+    run(node, lambda db: load.load(db, PLANES, EdgeEndpoints(frozenset())))
     node.entities[PLANES.urn("N10156")] = {"tailnum": "N10156", "year": 1903}
 
     with pytest.raises(load.LoadError, match=r"read .*1903"):

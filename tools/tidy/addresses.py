@@ -1,4 +1,4 @@
-"""The tree names neither a package registry's host nor a path of somebody's machine.
+"""Checks that no file names a package registry host or a machine-specific path.
 
 Where packages come from is configured on each machine; a lock says what they contain. Cargo alone insists: without the
 exact `source` line below `cargo build --locked` refuses a Cargo.lock as out of date (tried with the line left out, and

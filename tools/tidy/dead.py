@@ -1,4 +1,4 @@
-"""Nothing lies around unused: every module is imported by another, every page of the documentation is in its menu.
+"""Finds dead files: every module must be imported and every documentation page must be in the navigation.
 
 A module that is there for others only (tests, users) is named with its reason in pyproject.toml, `[tool.tidy.doors]`.
 """

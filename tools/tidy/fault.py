@@ -1,4 +1,4 @@
-"""What a rule looks at and what it finds."""
+"""The input (`Tree`) and output (`Fault`) of a tidy rule."""
 
 from __future__ import annotations
 

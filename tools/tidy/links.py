@@ -1,4 +1,4 @@
-"""Links between Markdown files lead somewhere: the file is in the tree, and the heading in the file."""
+"""Checks that links between Markdown files point to existing files and headings."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Every package opens with a docstring: its one job, its invariant, what it must not know."""
+"""Checks that every package has a docstring, which states its purpose, invariant and boundaries."""
 
 from __future__ import annotations
 

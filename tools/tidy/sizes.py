@@ -1,4 +1,4 @@
-"""A source file holds one concept; one that has grown past the limit holds several."""
+"""Checks that no source file exceeds the line limit."""
 
 from __future__ import annotations
 

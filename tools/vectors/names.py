@@ -1,4 +1,4 @@
-"""Vectors for keys: which texts are names of entities, and the uuid that each stands for."""
+"""Test vectors for keys: which strings are valid entity names, and the UUID of each."""
 
 from __future__ import annotations
 

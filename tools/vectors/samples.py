@@ -1,4 +1,4 @@
-"""Uuids and byte strings that look random and are the same every time."""
+"""Deterministic pseudo-random UUIDs and byte strings."""
 
 from __future__ import annotations
 

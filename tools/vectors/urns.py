@@ -1,4 +1,4 @@
-"""Vectors for URNs: what is one, how it is normalised, and where and why a text is none."""
+"""Test vectors for URNs: valid forms, normalization, and the position and reason of each parse error."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Vectors for versions: the hybrid logical clock in 53 bits, and what is a version at all."""
+"""Test vectors for versions: the 53-bit hybrid logical clock and the range of valid versions."""
 
 from __future__ import annotations
 

@@ -16,14 +16,14 @@ import pytest
 
 from themis import NotFound, SchemaViolation, ThemisClient
 from tools import previous, scratch_node, sdks, tree
-from tools.previous import Previous
+from tools.previous import PreviousRelease
 
 Program = Callable[[Path | None, Path], list[str]]
 """Makes the command that runs a program with the SDK in the sources of the release before, or with today's."""
 
 
 @pytest.fixture(scope="module")
-def before() -> Previous:
+def before() -> PreviousRelease:
     """The release before, made runnable."""
     return previous.prepare()
 
@@ -36,7 +36,7 @@ def newer() -> Iterator[str]:
 
 
 @pytest.fixture(scope="module")
-def older(before: Previous) -> Iterator[str]:
+def older(before: PreviousRelease) -> Iterator[str]:
     """A node of the release before."""
     with scratch_node.running("sdk-releases-older", before.program) as endpoint:
         yield endpoint
@@ -177,7 +177,7 @@ PROGRAMS: Mapping[str, Program] = {"python": _python, "javascript": _javascript,
 
 @pytest.mark.parametrize("language", PROGRAMS)
 def test_an_sdk_of_the_release_before_works_with_this_server(
-    before: Previous, newer: str, tmp_path: Path, language: str
+    before: PreviousRelease, newer: str, tmp_path: Path, language: str
 ) -> None:
     said = _run([*PROGRAMS[language](before.home, tmp_path), newer])
     assert said == ("done\n" if language == "java" else f"{before.version}\n")

@@ -1,7 +1,6 @@
-"""Judges one answer of a server by the specification: status, headers, media type, body and error codes.
+"""Validates a server response against the specification: status, headers, media type, body and error codes.
 
-For tests of servers: whatever a test asks, its answer can be given to `Answers.faults`, and has to be one that the
-specification knows.
+Server tests can pass any response to `ResponseValidator.faults`.
 """
 
 from __future__ import annotations
@@ -15,10 +14,10 @@ from jsonschema import Draft202012Validator, FormatChecker
 from tools.codegen.bundle import operations_of
 from tools.codegen.references import resolve
 
-__all__ = ["Answers"]
+__all__ = ["ResponseValidator"]
 
 
-class Answers:
+class ResponseValidator:
     """Knows every answer that the bundled document declares."""
 
     def __init__(self, document: dict[str, Any]) -> None:

@@ -1,4 +1,4 @@
-"""The demo's last question, over all models at once, and the two collections that it needs beside the tables.
+"""The demo's multi-model query and the two extra collections it needs.
 
     places        model vector: what 101 airports are good for, in words and as embeddings
     connections   model graph: one edge for each pair of airports that flights connect, made of the flights in AQL

@@ -1,4 +1,4 @@
-"""Questions about the flights, asked as anybody would: in AQL, through themis-python."""
+"""Sample AQL queries over the flights, run through themis-python."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import Any, Final, NamedTuple
 
 from themis import AsyncThemisClient
 from themis.shell.layout import Screen, as_table
-from tools.demo import journey
+from tools.demo import multi_model
 from tools.progress import seconds
 
 _SCREEN: Final = Screen(columns=78, lines=20)
@@ -17,7 +17,7 @@ _INDENT: Final = "  "
 _STEP_WIDTH: Final = 50
 
 
-class Question(NamedTuple):
+class SampleQuery(NamedTuple):
     """A question as people ask it, and as the database does."""
 
     words: str
@@ -25,7 +25,7 @@ class Question(NamedTuple):
 
 
 QUESTIONS: Final = (
-    Question(
+    SampleQuery(
         "Who flies to Los Angeles, and how often?",
         """\
 FOR f IN flights
@@ -34,7 +34,7 @@ FOR f IN flights
   SORT flights DESC
   RETURN {carrier, flights}""",
     ),
-    Question(
+    SampleQuery(
         "Which planes have come farthest? Old ones.",
         """\
 FOR f IN flights
@@ -45,7 +45,7 @@ FOR f IN flights
     LIMIT 3
     RETURN {plane, built: p.year, seats: p.seats, miles}""",
     ),
-    Question(
+    SampleQuery(
         "Which hour of 2013 did New York have twice? The one in which summer time ended.",
         """\
 FOR w IN weather
@@ -61,9 +61,9 @@ async def answers(db: AsyncThemisClient) -> AsyncIterator[str]:
     """Ask them one after the other; each comes with its query, the rows and how long it took."""
     for question in QUESTIONS:
         yield await _answer(db, question, {})
-    await journey.prepare(db)
-    yield await _answer(db, Question(journey.WORDS, journey.QUERY), journey.asked())
-    plan = await db.explain(journey.QUERY, journey.asked())
+    await multi_model.prepare(db)
+    yield await _answer(db, SampleQuery(multi_model.WORDS, multi_model.QUERY), multi_model.asked())
+    plan = await db.explain(multi_model.QUERY, multi_model.asked())
     steps = [(_INDENT * (step.depth + 1), f"{step.operation} {step.text}", step.note) for step in plan.steps]
     lines = [
         f"{indent + shorten(what, _STEP_WIDTH - len(indent), placeholder=' …'):<{_STEP_WIDTH}}  {how}"
@@ -72,7 +72,7 @@ async def answers(db: AsyncThemisClient) -> AsyncIterator[str]:
     yield "\n".join(["Its plan:", "", *map(str.rstrip, lines)])
 
 
-async def _answer(db: AsyncThemisClient, question: Question, params: dict[str, Any]) -> str:
+async def _answer(db: AsyncThemisClient, question: SampleQuery, params: dict[str, Any]) -> str:
     begun = time.monotonic()
     rows = await db.query(question.query, params)
     took = seconds(time.monotonic() - begun)

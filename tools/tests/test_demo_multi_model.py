@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 
-from tools.demo import journey
+from tools.demo import multi_model
 from tools.demo.entities import airport_codes
 
 
@@ -13,7 +13,7 @@ def _likeness(one: list[float], other: list[float]) -> float:
 
 
 def test_places_are_airports_and_what_is_asked_for_is_near_what_speaks_of_it() -> None:
-    *known, wanted = journey.places()
+    *known, wanted = multi_model.places()
 
     assert len(known) == len({place.airport for place in known}) == 101
     assert {place.airport for place in known} <= airport_codes()

@@ -1,7 +1,8 @@
-"""The rules that keep generated code honest: what the specification must not say, for a generator would get it wrong.
+"""Lint rules that reject specification constructs a code generator would get wrong.
 
-Each rule is a function that yields what breaks it: free maps and declared members apart, integers that JavaScript can
-hold, no limits that nobody keeps to, no defaults in requests, closed requests and open answers, tagged unions only.
+Each rule is a function that yields violations. They require: no mix of free-form maps and declared properties, integers
+that JavaScript can represent, no unenforced limits, no defaults in requests, closed request and open response schemas,
+and tagged unions only.
 """
 
 from __future__ import annotations
@@ -13,7 +14,7 @@ from tools.codegen.references import local_name, resolve
 from tools.codegen.schemas import request_schema_names, response_schema_names
 from tools.codegen.source import SpecError
 
-__all__ = ["SAFE_INTEGER_MAX", "check_honesty", "faults"]
+__all__ = ["SAFE_INTEGER_MAX", "check_spec_rules", "faults"]
 
 SAFE_INTEGER_MAX: Final = 2**53 - 1
 _INT32_MAX: Final = 2**31 - 1
@@ -23,7 +24,7 @@ _IGNORED: Final = (
 """No generated code keeps to these."""
 
 
-def check_honesty(document: dict[str, Any]) -> None:
+def check_spec_rules(document: dict[str, Any]) -> None:
     """Raise `SpecError` if the bundled document breaks a rule; the message lists every breach."""
     found = list(faults(document))
     if found:

@@ -1,7 +1,6 @@
-"""Making a cluster: certificates, the first node, the others joining it, until every shard has all its replicas.
+"""Forms a local cluster: creates certificates, starts and joins nodes, and waits for full replication.
 
-There is one way in: the first node makes a cluster of one, and every other joins it with a token, as on machines of
-their own.
+The first node bootstraps a single-node cluster and the others join with a token, as they would on separate machines.
 """
 
 from __future__ import annotations

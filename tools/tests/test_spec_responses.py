@@ -14,8 +14,8 @@ import pytest
 
 from tools.codegen.targets import Spec, load_spec
 from tools.spec.__main__ import main
-from tools.spec.answers import Answers
 from tools.spec.live import ask_everything
+from tools.spec.responses import ResponseValidator
 
 URN = "urn:themis:document:default:airports:0e3a1c4b-6d1f-5c8e-9b57-2f4d8a1b7c60"
 EVERY = {"X-Request-Id": "r1", "Themis-Topology-Epoch": "42", "Cache-Control": "no-store"}
@@ -38,8 +38,8 @@ def spec() -> Spec:
 
 
 @pytest.fixture(scope="module")
-def answers(spec: Spec) -> Answers:
-    return Answers(spec.document)
+def answers(spec: Spec) -> ResponseValidator:
+    return ResponseValidator(spec.document)
 
 
 def problem(code: str, status: int) -> bytes:
@@ -78,7 +78,7 @@ BATCH = Given(
     [READ, NOT_FOUND, WRITTEN, UNCHANGED, HEAD, METRICS, BATCH],
     ids=lambda given: f"{given.operation}-{given.status}",
 )
-def test_a_declared_answer_is_accepted(given: Given, answers: Answers) -> None:
+def test_a_declared_answer_is_accepted(given: Given, answers: ResponseValidator) -> None:
     assert answers.faults(given.operation, given.status, given.headers, given.body) == []
 
 
@@ -107,7 +107,7 @@ def test_a_declared_answer_is_accepted(given: Given, answers: Answers) -> None:
         ),
     ],
 )
-def test_a_planted_fault_is_found(given: Given, message: str, answers: Answers) -> None:
+def test_a_planted_fault_is_found(given: Given, message: str, answers: ResponseValidator) -> None:
     faults = answers.faults(given.operation, given.status, given.headers, given.body)
     assert any(message in fault for fault in faults), faults
 

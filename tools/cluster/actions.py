@@ -1,4 +1,4 @@
-"""`act`: one thing done to the cluster for a program, answered in JSON; what `themis-conformance --cluster` asks for.
+"""`act`: runs one cluster action and prints the result as JSON, for `themis-conformance --cluster`.
 
 nodes                              {"nodes": [{"node_id": ..., "endpoint": ...}, ...]}
 kill | stop | start | pause | resume N     of these nodes, from 0
@@ -13,7 +13,7 @@ import signal
 from collections.abc import Sequence
 from typing import Any
 
-from tools.cluster import forming, process
+from tools.cluster import formation, process
 from tools.cluster.state import ClusterError, ClusterState, NodeState
 
 _SIGNALS = {
@@ -34,7 +34,7 @@ def act(cluster: ClusterState, words: Sequence[str]) -> dict[str, Any]:
             for node in cluster.nodes:
                 if process.paused(node):
                     process.send(node, signal.SIGCONT)
-            forming.start_again(cluster, lambda line: None)
+            formation.start_again(cluster, lambda line: None)
         case ["start", number]:
             node = _node(cluster, number)
             process.spawn(node)
