@@ -146,9 +146,10 @@ nav:
       - Features of the SDKs: reference/features.md
       - Conformance suite: reference/conformance.md
   - Internals:
-      - A tour of the tree: internals/index.md
-      - The write path and the read path: internals/paths.md
-      - How a query runs: internals/queries.md
+      - Source tree: internals/index.md
+      - The write and read paths: internals/paths.md
+      - Data access: internals/data-access.md
+      - Query execution: internals/queries.md
       - Replication: internals/replication.md
       - Nodes as a cluster: internals/cluster.md
       - Versions, on the wire and on disk: internals/versions.md
@@ -157,7 +158,7 @@ nav:
       - Key layout: internals/keys.md
       - The state machine: internals/state-machine.md
       - The metadata store: internals/metadata.md
-      - The HTTP edge: internals/http-edge.md
+      - The HTTP edge and its limits: internals/http-edge.md
       - The console's code: internals/console.md
       - Testing: internals/testing.md
       - The simulator: internals/simulation.md
