@@ -66,5 +66,5 @@ def test_without_a_server_it_reports_how_to_get_one(monkeypatch: pytest.MonkeyPa
     with pytest.raises(ConfigurationError, match="pip install themis-server"):
         LocalNode()
     monkeypatch.setenv("THEMIS_SERVER", "/nowhere/themis-server")
-    with pytest.raises(ConfigurationError, match="THEMIS_SERVER names '/nowhere/themis-server'"):
+    with pytest.raises(ConfigurationError, match="THEMIS_SERVER is '/nowhere/themis-server'"):
         LocalNode()

@@ -153,7 +153,7 @@ def test_what_is_no_utf8_is_rejected_and_a_plain_locale_is_none_of_it(shop: str)
     assert json.loads(understood.stdout.decode("unicode_escape")) == "ä👍"
     refused = subprocess.run([*line, b'RETURN "\xff"'], capture_output=True, timeout=60, check=False)
     assert refused.returncode == 1
-    assert refused.stderr.startswith(b"The input is no UTF-8")
+    assert refused.stderr.startswith(b"The input is not valid UTF-8")
 
 
 @pytest.mark.skipif(not Path("/dev/full").exists(), reason="this system has no full device")

@@ -19,9 +19,9 @@ _TEXT_CHARS: Final = 1000
 _FLAGS: Final = (
     (re.compile(r"; --type .*=text keeps"), "; the type text keeps"),
     (re.compile(r"\(--type COLUMN=text\)$"), "(the type text)"),
-    (re.compile(r"; --(encoding|records)(?: NAME)? "), r"; the option \1 "),
+    (re.compile(r"; use --(encoding|records)(?: NAME)? "), r"; use the option \1 "),
     (re.compile(r"without --table$"), "without the option table"),
-    (re.compile(r"; --edge "), "; "),
+    (re.compile(r"; use --edge "), "; use "),
     (re.compile(r": pip install 'themis-python\[\w+\]'"), " on the node: pip install 'themis-server[files]'"),
 )
 """Rewrites of hints that mention command-line flags into their API equivalents."""
