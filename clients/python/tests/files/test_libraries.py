@@ -233,7 +233,7 @@ def test_the_collections_of_arangodump(wrapped: bool, tmp_path: Path) -> None:
     assert {name: one.model for name, one in found.items()} == {"users": "document", "knows": "graph"}
     for name, expected in (("users", users), ("knows", knows)):
         (path,) = found[name].files
-        (piece,) = DumpReader(InputFile(path), refuse).pieces()
+        (piece,) = DumpReader(InputFile(path), refuse).chunks()
         assert piece.documents == expected
     (tmp_path / "ENCRYPTION").write_text("aes-256-ctr")
     with pytest.raises(FileError, match="encrypted"):
