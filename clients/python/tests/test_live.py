@@ -277,7 +277,7 @@ def test_vector_and_full_text_results_are_merged_by_their_ranks(
     assert [one.doc["n"] for one in found] == [1, 3, 0]
     assert [one.score for one in found] == pytest.approx([1 / 62 + 1 / 62, 1 / 64 + 1 / 61, 1 / 61])
     assert [one.doc["n"] for one in client.vector_search([1, 0], 2, text="")] == [0, 1]
-    with pytest.raises(ApiError, match="no analyzer"):
+    with pytest.raises(ApiError, match="unknown analyzer"):
         client.vector_search([1, 0], text="dogs", analyzer="text_xx")
 
 
