@@ -14,8 +14,8 @@ import pytest
 
 from conformance.tests.suites import Outcome, Suite, case
 from conformance.tests.test_scripted_operations import Background
-from themis_conformance.live import starting
-from themis_conformance.plan import Action, Answer, FaultMatch, FaultPlan, ServerPlan
+from themis_conformance.live import launcher
+from themis_conformance.plan import Action, CannedResponse, FaultMatch, FaultPlan, ServerPlan
 
 PEOPLE = {"documents": {"people": {"alice": {"age": 31}, "bob": {"age": 25}}}}
 AGES = {"query": "FOR p IN people SORT p.age RETURN p.age"}
@@ -28,13 +28,13 @@ INSERT = {"query": "INSERT {n: 1} INTO people"}
 @pytest.fixture(scope="module")
 def server() -> Iterator[str]:
     """A real one, started as the runner does it."""
-    program = starting.installed_server()
+    program = launcher.installed_server()
     assert program is not None
     loop, over, urls = asyncio.new_event_loop(), asyncio.Event(), list[str]()
     ready = threading.Event()
 
     async def run() -> None:
-        async with starting.started(program) as url:
+        async with launcher.started(program) as url:
             urls.append(url)
             ready.set()
             await over.wait()
@@ -179,7 +179,7 @@ def test_a_server_is_judged_by_what_plain_http_can_ask(suite: Suite, server: str
 
 def test_a_server_that_answers_nonsense_fails_the_case_and_not_the_run(suite: Suite) -> None:
     suite.write(case(steps=[{"query": "RETURN 1", "rows": [1]}]), layer="live")
-    nonsense = FaultPlan(FaultMatch(), Action(answer=Answer(200, json=[], has_json=True)), skip=1, times=None)
+    nonsense = FaultPlan(FaultMatch(), Action(answer=CannedResponse(200, json=[], has_json=True)), skip=1, times=None)
     with Background(ServerPlan(faults=(nonsense,))) as cluster:
         outcome = suite.run("--server", cluster.urls[0])
     assert outcome.statuses() == {"live/suite/it": "failed"}

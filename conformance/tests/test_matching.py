@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from themis_conformance.matching import MISSING, HeaderText, check_expectation, mismatches, tidy
+from themis_conformance.matching import MISSING, HeaderText, check_expectation, mismatches, normalize
 
 MATCH = [
     (1, 1),
@@ -174,4 +174,4 @@ def test_an_example_may_stand_beside_a_matcher_where_one_is_needed() -> None:
 
 def test_null_and_missing_are_the_same_but_not_in_documents() -> None:
     value = {"role": None, "doc": {"a": None}, "items": [{"x": None, "y": 1}], "m": {"$$not": None}}
-    assert tidy(value) == {"doc": {"a": None}, "items": [{"y": 1}], "m": {"$$not": None}}
+    assert normalize(value) == {"doc": {"a": None}, "items": [{"y": 1}], "m": {"$$not": None}}

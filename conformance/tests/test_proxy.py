@@ -13,7 +13,7 @@ import pytest
 
 from themis_conformance.format.faults import read_proxy_fault
 from themis_conformance.format.server import read_server
-from themis_conformance.live.http import Address, NoAnswer, Response, exchange, request_bytes
+from themis_conformance.live.http import Address, NoResponse, Response, exchange, request_bytes
 from themis_conformance.live.proxy import Proxy
 from themis_conformance.scripted import ScriptedCluster
 from themis_conformance.wire.faults import Faults
@@ -74,7 +74,7 @@ async def test_the_owner_of_a_key_is_asked_through_it() -> None:
 )
 async def test_a_lost_answer_is_none(do: dict[str, Any], committed: int) -> None:
     async with in_front({"do": do}) as (cluster, proxy):
-        with pytest.raises(NoAnswer):
+        with pytest.raises(NoResponse):
             await ask(proxy.url, "PUT", body=b"{}")
         assert cluster.committed.get(URN, 0) == committed
         assert (await ask(proxy.url, "PUT", body=b"{}")).status == 200
@@ -100,7 +100,7 @@ async def test_only_what_matches_goes_wrong() -> None:
     async with in_front({"match": {"operation": "putEntity"}, "skip": 1, "do": {"close": "before"}}) as (_, proxy):
         assert (await ask(proxy.url)).status == 200
         assert (await ask(proxy.url, "PUT", body=b"{}")).status == 200
-        with pytest.raises(NoAnswer):
+        with pytest.raises(NoResponse):
             await ask(proxy.url, "PUT", body=b"{}")
         assert [one.outcome for one in proxy.log.seen][-1] == "closed before it was passed on"
 
@@ -108,7 +108,7 @@ async def test_only_what_matches_goes_wrong() -> None:
 async def test_a_server_that_does_not_answer_is_no_answer() -> None:
     async with in_front() as (cluster, proxy):
         await cluster.stop_node(0)
-        with pytest.raises(NoAnswer):
+        with pytest.raises(NoResponse):
             await ask(proxy.url)
         assert proxy.log.seen[-1].outcome.startswith("no answer")
 

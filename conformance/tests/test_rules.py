@@ -11,7 +11,7 @@ import yaml
 
 from themis_conformance.data import vectors_directory
 from themis_conformance.jsonlines import decode_line, encode_line
-from themis_conformance.names import NotAName, parse_urn
+from themis_conformance.names import InvalidUrn, parse_urn
 from themis_conformance.operations import OPERATIONS, find_route
 from themis_conformance.ring import Ring, scripted_ring, uuid_of_shard
 from themis_conformance.variables import UnknownVariable, Variables, names_in
@@ -142,7 +142,7 @@ def test_names_are_those_of_the_vectors() -> None:
     for vector in vectors("urn", "parse"):
         text = vector["input"]["text"]
         if "refused" in vector:
-            with pytest.raises(NotAName) as caught:
+            with pytest.raises(InvalidUrn) as caught:
                 parse_urn(text)
             assert caught.value.position == vector["refused"]["position"], text
         else:

@@ -13,7 +13,7 @@ import pytest
 
 from themis_conformance.certificates import Authority
 from themis_conformance.format.server import read_server
-from themis_conformance.live.http import Address, NoAnswer, Response, exchange, request_bytes
+from themis_conformance.live.http import Address, NoResponse, Response, exchange, request_bytes
 from themis_conformance.scripted import ScriptedCluster
 
 UUID = "550e8400-e29b-41d4-a716-446655440000"
@@ -104,7 +104,7 @@ async def test_an_answer_may_be_anything(answer: dict[str, Any], body: Any) -> N
 )
 async def test_a_broken_exchange_is_no_answer(do: dict[str, Any], committed: int) -> None:
     async with failing(do) as cluster:
-        with pytest.raises(NoAnswer):
+        with pytest.raises(NoResponse):
             await ask(cluster, "PUT", body=b"{}")
         assert cluster.committed.get(URN, 0) == committed
 
@@ -210,12 +210,12 @@ async def test_the_topology_is_spared_unless_it_is_named() -> None:
 async def test_a_node_that_is_down_refuses_and_comes_back_at_its_port() -> None:
     async with cluster_of(nodes=2, down=[1]) as cluster:
         assert cluster.listening == cluster.urls[:1]
-        with pytest.raises(NoAnswer, match=r"refused|Connect call failed"):
+        with pytest.raises(NoResponse, match=r"refused|Connect call failed"):
             await ask(cluster, node=1)
         cluster.start_node(1)
         assert (await ask(cluster, node=1)).status == 404
         await cluster.stop_node(1)
-        with pytest.raises(NoAnswer):
+        with pytest.raises(NoResponse):
             await ask(cluster, node=1)
         cluster.start_node(1)
         assert (await ask(cluster, node=1)).status == 404
@@ -319,13 +319,13 @@ async def test_https_with_and_without_certificates_of_clients() -> None:
                 plain = Address.parse(cluster.urls[0], authority.files["ca_file"])
                 data = request_bytes(plain, "GET", "/version", {}, b"")
                 if wanted:
-                    with pytest.raises(NoAnswer):
+                    with pytest.raises(NoResponse):
                         await exchange(plain, data)
                     assert plain.tls is not None
                     plain.tls.load_cert_chain(authority.files["cert_file"], authority.files["key_file"])
                 assert (await exchange(plain, data)).status == 200
                 stranger = Address(plain.url, plain.host, plain.port, ssl.create_default_context())
-                with pytest.raises(NoAnswer, match="certificate"):
+                with pytest.raises(NoResponse, match="certificate"):
                     await exchange(stranger, data)
     finally:
         authority.close()

@@ -1,13 +1,13 @@
-"""Judges SDKs of ThemisDB, and servers, by one suite of cases.
+"""Conformance suite runner: tests ThemisDB's SDKs and servers against one set of cases.
 
 The package knows neither an SDK nor the server: an SDK is reached through a small program, its *adapter*
 (PROTOCOL.md), a server through HTTP. All expectations are in the cases (CASES.md).
 
-    format/      reads the cases, strictly, and says what is wrong with them
-    matching/    compares what was seen with what is expected
-    scripted/    a small ThemisDB that fails on command and writes down what it was asked
-    live/        a real server: asked by raw sockets, filled through its API
-    judge/       carries a case out and says how it ended
+    format/      parses and validates the cases
+    matching/    compares actual values with expectations
+    scripted/    an in-memory fake of ThemisDB that injects faults and logs requests
+    live/        access to a real server
+    judge/       executes a case and reports its outcome
     reports/     JUnit XML, a matrix in Markdown, JSON
 """
 

@@ -1,7 +1,7 @@
-"""A process that speaks the adapter protocol: commands go in, replies come out in any order.
+"""Drives an adapter process over the adapter protocol: sends commands and matches replies in any order.
 
-Whatever it does against the protocol (a line that is no JSON, an answer to nothing, two answers to one command, an end
-before its time) breaks the adapter: all that waits for it fails, and the process is of no use any more.
+A protocol violation (a non-JSON line, an unsolicited or duplicate reply, an early exit) marks the adapter as broken:
+all pending commands fail and the process is not reused.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from typing import Any, Final, Protocol
 from themis_conformance import PROTOCOL_VERSION
 from themis_conformance.jsonlines import decode_line, encode_line
 
-__all__ = ["FEATURES", "MODES", "Adapter", "AdapterBroken", "Hello", "Judged"]
+__all__ = ["FEATURES", "MODES", "Adapter", "AdapterBroken", "Hello", "Subject"]
 
 FEATURES: Final = (
     "vectors",
@@ -92,7 +92,7 @@ def _known(names: Any, allowed: tuple[str, ...], what: str) -> list[str]:
     return names
 
 
-class Judged(Protocol):
+class Subject(Protocol):
     """Who is told what to do by the commands of PROTOCOL.md: an adapter, or what speaks for a server."""
 
     def send(self, do: str, **members: Any) -> tuple[int, asyncio.Future[dict[str, Any]]]:

@@ -1,4 +1,4 @@
-"""A certificate authority that exists for one run: for scripted clusters that speak TLS, and for their clients."""
+"""A per-run certificate authority for scripted TLS clusters and their clients."""
 
 from __future__ import annotations
 

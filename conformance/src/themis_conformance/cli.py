@@ -18,8 +18,8 @@ from themis_conformance.data import cases_directory, vectors_directory
 from themis_conformance.format import Library, load_library
 from themis_conformance.known_failing import KnownFailing
 from themis_conformance.live.cluster import LiveCluster
-from themis_conformance.live.http import Address, NoAnswer
-from themis_conformance.live.starting import ServerNotStarted, installed_server, started
+from themis_conformance.live.http import Address, NoResponse
+from themis_conformance.live.launcher import ServerNotStarted, installed_server, started
 from themis_conformance.live.state import LiveServer
 from themis_conformance.model import Case, LiveCase
 from themis_conformance.outcome import Result
@@ -39,7 +39,7 @@ _NAMED: Final = re.compile(r"([A-Za-z][A-Za-z0-9_-]*)=(.*)", re.DOTALL)
 _SERVER: Final = "server"
 
 
-class _Unusable(Exception):
+class _SetupError(Exception):
     """The run cannot begin."""
 
 
@@ -109,7 +109,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
         return _UNUSABLE if library.mistakes else _PASSED
     try:
         return asyncio.run(_run(options, library))
-    except _Unusable as error:
+    except _SetupError as error:
         print(f"themis-conformance: {error}", file=sys.stderr)
         return _UNUSABLE
     except KeyboardInterrupt:
@@ -118,10 +118,10 @@ def main(arguments: Sequence[str] | None = None) -> int:
 
 async def _run(options: argparse.Namespace, library: Library) -> int:
     if not options.adapter and not options.server:
-        raise _Unusable("nobody to judge: give --adapter, --server, or both")
+        raise _SetupError("nobody to judge: give --adapter, --server, or both")
     cases = filtered(library.cases, options.filter)
     if not cases:
-        raise _Unusable(f"no case is named {' or '.join(options.filter)}")
+        raise _SetupError(f"no case is named {' or '.join(options.filter)}")
     greeted = [await _greet(text) for text in options.adapter]
     async with AsyncExitStack() as stack:
         url = options.server or await _own_server(options, cases, [hello for _, _, hello in greeted], stack)
@@ -141,7 +141,7 @@ async def _own_server(
     try:
         return await stack.enter_async_context(started(program))
     except ServerNotStarted as error:
-        raise _Unusable(str(error)) from error
+        raise _SetupError(str(error)) from error
 
 
 async def _judge(
@@ -158,7 +158,7 @@ async def _judge(
     runs: list[SdkRun] = []
     for name, command, hello in greeted:
         if any(name == run.name for run in runs):
-            raise _Unusable(f"two adapters are called {name!r}; give them names: --adapter NAME=CMD")
+            raise _SetupError(f"two adapters are called {name!r}; give them names: --adapter NAME=CMD")
         known = _known_failing(options, name, several=len(options.adapter) > 1)
         nodes = len(harmed.urls) if harmed is not None else 0
         jobs = jobs_for_adapter(cases, hello, options.mode, live=live is not None, cluster_nodes=nodes)
@@ -195,7 +195,7 @@ async def _judge(
     for line in totals.lines():
         print(line)
     if not results:
-        raise _Unusable("none of these cases is for the subjects given")
+        raise _SetupError("none of these cases is for the subjects given")
     return _FAILED if totals.failed or complaints else _PASSED
 
 
@@ -206,7 +206,7 @@ async def _left_behind(live: LiveServer) -> list[str]:
     """
     try:
         await live.clean_up(RUN)
-    except NoAnswer as error:
+    except NoResponse as error:
         return [f"namespaces with {RUN} in their names may be left behind: {error}"]
     return []
 
@@ -224,8 +224,8 @@ async def _live(url: str | None, ca_file: str | None) -> LiveServer | None:
     try:
         live = LiveServer(Address.parse(url, ca_file))
         await live.ring()
-    except (ValueError, NoAnswer, OSError) as error:
-        raise _Unusable(str(error)) from error
+    except (ValueError, NoResponse, OSError) as error:
+        raise _SetupError(str(error)) from error
     return live
 
 
@@ -235,7 +235,7 @@ async def _harmed(options: argparse.Namespace) -> LiveCluster | None:
     try:
         return await LiveCluster.open(options.cluster)
     except ValueError as error:
-        raise _Unusable(str(error)) from error
+        raise _SetupError(str(error)) from error
 
 
 async def _greet(text: str) -> tuple[str, str, Hello]:
@@ -244,11 +244,11 @@ async def _greet(text: str) -> tuple[str, str, Hello]:
     try:
         adapter = await Adapter.start(command)
     except AdapterBroken as broken:
-        raise _Unusable(str(broken)) from broken
+        raise _SetupError(str(broken)) from broken
     hello = adapter.hello
     complaint = await adapter.close()
     if complaint is not None:
-        raise _Unusable(f"the adapter {command!r}: {complaint}")
+        raise _SetupError(f"the adapter {command!r}: {complaint}")
     return (named[1] if named else hello.sdk.removeprefix("themis-")), command, hello
 
 
@@ -265,7 +265,7 @@ def _known_failing(options: argparse.Namespace, name: str, *, several: bool) -> 
     try:
         return KnownFailing.read(path)
     except (OSError, ValueError) as error:
-        raise _Unusable(str(error)) from error
+        raise _SetupError(str(error)) from error
 
 
 def _write_reports(options: argparse.Namespace, results: list[Result], hellos: dict[str, Hello]) -> None:
@@ -277,4 +277,4 @@ def _write_reports(options: argparse.Namespace, results: list[Result], hellos: d
         if options.json:
             write_json(Path(options.json), results, hellos)
     except OSError as error:
-        raise _Unusable(f"a report cannot be written: {error}") from error
+        raise _SetupError(f"a report cannot be written: {error}") from error

@@ -1,4 +1,4 @@
-"""Where the cases, the vectors and the table of errors lie: in the installed package, or in its tree."""
+"""Locates the cases, vectors and error table, in the installed package or in the source tree."""
 
 from __future__ import annotations
 

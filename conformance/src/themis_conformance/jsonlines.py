@@ -1,4 +1,4 @@
-"""The lines between the runner and an adapter: JSON in which large integers survive every parser.
+"""The JSON Lines encoding between runner and adapter, which preserves large integers in every parser.
 
 9007199254740993              <->  {"$int": "9007199254740993"}
 {"$int": 5}  (a document)     <->  {"$literal": {"$int": 5}}

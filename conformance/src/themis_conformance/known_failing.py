@@ -1,7 +1,7 @@
-"""Lists of cases that are known to fail: exact names, so that nothing else hides behind them.
+"""Lists of known failures, by exact case name so that they cannot mask other failures.
 
-A line is the name of a case, or the name and a mode (`scenarios/retries/x async`); what follows `#` is a remark. A
-listed case that passes fails the run, and so does a name that no case has: a list is true, or it is mended.
+Each line is a case name, optionally with a mode (`scenarios/retries/x async`); `#` starts a comment. A listed case that
+passes fails the run, as does an unknown name, so the lists stay accurate.
 """
 
 from __future__ import annotations

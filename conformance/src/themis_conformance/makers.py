@@ -1,4 +1,4 @@
-"""Values that are too large, too deep or too long to be written into a case.
+"""Generators for values that are too large or too deeply nested to write out in a case.
 
 {$int: "9007199254740993"}                  an integer, exact whatever reads the YAML
 {$literal: {$int: x}}                       an object with that one member

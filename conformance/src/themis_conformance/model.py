@@ -1,4 +1,4 @@
-"""Cases as they are after reading: checked, their variables still in them."""
+"""Data model of parsed and validated cases, with variables not yet substituted."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ __all__ = [
     "Case",
     "Exchange",
     "LiveCase",
-    "PlayedCase",
     "Preparation",
     "ProtocolCase",
-    "Requires",
+    "Requirements",
     "ScenarioCase",
     "Step",
+    "StepCase",
     "VectorCase",
     "WireCheck",
 ]
@@ -32,7 +32,7 @@ Place = Literal["scripted", "any", "live", "cluster"]
 
 
 @dataclass(frozen=True)
-class Requires:
+class Requirements:
     """What an adapter must be able to do for a case to be of use. No modes: any."""
 
     features: frozenset[str] = frozenset()
@@ -47,7 +47,7 @@ class Case:
     layer: str
     suite: str
     about: str
-    requires: Requires
+    requires: Requirements
     limit_s: float
 
 
@@ -119,7 +119,7 @@ class Step:
 
 
 @dataclass(frozen=True)
-class PlayedCase(Case):
+class StepCase(Case):
     """Steps with one or several clients. `clients` is a template: read when it runs."""
 
     clients: dict[str, Any]
@@ -129,7 +129,7 @@ class PlayedCase(Case):
 
 
 @dataclass(frozen=True)
-class ScenarioCase(PlayedCase):
+class ScenarioCase(StepCase):
     """Steps on a scripted cluster, or one that is harmed. `server` is a template, too."""
 
     on: Place
@@ -137,7 +137,7 @@ class ScenarioCase(PlayedCase):
 
 
 @dataclass(frozen=True)
-class LiveCase(PlayedCase):
+class LiveCase(StepCase):
     """Steps on a real server with a proxy in front of it, or asked of the server itself by plain HTTP.
 
     Attributes:

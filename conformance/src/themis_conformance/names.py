@@ -1,11 +1,11 @@
-"""Names of entities, as the scripted server reads them: the rule of spec/vectors/urn.json."""
+"""Entity URN parsing for the scripted server, following spec/vectors/urn.json."""
 
 from __future__ import annotations
 
 import re
 from typing import Final, NamedTuple
 
-__all__ = ["MODELS", "NAME", "EntityName", "NotAName", "parse_urn"]
+__all__ = ["MODELS", "NAME", "EntityName", "InvalidUrn", "parse_urn"]
 
 MODELS: Final = ("relational", "document", "graph", "vector", "timeseries")
 NAME: Final = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}")
@@ -21,7 +21,7 @@ _NIL: Final = "00000000-0000-0000-0000-000000000000"
 _UUID_CHARS: Final = 36
 
 
-class NotAName(Exception):
+class InvalidUrn(Exception):
     """The text is no URN; `position` is the first character that breaks the grammar."""
 
     def __init__(self, position: int, detail: str) -> None:
@@ -42,26 +42,26 @@ class EntityName(NamedTuple):
 
 
 def parse_urn(text: str) -> EntityName:
-    """Read a URN; raises NotAName."""
+    """Read a URN; raises InvalidUrn."""
     whole = _WHOLE.fullmatch(text)
     if whole is not None and whole[4] != _NIL:
         return EntityName(whole[1], whole[2], whole[3], whole[4].lower())
     parts = text.split(":", 5)
     if not _same(parts[0], "urn"):
-        raise NotAName(0, "a URN starts with urn:")
+        raise InvalidUrn(0, "a URN starts with urn:")
     if len(parts) < 2 or not _same(parts[1], "themis"):
-        raise NotAName(min(4, len(text)), "a ThemisDB URN starts with urn:themis:")
+        raise InvalidUrn(min(4, len(text)), "a ThemisDB URN starts with urn:themis:")
     if len(parts) < 3 or parts[2] not in MODELS:
-        raise NotAName(min(11, len(text)), f"the model is one of {', '.join(MODELS)}")
+        raise InvalidUrn(min(11, len(text)), f"the model is one of {', '.join(MODELS)}")
     position = 11 + len(parts[2]) + 1
     for index, what in ((3, "namespace"), (4, "collection")):
         if len(parts) <= index:
-            raise NotAName(len(text), f"the {what} is missing")
+            raise InvalidUrn(len(text), f"the {what} is missing")
         if not NAME.fullmatch(parts[index]):
-            raise NotAName(position + _first_wrong(parts[index]), f"that is no name of a {what}")
+            raise InvalidUrn(position + _first_wrong(parts[index]), f"that is no name of a {what}")
         position += len(parts[index]) + 1
     if len(parts) < 6:
-        raise NotAName(len(text), "the uuid is missing")
+        raise InvalidUrn(len(text), "the uuid is missing")
     _check_uuid(parts[5], position)
     return EntityName(parts[2], parts[3], parts[4], parts[5].lower())
 
@@ -77,11 +77,11 @@ def _first_wrong(name: str) -> int:
 
 def _check_uuid(uuid: str, start: int) -> None:
     if uuid == _NIL:
-        raise NotAName(start, "the nil uuid names nothing")
+        raise InvalidUrn(start, "the nil uuid names nothing")
     if _UUID.fullmatch(uuid):
         return
     for offset, char in enumerate(uuid[:_UUID_CHARS]):
         dash = offset in (8, 13, 18, 23)
         if (char == "-") != dash or (not dash and char not in "0123456789abcdefABCDEF"):
-            raise NotAName(start + offset, "a uuid is 8-4-4-4-12 hexadecimal digits")
-    raise NotAName(start + min(len(uuid), _UUID_CHARS), f"a uuid has 36 characters, this one {len(uuid)}")
+            raise InvalidUrn(start + offset, "a uuid is 8-4-4-4-12 hexadecimal digits")
+    raise InvalidUrn(start + min(len(uuid), _UUID_CHARS), f"a uuid has 36 characters, this one {len(uuid)}")

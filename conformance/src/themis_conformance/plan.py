@@ -1,4 +1,4 @@
-"""How a cluster is to be: what it holds, how many nodes it has, and what goes wrong."""
+"""Specification of a scripted cluster: initial data, nodes and faults."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from typing import Any, Literal
 
 __all__ = [
     "Action",
-    "Answer",
+    "CannedResponse",
     "CollectionPlan",
     "EntityPlan",
     "FaultMatch",
@@ -93,7 +93,7 @@ class TlsPlan:
 
 
 @dataclass(frozen=True)
-class Answer:
+class CannedResponse:
     """An answer that is given instead of the right one. Nothing is carried out."""
 
     status: int | None = None
@@ -114,7 +114,7 @@ class WrongShard:
 
 
 @dataclass(frozen=True)
-class Relayed:
+class ProxyFraming:
     """Nothing wrong: the right answer, framed as proxies do.
 
     Attributes:
@@ -136,7 +136,7 @@ class Action:
     """
 
     delay_ms: int = 0
-    answer: Answer | None = None
+    answer: CannedResponse | None = None
     close: Literal["before", "after_commit"] | None = None
     truncate: int | None = None
     stall: Literal["before_headers", "in_body"] | None = None
@@ -144,7 +144,7 @@ class Action:
     garbage: bool = False
     reset: bool = False
     items: dict[int | str, dict[str, Any]] | None = None
-    relayed: Relayed | None = None
+    relayed: ProxyFraming | None = None
     repeat: int = 1
     carried_out: bool = False
 

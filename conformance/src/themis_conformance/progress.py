@@ -1,4 +1,4 @@
-"""What a person sees while cases run: one line that moves on a terminal, and each failure as it comes."""
+"""Progress output: a status line on a terminal, and each failure as it occurs."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Which shard owns a uuid: the rule of spec/vectors/ring.json, written down once more.
+"""Maps a UUID to its shard: an independent implementation of the rule in spec/vectors/ring.json.
 
 The suite must not take an SDK's word for it, so it has its own. A hash is XXH64 (seed 0) of the uuid's 36 lower-case
 characters; it belongs to the first token that is not below it, and past the last token to the first one.

@@ -1,4 +1,4 @@
-"""All cases, side by side: each worker has an adapter process of its own, which it uses for one case after another."""
+"""Runs cases in parallel; each worker reuses its own adapter process from case to case."""
 
 from __future__ import annotations
 
@@ -9,15 +9,15 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 from themis_conformance.adapter import Adapter, AdapterBroken, Hello
+from themis_conformance.judge.environment import Certificates
 from themis_conformance.judge.exchange_client import run_for_client
 from themis_conformance.judge.exchange_server import run_for_server
 from themis_conformance.judge.live import run_live_for_client, run_live_for_server
 from themis_conformance.judge.scenario import run_scenario
-from themis_conformance.judge.stage import Certificates
 from themis_conformance.judge.vector import run_vector
 from themis_conformance.known_failing import KnownFailing
 from themis_conformance.live.cluster import LiveCluster
-from themis_conformance.live.http import NoAnswer
+from themis_conformance.live.http import NoResponse
 from themis_conformance.live.state import LiveServer
 from themis_conformance.model import LiveCase, ProtocolCase, ScenarioCase, VectorCase
 from themis_conformance.outcome import CaseFailed, Result, Status
@@ -45,7 +45,7 @@ class SdkRun:
 
 
 @dataclass
-class _Ended:
+class _JobResult:
     """How a job ended."""
 
     status: Status
@@ -85,7 +85,7 @@ class _Worker:
                 if complaint is not None:
                     self.bad_ends.append(complaint)
 
-    async def _one(self, job: Job) -> _Ended:
+    async def _one(self, job: Job) -> _JobResult:
         try:
             if self._adapter is not None and self._adapter.broken is not None:
                 # After its last case was over: that case has been judged, but the run has not.
@@ -93,15 +93,15 @@ class _Worker:
                 await self._give_up(self._adapter)
             adapter = await self._ready()
         except AdapterBroken as broken:
-            return _Ended(Status.FAILED, (str(broken),))
+            return _JobResult(Status.FAILED, (str(broken),))
         stderr_from = adapter.stderr_position
         context: list[str] = []
         try:
             async with asyncio.timeout(job.case.limit_s):
-                return _Ended(await self._carry_out(job, adapter, context))
+                return _JobResult(await self._carry_out(job, adapter, context))
         except CaseFailed as failed:
             complaints = failed.complaints
-        except NoAnswer as error:
+        except NoResponse as error:
             complaints = [f"the live server does not answer: {error}"]
         except AdapterBroken as broken:
             complaints = [str(broken)]
@@ -111,7 +111,7 @@ class _Worker:
         if adapter.broken is not None:
             await self._give_up(adapter)
         context += [f"stderr: {line}" for line in adapter.stderr_since(stderr_from)[-_STDERR_LINES_SHOWN:]]
-        return _Ended(Status.FAILED, tuple(complaints), tuple(context))
+        return _JobResult(Status.FAILED, tuple(complaints), tuple(context))
 
     async def _give_up(self, adapter: Adapter) -> None:
         await adapter.kill()
@@ -143,7 +143,7 @@ class _Worker:
         return Status.PASSED
 
 
-def _result(run: SdkRun, job: Job, ended: _Ended, seconds: float) -> Result:
+def _result(run: SdkRun, job: Job, ended: _JobResult, seconds: float) -> Result:
     return run.known_failing.judge(
         Result(
             subject=run.name,
@@ -172,7 +172,7 @@ async def run_sdk(
     alone: deque[Job] = deque()
     for job in run.jobs:
         if job.skipped:
-            report(_result(run, job, _Ended(Status.SKIPPED, (job.skipped,)), 0.0))
+            report(_result(run, job, _JobResult(Status.SKIPPED, (job.skipped,)), 0.0))
         else:
             (alone if job.harms else queue).append(job)
     certificates = Certificates()
@@ -220,7 +220,7 @@ async def run_server(
             group.create_task(work())
 
 
-async def _ask(job: Job, live: LiveServer) -> _Ended:
+async def _ask(job: Job, live: LiveServer) -> _JobResult:
     context: list[str] = []
     try:
         async with asyncio.timeout(job.case.limit_s):
@@ -230,9 +230,9 @@ async def _ask(job: Job, live: LiveServer) -> _Ended:
                 assert isinstance(job.case, ProtocolCase)
                 await run_for_server(job.case, live, context)
     except CaseFailed as failed:
-        return _Ended(Status.FAILED, tuple(failed.complaints), tuple(context))
-    except NoAnswer as error:
-        return _Ended(Status.FAILED, (f"no answer: {error}",), tuple(context))
+        return _JobResult(Status.FAILED, tuple(failed.complaints), tuple(context))
+    except NoResponse as error:
+        return _JobResult(Status.FAILED, (f"no answer: {error}",), tuple(context))
     except TimeoutError:
-        return _Ended(Status.FAILED, (f"it was not over after {job.case.limit_s:g} s",), tuple(context))
-    return _Ended(Status.PASSED)
+        return _JobResult(Status.FAILED, (f"it was not over after {job.case.limit_s:g} s",), tuple(context))
+    return _JobResult(Status.PASSED)

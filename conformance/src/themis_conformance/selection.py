@@ -1,4 +1,4 @@
-"""Which cases are run, by whom, how often."""
+"""Selects which cases run, on which subject and how often."""
 
 from __future__ import annotations
 

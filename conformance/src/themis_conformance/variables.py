@@ -1,4 +1,4 @@
-"""What stands behind `${...}` while a case runs.
+"""Substitution of `${...}` variables while a case runs.
 
     ${namespace}            a name that no other run of a case has
     ${uuid.a}               a random uuid, the same wherever the case says ${uuid.a}

@@ -1,4 +1,4 @@
-"""YAML as cases are written in: the core schema of YAML 1.2, and no key twice.
+"""YAML loader for cases: the YAML 1.2 core schema, with duplicate keys rejected.
 
 PyYAML reads YAML 1.1, in which `on`, `no` and `12:30` are a boolean, a boolean and a number; a case says `on: any` and
 means it.
@@ -12,7 +12,7 @@ from typing import Any
 
 import yaml
 
-from themis_conformance.mistake import Mistake
+from themis_conformance.format_error import CaseFormatError
 
 __all__ = ["read_yaml"]
 
@@ -41,9 +41,9 @@ def _mapping(loader: Any, node: yaml.MappingNode, deep: bool = False) -> dict[An
     seen: set[str] = set()
     for key, _ in node.value:
         if not isinstance(key, yaml.ScalarNode):
-            raise Mistake(f"line {key.start_mark.line + 1}: a key is a text")
+            raise CaseFormatError(f"line {key.start_mark.line + 1}: a key is a text")
         if key.value in seen and key.tag != "tag:yaml.org,2002:merge":
-            raise Mistake(f"line {key.start_mark.line + 1}: the key {key.value!r} occurs twice")
+            raise CaseFormatError(f"line {key.start_mark.line + 1}: the key {key.value!r} occurs twice")
         seen.add(key.value)
     loader.flatten_mapping(node)
     return {_key(loader, key): loader.construct_object(value, deep=True) for key, value in node.value}
@@ -65,10 +65,10 @@ _Loader.add_constructor("tag:yaml.org,2002:int", _integer)
 
 
 def read_yaml(path: Path) -> Any:
-    """Read a file; raises Mistake with its name."""
+    """Read a file; raises CaseFormatError with its name."""
     try:
         return yaml.load(path.read_text("utf-8"), _Loader)
     except (yaml.YAMLError, UnicodeDecodeError) as error:
-        raise Mistake(f"this is no YAML: {error}", place=str(path)) from error
-    except Mistake as mistake:
+        raise CaseFormatError(f"this is no YAML: {error}", place=str(path)) from error
+    except CaseFormatError as mistake:
         raise mistake.at(str(path)) from None

@@ -1,10 +1,10 @@
-"""Reads cases and refuses what is not exactly of their form (CASES.md).
+"""Parses and strictly validates case files (CASES.md).
 
-A case with an unknown key, a variable that stands for nothing, or two expectations where one belongs, is a mistake that
-is reported with file, case and path of keys; it is never skipped. Nothing here runs anything.
+An unknown key, an undefined variable or a duplicate expectation is reported with its file, case and key path; the case
+is never skipped. This package does not run cases.
 """
 
 from themis_conformance.format.library import Library, load_library
-from themis_conformance.mistake import Mistake
+from themis_conformance.format_error import CaseFormatError
 
-__all__ = ["Library", "Mistake", "load_library"]
+__all__ = ["CaseFormatError", "Library", "load_library"]

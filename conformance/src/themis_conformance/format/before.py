@@ -1,20 +1,20 @@
-"""`before:` of a protocol case: requests that a server is sent first, because what is judged needs more than one."""
+"""Parses `before:` of a protocol case: setup requests sent ahead of the request under test."""
 
 from __future__ import annotations
 
 from typing import Any
 
 from themis_conformance.format.fields import ABSENT, Fields
-from themis_conformance.mistake import Mistake
+from themis_conformance.format_error import CaseFormatError
 from themis_conformance.model import Preparation
 
 __all__ = ["read_before"]
 
 
 def read_before(fields: Fields, side: str) -> tuple[Preparation, ...]:
-    """Read the key `before`; raises Mistake."""
+    """Read the key `before`; raises CaseFormatError."""
     if "before" in fields and side != "server":
-        raise Mistake("an SDK sends what its call says: `before` needs a case for servers only", "before")
+        raise CaseFormatError("an SDK sends what its call says: `before` needs a case for servers only", "before")
     return tuple(_preparation(raw, path) for path, raw in fields.items("before"))
 
 
@@ -25,7 +25,7 @@ def _preparation(raw: Any, path: str) -> Preparation:
     save = fields.table("save")
     for name, place in save.items():
         if not isinstance(name, str) or not isinstance(place, str):
-            raise Mistake(f"expected names and paths, not {name!r}: {place!r}", fields.at("save"))
+            raise CaseFormatError(f"expected names and paths, not {name!r}: {place!r}", fields.at("save"))
     read = Preparation(
         method=fields.need_text("method"),
         path=fields.need_text("path"),

@@ -1,4 +1,4 @@
-"""`faults:`, which requests go wrong and how: at a scripted cluster, or at the proxy in front of a real one."""
+"""Parses `faults:`: which requests fail and how, in a scripted cluster or the proxy before a real one."""
 
 from __future__ import annotations
 
@@ -7,10 +7,10 @@ from typing import Any, Final
 
 from themis_conformance._generated.requests import REQUESTS
 from themis_conformance.format.fields import ABSENT, Fields
+from themis_conformance.format_error import CaseFormatError
 from themis_conformance.matching import check_expectation
-from themis_conformance.mistake import Mistake
 from themis_conformance.operations import OPERATIONS
-from themis_conformance.plan import Action, Answer, FaultMatch, FaultPlan, Relayed, WrongShard
+from themis_conformance.plan import Action, CannedResponse, FaultMatch, FaultPlan, ProxyFraming, WrongShard
 
 __all__ = ["read_fault", "read_node", "read_proxy_fault"]
 
@@ -38,7 +38,7 @@ _ITEM_KEYS: Final = (
 def read_node(number: Any, path: str, nodes: int) -> int:
     """Read the number of a node."""
     if isinstance(number, bool) or not isinstance(number, int) or not 0 <= number < nodes:
-        raise Mistake(f"expected the number of a node, 0 to {nodes - 1}, not {number!r}", path)
+        raise CaseFormatError(f"expected the number of a node, 0 to {nodes - 1}, not {number!r}", path)
     return number
 
 
@@ -57,7 +57,7 @@ def _read(raw: Any, path: str, nodes: int, operations: Container[str], actions: 
     match = _match(fields, nodes, operations)
     times = fields.take("times", 1)
     if times != "always" and (isinstance(times, bool) or not isinstance(times, int) or times < 1):
-        raise Mistake(f"expected a whole number from 1, or always, not {times!r}", fields.at("times"))
+        raise CaseFormatError(f"expected a whole number from 1, or always, not {times!r}", fields.at("times"))
     plan = FaultPlan(
         match,
         _action(fields.need("do"), fields.at("do"), nodes, actions),
@@ -75,11 +75,11 @@ def _match(fields: Fields, nodes: int, known: Container[str]) -> FaultMatch:
     operations = (operations,) if isinstance(operations, str) else tuple(operations)
     for operation in operations:
         if operation not in known:
-            raise Mistake(f"there is no operation {operation!r}", match.at("operation"))
+            raise CaseFormatError(f"there is no operation {operation!r}", match.at("operation"))
     headers = {str(name).lower(): wanted for name, wanted in match.table("header").items()}
     complaints = check_expectation(headers, match.at("header"))
     if complaints:
-        raise Mistake(complaints[0])
+        raise CaseFormatError(complaints[0])
     urn = match.text("urn")
     match.end()
     return FaultMatch(
@@ -94,10 +94,10 @@ def _action(raw: Any, path: str, nodes: int, possible: Container[str]) -> Action
     fields = Fields(raw, path)
     for key in raw:
         if key in _ACTIONS and key not in possible:
-            raise Mistake(f"{key!r} is not for this kind of case", path)
+            raise CaseFormatError(f"{key!r} is not for this kind of case", path)
     kinds = [key for key in raw if key not in ("delay_ms", "carried_out")]
     if len(kinds) > 1 or not raw:
-        raise Mistake("expected exactly one thing to go wrong", path)
+        raise CaseFormatError("expected exactly one thing to go wrong", path)
     delay_ms = fields.whole("delay_ms", 0) or 0
     plan = Action(
         delay_ms=delay_ms,
@@ -114,36 +114,36 @@ def _action(raw: Any, path: str, nodes: int, possible: Container[str]) -> Action
         carried_out=fields.flag("carried_out"),
     )
     if plan.carried_out and plan.answer is None:
-        raise Mistake("`carried_out` goes with `answer`", path)
+        raise CaseFormatError("`carried_out` goes with `answer`", path)
     fields.end()
     return plan
 
 
-def _relayed(raw: Any, path: str) -> Relayed:
+def _relayed(raw: Any, path: str) -> ProxyFraming:
     fields = Fields(raw, path)
     framing = fields.one_of("framing", ("length", "chunked", "until_close"), "length")
     interim = fields.take("interim", ())
     if not isinstance(interim, list | tuple) or not all(isinstance(status, int) for status in interim):
-        raise Mistake("expected a list of statuses", fields.at("interim"))
+        raise CaseFormatError("expected a list of statuses", fields.at("interim"))
     for status in interim:
         if not 100 <= status < 200 or status == 101:
-            raise Mistake(f"{status} is not the status of an interim answer", fields.at("interim"))
+            raise CaseFormatError(f"{status} is not the status of an interim answer", fields.at("interim"))
     cut = fields.flag("cut")
     if cut and framing == "until_close":
-        raise Mistake("where the end of the connection ends the body, nobody can tell that it was cut", path)
+        raise CaseFormatError("where the end of the connection ends the body, nobody can tell that it was cut", path)
     fields.end()
-    return Relayed(framing, tuple(interim), cut)  # type: ignore[arg-type]  # framing was checked above
+    return ProxyFraming(framing, tuple(interim), cut)  # type: ignore[arg-type]  # framing was checked above
 
 
-def _answer(raw: Any, path: str) -> Answer:
+def _answer(raw: Any, path: str) -> CannedResponse:
     fields = Fields(raw, path)
     json = fields.take("json", ABSENT)
     headers = {str(name): str(value) for name, value in fields.table("headers").items()}
     problem = fields.take("problem")
     if problem is not None and not isinstance(problem, dict):
-        raise Mistake("expected an object", fields.at("problem"))
+        raise CaseFormatError("expected an object", fields.at("problem"))
     status = fields.whole("status", minimum=100)
-    answer = Answer(
+    answer = CannedResponse(
         status=status,
         code=fields.text("code"),
         problem=problem,
@@ -153,9 +153,9 @@ def _answer(raw: Any, path: str) -> Answer:
         text=fields.text("text"),
     )
     if sum((answer.has_json, answer.text is not None, answer.code is not None or problem is not None)) > 1:
-        raise Mistake("an answer is one of json, text, or a problem (code, problem)", path)
+        raise CaseFormatError("an answer is one of json, text, or a problem (code, problem)", path)
     if status is None and answer.code is None:
-        raise Mistake("an answer needs a status or a code", path)
+        raise CaseFormatError("an answer needs a status or a code", path)
     fields.end()
     return answer
 
@@ -170,7 +170,7 @@ def _wrong_shard(raw: Any, path: str, nodes: int) -> WrongShard:
 
 def _items(raw: Any, path: str) -> dict[int | str, dict[str, Any]]:
     if not isinstance(raw, dict) or not raw:
-        raise Mistake("expected an object: place or URN of an item -> its error", path)
+        raise CaseFormatError("expected an object: place or URN of an item -> its error", path)
     found: dict[int | str, dict[str, Any]] = {}
     for key, error in raw.items():
         fields = Fields(error, f"{path}.{key}")

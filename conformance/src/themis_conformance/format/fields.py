@@ -1,4 +1,4 @@
-"""An object of a case, read key by key; whatever is not asked for is a mistake."""
+"""Reads an object of a case key by key; any key left unread is an error."""
 
 from __future__ import annotations
 
@@ -6,8 +6,8 @@ import re
 from collections.abc import Iterable
 from typing import Any, Final
 
+from themis_conformance.format_error import CaseFormatError
 from themis_conformance.matching import check_expectation
-from themis_conformance.mistake import Mistake
 
 __all__ = ["ABSENT", "Fields", "check_id"]
 
@@ -31,7 +31,7 @@ _KEBAB: Final = re.compile(r"[a-z0-9]+(-[a-z0-9]+)*")
 def check_id(text: Any, path: str) -> str:
     """A name of a case: words of lower-case letters and digits, joined by hyphens."""
     if not isinstance(text, str) or not _KEBAB.fullmatch(text):
-        raise Mistake(f"{text!r} is no name such as a-503-is-tried-again", path)
+        raise CaseFormatError(f"{text!r} is no name such as a-503-is-tried-again", path)
     return text
 
 
@@ -50,7 +50,7 @@ class Fields:
 
     def __init__(self, raw: Any, path: str) -> None:
         if not isinstance(raw, dict):
-            raise Mistake(f"expected an object, not {raw!r}", path)
+            raise CaseFormatError(f"expected an object, not {raw!r}", path)
         self.raw: dict[Any, Any] = raw
         self.path = path
         self._left = dict(raw)
@@ -69,28 +69,28 @@ class Fields:
     def need(self, key: str) -> Any:
         """The value of a key that must be there."""
         if key not in self._left:
-            raise Mistake(f"the key {key!r} is missing", self.path)
+            raise CaseFormatError(f"the key {key!r} is missing", self.path)
         return self._left.pop(key)
 
     def text(self, key: str, default: str | None = None) -> str | None:
         """A text."""
         value = self.take(key, default)
         if value is not None and not isinstance(value, str):
-            raise Mistake(f"expected a text, not {value!r}", self.at(key))
+            raise CaseFormatError(f"expected a text, not {value!r}", self.at(key))
         return value
 
     def need_text(self, key: str) -> str:
         """A text that must be there, and not be empty."""
         value = self.need(key)
         if not isinstance(value, str) or not value:
-            raise Mistake(f"expected a text, not {value!r}", self.at(key))
+            raise CaseFormatError(f"expected a text, not {value!r}", self.at(key))
         return value
 
     def flag(self, key: str, default: bool = False) -> bool:
         """True or false."""
         value = self.take(key, default)
         if not isinstance(value, bool):
-            raise Mistake(f"expected true or false, not {value!r}", self.at(key))
+            raise CaseFormatError(f"expected true or false, not {value!r}", self.at(key))
         return value
 
     def whole(self, key: str, default: int | None = None, minimum: int = 0) -> int | None:
@@ -101,14 +101,14 @@ class Fields:
         if _open(value):
             return minimum
         if isinstance(value, bool) or not isinstance(value, int) or value < minimum:
-            raise Mistake(f"expected a whole number from {minimum}, not {value!r}", self.at(key))
+            raise CaseFormatError(f"expected a whole number from {minimum}, not {value!r}", self.at(key))
         return value
 
     def one_of(self, key: str, allowed: Iterable[str], default: str | None = None) -> str | None:
         """One of a few texts."""
         value = self.take(key, default)
         if value is not None and not _open(value) and value not in allowed:
-            raise Mistake(f"expected one of {', '.join(allowed)}, not {value!r}", self.at(key))
+            raise CaseFormatError(f"expected one of {', '.join(allowed)}, not {value!r}", self.at(key))
         return None if _open(value) else value
 
     def items(self, key: str) -> list[tuple[str, Any]]:
@@ -117,7 +117,7 @@ class Fields:
         if value is None or _open(value):
             return []
         if not isinstance(value, list):
-            raise Mistake(f"expected a list, not {value!r}", self.at(key))
+            raise CaseFormatError(f"expected a list, not {value!r}", self.at(key))
         return [(f"{self.at(key)}[{index}]", element) for index, element in enumerate(value)]
 
     def texts(self, key: str) -> list[str]:
@@ -125,7 +125,7 @@ class Fields:
         found: list[str] = []
         for path, element in self.items(key):
             if not isinstance(element, str):
-                raise Mistake(f"expected a text, not {element!r}", path)
+                raise CaseFormatError(f"expected a text, not {element!r}", path)
             found.append(element)
         return found
 
@@ -135,7 +135,7 @@ class Fields:
         if value is None or _open(value):
             return {}
         if not isinstance(value, dict):
-            raise Mistake(f"expected an object, not {value!r}", self.at(key))
+            raise CaseFormatError(f"expected an object, not {value!r}", self.at(key))
         return value
 
     def expectation(self, key: str, *, examples: bool = False) -> Any:
@@ -143,14 +143,14 @@ class Fields:
         value = self.take(key, ABSENT)
         complaints = check_expectation(value, self.at(key), examples=examples)
         if complaints:
-            raise Mistake(complaints[0])
+            raise CaseFormatError(complaints[0])
         return value
 
     def end(self) -> None:
         """Nothing else is allowed."""
         if self._left:
             known = sorted(str(key) for key in self.raw if key not in self._left)
-            raise Mistake(
+            raise CaseFormatError(
                 f"unknown key {', '.join(repr(key) for key in self._left)} (known here: {', '.join(known) or 'none'})",
                 self.path,
             )

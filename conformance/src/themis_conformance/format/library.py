@@ -1,4 +1,4 @@
-"""All cases there are, and all mistakes in them."""
+"""Loads all cases and collects their format errors."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from themis_conformance.format.live import read_live
 from themis_conformance.format.protocol import read_protocol
 from themis_conformance.format.scenario import read_scenarios
 from themis_conformance.format.vectors import read_vectors
-from themis_conformance.mistake import Mistake
+from themis_conformance.format_error import CaseFormatError
 from themis_conformance.model import LAYERS, Case
 
 __all__ = ["Library", "load_library"]
@@ -24,7 +24,7 @@ class Library:
     """The cases in the order of layers, suites and files, and what is wrong with the others."""
 
     cases: list[Case]
-    mistakes: list[Mistake]
+    mistakes: list[CaseFormatError]
 
     @property
     def ids(self) -> set[str]:
@@ -37,17 +37,17 @@ def load_library(cases: Path, vectors: Path) -> Library:
     found = Library([], [])
     seen: set[str] = set()
     for case in _read(cases, vectors):
-        if isinstance(case, Mistake):
+        if isinstance(case, CaseFormatError):
             found.mistakes.append(case)
         elif case.case_id in seen:
-            found.mistakes.append(Mistake("there is another case of this name", place=case.case_id))
+            found.mistakes.append(CaseFormatError("there is another case of this name", place=case.case_id))
         else:
             seen.add(case.case_id)
             found.cases.append(case)
     return found
 
 
-def _read(cases: Path, vectors: Path) -> Iterator[Case | Mistake]:
+def _read(cases: Path, vectors: Path) -> Iterator[Case | CaseFormatError]:
     for path in sorted(vectors.glob("*.json")):
         yield from read_vectors(path)
     for path in sorted((cases / "scenarios").glob("*.yaml")):
@@ -59,4 +59,4 @@ def _read(cases: Path, vectors: Path) -> Iterator[Case | Mistake]:
     for path in sorted(cases.rglob("*")):
         known = path.parent.name in _FOLDERS and path.suffix == ".yaml"
         if path.is_file() and not known and path.suffix in (".yaml", ".yml", ".json"):
-            yield Mistake(f"cases are *.yaml files in {'/, '.join(_FOLDERS)}/", place=str(path))
+            yield CaseFormatError(f"cases are *.yaml files in {'/, '.join(_FOLDERS)}/", place=str(path))

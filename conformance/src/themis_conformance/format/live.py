@@ -10,11 +10,11 @@ from themis_conformance.format.faults import read_proxy_fault
 from themis_conformance.format.fields import Fields
 from themis_conformance.format.makers import check_makers
 from themis_conformance.format.options import features_of_options
-from themis_conformance.format.played import check_names, read_clients
+from themis_conformance.format.step_case import check_names, read_clients
 from themis_conformance.format.steps import features_of_steps, read_steps
 from themis_conformance.format.suite import Entry, check_variables, read_suite, take_limit, take_requires
 from themis_conformance.format.wire import read_wire
-from themis_conformance.mistake import Mistake
+from themis_conformance.format_error import CaseFormatError
 from themis_conformance.model import LiveCase, Step
 from themis_conformance.names import MODELS, NAME
 
@@ -25,15 +25,15 @@ _NOT_HERE: Final = frozenset({"server", "cluster"})
 """Steps that need a cluster which fails on command, or may be harmed."""
 
 
-def read_live(path: Path) -> Iterator[LiveCase | Mistake]:
+def read_live(path: Path) -> Iterator[LiveCase | CaseFormatError]:
     """Read a file: its cases, and Mistakes in the place of those that are wrong."""
     for entry in read_suite(path, "live", ("collections", "documents", "client", "requires")):
-        if isinstance(entry, Mistake):
+        if isinstance(entry, CaseFormatError):
             yield entry
             continue
         try:
             yield _read(entry)
-        except Mistake as mistake:
+        except CaseFormatError as mistake:
             yield mistake.at(f"{path}: {entry.case_id}")
 
 
@@ -68,7 +68,7 @@ def _read(entry: Entry) -> LiveCase:
     fields.end()
     for step in steps:
         if step.kind in _NOT_HERE:
-            raise Mistake(f"{step.kind!r} is only for scenarios", step.path)
+            raise CaseFormatError(f"{step.kind!r} is only for scenarios", step.path)
     state = {key: entry.raw.get(key) for key in ("collections", "documents", "faults")}
     check_variables(state, "", saved=set(), nodes=1, tls=False, copies=False)
     check_names(case, entry.raw, saved=set(), nodes=1, tls=False)
@@ -84,7 +84,7 @@ def _side(fields: Fields, *, of_sdks: bool) -> Any:
         return "client" if of_sdks else "both"
     side = _SIDES[fields.one_of("judges", _SIDES) or "sdk"]
     if side == "server" and of_sdks:
-        raise Mistake("a server is judged without clients, faults and a look at what was sent", "judges")
+        raise CaseFormatError("a server is judged without clients, faults and a look at what was sent", "judges")
     return side
 
 
@@ -92,7 +92,9 @@ def _collections(fields: Fields) -> dict[str, str]:
     found = fields.table("collections")
     for name, model in found.items():
         if not isinstance(name, str) or not NAME.fullmatch(name) or model not in MODELS:
-            raise Mistake(f"expected names and models ({', '.join(MODELS)}), not {name!r}: {model!r}", "collections")
+            raise CaseFormatError(
+                f"expected names and models ({', '.join(MODELS)}), not {name!r}: {model!r}", "collections"
+            )
     return found
 
 
@@ -108,9 +110,9 @@ def _documents(fields: Fields) -> dict[str, Any]:
     for collection, documents in found.items():
         where = f"documents.{collection}"
         if not isinstance(collection, str) or not NAME.fullmatch(collection):
-            raise Mistake(f"{collection!r} is no name of a collection", "documents")
+            raise CaseFormatError(f"{collection!r} is no name of a collection", "documents")
         if not isinstance(documents, dict):
-            raise Mistake("expected an object: the documents by their keys", where)
+            raise CaseFormatError("expected an object: the documents by their keys", where)
         if "$make" not in documents and not all(isinstance(document, dict) for document in documents.values()):
-            raise Mistake("a document is an object", where)
+            raise CaseFormatError("a document is an object", where)
     return found

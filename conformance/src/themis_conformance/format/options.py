@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any, Final
 
 from themis_conformance.format.fields import Fields
-from themis_conformance.mistake import Mistake
+from themis_conformance.format_error import CaseFormatError
 
 __all__ = ["features_of_options", "read_options"]
 
@@ -65,7 +65,7 @@ def read_options(raw: Any, path: str) -> dict[str, Any]:
                 inner.take(member)
             inner.end()
         elif members and value is not None and not isinstance(value, str):
-            raise Mistake(f"expected an object, not {value!r}", fields.at(name))
+            raise CaseFormatError(f"expected an object, not {value!r}", fields.at(name))
     fields.end()
     return found
 

@@ -1,4 +1,4 @@
-"""Protocol files: cases/protocol/*.yaml, one exchange used both ways."""
+"""Parses cases/protocol/*.yaml: single HTTP exchanges, used to test both SDKs and servers."""
 
 from __future__ import annotations
 
@@ -13,8 +13,8 @@ from themis_conformance.format.options import features_of_options, read_options
 from themis_conformance.format.scenario import trial_plan
 from themis_conformance.format.server import STATE_KEYS
 from themis_conformance.format.suite import Entry, check_variables, read_suite, take_limit, take_requires
+from themis_conformance.format_error import CaseFormatError
 from themis_conformance.matching import is_matcher
-from themis_conformance.mistake import Mistake
 from themis_conformance.model import CALL_FEATURES, Exchange, ProtocolCase
 from themis_conformance.operations import OPERATIONS
 
@@ -25,15 +25,15 @@ Side = Literal["both", "client", "server"]
 _SIDES: Final[dict[str, Side]] = {"scripted": "client", "any": "both", "live": "server"}
 
 
-def read_protocol(path: Path) -> Iterator[ProtocolCase | Mistake]:
+def read_protocol(path: Path) -> Iterator[ProtocolCase | CaseFormatError]:
     """Read a file: its cases, and Mistakes in the place of those that are wrong."""
     for entry in read_suite(path, "protocol", ("client", "given", "requires")):
-        if isinstance(entry, Mistake):
+        if isinstance(entry, CaseFormatError):
             yield entry
             continue
         try:
             yield _read(entry)
-        except Mistake as mistake:
+        except CaseFormatError as mistake:
             yield mistake.at(f"{path}: {entry.case_id}")
 
 
@@ -44,11 +44,11 @@ def _read(entry: Entry) -> ProtocolCase:
     about = fields.need_text("about")
     operation = fields.need_text("operation")
     if operation not in OPERATIONS:
-        raise Mistake(f"there is no operation {operation!r}", "operation")
+        raise CaseFormatError(f"there is no operation {operation!r}", "operation")
     given = fields.table("given")
     for key in given:
         if key not in STATE_KEYS:
-            raise Mistake(f"unknown key {key!r}", "given")
+            raise CaseFormatError(f"unknown key {key!r}", "given")
     plan = trial_plan(given, "given")
     client = read_options(fields.take("client", {}), "client")
     op, args = _call(fields)
@@ -90,10 +90,10 @@ def _call(fields: Fields) -> tuple[str, Any]:
     call = Fields(fields.take("call"), "call")
     op = call.need_text("op")
     if op not in CALL_FEATURES:
-        raise Mistake(f"there is no op {op!r}", "call.op")
+        raise CaseFormatError(f"there is no op {op!r}", "call.op")
     args = call.take("args", {})
     if not isinstance(args, dict):
-        raise Mistake(f"expected an object, not {args!r}", "call.args")
+        raise CaseFormatError(f"expected an object, not {args!r}", "call.args")
     call.end()
     return op, args
 
@@ -103,16 +103,16 @@ def _side(fields: Fields, op: str) -> Side:
         return "both" if op else "server"
     side = _SIDES.get(str(fields.take("on")))
     if side is None:
-        raise Mistake(f"expected one of {', '.join(_SIDES)}", "on")
+        raise CaseFormatError(f"expected one of {', '.join(_SIDES)}", "on")
     if side != "server" and not op:
-        raise Mistake("a case for SDKs needs a call", "call")
+        raise CaseFormatError("a case for SDKs needs a call", "call")
     return side
 
 
 def _outcome(fields: Fields, *, needed: bool) -> tuple[str, Any]:
     given = [name for name in ("value", "error") if name in fields]
     if len(given) > 1 or (needed and not given):
-        raise Mistake("expected exactly one of value and error")
+        raise CaseFormatError("expected exactly one of value and error")
     if not given:
         return "", None
     return given[0], fields.expectation(given[0])
@@ -126,12 +126,14 @@ def _exchange(fields: Fields, operation: str, *, examples_needed: bool) -> Excha
     method = "" if whole else request.need_text("method")
     path = "" if whole else request.expectation("path", examples=True)
     if not whole and (path is ABSENT or (method != OPERATIONS[operation].method and examples_needed)):
-        raise Mistake(f"expected path, and the method of {operation}: {OPERATIONS[operation].method}", "request")
+        raise CaseFormatError(
+            f"expected path, and the method of {operation}: {OPERATIONS[operation].method}", "request"
+        )
     headers = _headers(request)
     request.end()
     status = response.whole("status", minimum=100)
     if status is None:
-        raise Mistake("the key 'status' is missing", "response")
+        raise CaseFormatError("the key 'status' is missing", "response")
     answer_kind, answer = _answer(response)
     exchange = Exchange(
         method=method,
@@ -154,7 +156,7 @@ def _exchange(fields: Fields, operation: str, *, examples_needed: bool) -> Excha
 def _body(request: Fields) -> tuple[Literal["", "json", "text", "bytes", "whole"], Any]:
     given = [name for name in ("json", "body", "raw") if name in request]
     if len(given) > 1:
-        raise Mistake("expected at most one of json, body and raw", "request")
+        raise CaseFormatError("expected at most one of json, body and raw", "request")
     if not given:
         return "", None
     if given == ["json"]:
@@ -163,7 +165,7 @@ def _body(request: Fields) -> tuple[Literal["", "json", "text", "bytes", "whole"
     if isinstance(value, dict) and set(value) == {"hex"}:
         _check_hex(value["hex"], given[0])
     elif not isinstance(value, str) and not (isinstance(value, dict) and "$make" in value):
-        raise Mistake(f"expected a text, a maker of one, or {{hex: ...}}, not {value!r}", f"request.{given[0]}")
+        raise CaseFormatError(f"expected a text, a maker of one, or {{hex: ...}}, not {value!r}", f"request.{given[0]}")
     if given == ["raw"] and "method" not in request:
         return "whole", value
     return ("bytes" if isinstance(value, dict) and "hex" in value else "text"), value
@@ -173,7 +175,7 @@ def _check_hex(digits: Any, key: str) -> None:
     try:
         bytes.fromhex(digits)
     except (TypeError, ValueError):
-        raise Mistake(f"{digits!r} is no bytes in hex digits", f"request.{key}.hex") from None
+        raise CaseFormatError(f"{digits!r} is no bytes in hex digits", f"request.{key}.hex") from None
 
 
 def _headers(fields: Fields) -> dict[str, Any]:
@@ -181,7 +183,7 @@ def _headers(fields: Fields) -> dict[str, Any]:
     if headers is ABSENT:
         return {}
     if not isinstance(headers, dict):
-        raise Mistake("expected an object", fields.at("headers"))
+        raise CaseFormatError("expected an object", fields.at("headers"))
     return {
         str(name).lower(): wanted if isinstance(wanted, dict) or wanted is None else str(wanted)
         for name, wanted in headers.items()
@@ -192,12 +194,12 @@ def _answer(response: Fields) -> tuple[Literal["", "json", "problem", "text"], A
     kinds: tuple[Literal["json", "problem", "text"], ...] = ("json", "problem", "text")
     given = [name for name in kinds if name in response]
     if len(given) > 1:
-        raise Mistake("expected at most one of json, problem and text", "response")
+        raise CaseFormatError("expected at most one of json, problem and text", "response")
     if not given:
         return "", None
     expected = response.expectation(given[0], examples=True)
     if given == ["problem"] and not isinstance(expected, dict):
-        raise Mistake("expected an object", "response.problem")
+        raise CaseFormatError("expected an object", "response.problem")
     return given[0], expected
 
 
@@ -211,4 +213,4 @@ def _check_examples(expected: Any, path: str) -> None:
             for name, member in expected.items():
                 _check_examples(member, f"{path}.{name}")
         elif "example" not in expected and expected != {"$$exists": False}:
-            raise Mistake("a matcher needs an `example` here: it is what the scripted server answers", path)
+            raise CaseFormatError("a matcher needs an `example` here: it is what the scripted server answers", path)

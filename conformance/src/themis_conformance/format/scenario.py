@@ -9,8 +9,8 @@ from typing import Any, Final
 from themis_conformance.format.fields import Fields
 from themis_conformance.format.makers import check_makers
 from themis_conformance.format.options import features_of_options
-from themis_conformance.format.played import check_names, read_clients
 from themis_conformance.format.server import STATE_KEYS, read_server
+from themis_conformance.format.step_case import check_names, read_clients
 from themis_conformance.format.steps import features_of_steps, read_steps
 from themis_conformance.format.suite import (
     Entry,
@@ -19,7 +19,7 @@ from themis_conformance.format.suite import (
     take_requires,
 )
 from themis_conformance.format.wire import read_wire
-from themis_conformance.mistake import Mistake
+from themis_conformance.format_error import CaseFormatError
 from themis_conformance.model import Place, ScenarioCase, Step
 from themis_conformance.plan import ServerPlan
 from themis_conformance.ring import scripted_ring
@@ -33,15 +33,15 @@ _NOT_FOR_SERVERS: Final = STATE_KEYS | {"nodes", "shards"}
 _TLS_FILES: Final = {"ca_file": "ca.pem", "cert_file": "client.pem", "key_file": "client.key"}
 
 
-def read_scenarios(path: Path) -> Iterator[ScenarioCase | Mistake]:
+def read_scenarios(path: Path) -> Iterator[ScenarioCase | CaseFormatError]:
     """Read a file: its cases, and Mistakes in the place of those that are wrong."""
     for entry in read_suite(path, "scenarios", ("server", "client", "requires")):
-        if isinstance(entry, Mistake):
+        if isinstance(entry, CaseFormatError):
             yield entry
             continue
         try:
             yield _read(entry)
-        except Mistake as mistake:
+        except CaseFormatError as mistake:
             yield mistake.at(f"{path}: {entry.case_id}")
 
 
@@ -58,7 +58,7 @@ def _read(entry: Entry) -> ScenarioCase:
     wire = read_wire(fields.take("wire"), "wire") if "wire" in fields else None
     secrets = tuple(fields.texts("secrets"))
     if on != "cluster" and any(step.kind == "cluster" for step in steps):
-        raise Mistake("nodes are harmed in a case that is `on: cluster` only", "steps")
+        raise CaseFormatError("nodes are harmed in a case that is `on: cluster` only", "steps")
     if on != "scripted":
         _check_for_live(on or "", server, steps)
     derived = features_of_steps(steps)
@@ -96,17 +96,17 @@ def trial_plan(server: dict[str, Any], path: str) -> ServerPlan:
     try:
         return read_server(trial.resolve(server), trial.namespace, path)
     except (UnknownVariable, ValueError, TypeError) as error:
-        raise Mistake(str(error), path) from None
+        raise CaseFormatError(str(error), path) from None
 
 
 def _check_for_live(on: str, server: dict[str, Any], steps: tuple[Step, ...]) -> None:
     for key in server:
         if key not in _NOT_FOR_SERVERS:
-            raise Mistake(f"{key!r} is only for scripted clusters, and the case is `on: {on}`", "server")
+            raise CaseFormatError(f"{key!r} is only for scripted clusters, and the case is `on: {on}`", "server")
     for entity in server.get("entities", []):
         if isinstance(entity, dict) and "version" in entity:
-            raise Mistake(f"a real server gives versions itself, and the case is `on: {on}`", "server.entities")
+            raise CaseFormatError(f"a real server gives versions itself, and the case is `on: {on}`", "server.entities")
     for step in steps:
         only_scripted = step.kind == "server" or (on != "any" and step.wire is not None)
         if only_scripted or (on != "cluster" and step.kind == "until"):
-            raise Mistake(f"{step.kind!r} is only for scripted clusters, and the case is `on: {on}`", step.path)
+            raise CaseFormatError(f"{step.kind!r} is only for scripted clusters, and the case is `on: {on}`", step.path)

@@ -6,8 +6,8 @@ from typing import Any, Final
 
 from themis_conformance.format.faults import read_fault, read_node
 from themis_conformance.format.fields import Fields
-from themis_conformance.mistake import Mistake
-from themis_conformance.names import MODELS, NAME, NotAName, parse_urn
+from themis_conformance.format_error import CaseFormatError
+from themis_conformance.names import MODELS, NAME, InvalidUrn, parse_urn
 from themis_conformance.plan import (
     CollectionPlan,
     EntityPlan,
@@ -30,7 +30,7 @@ _VERSION_MAX: Final = (1 << 53) - 1
 
 
 def read_server(raw: dict[str, Any], namespace: str, path: str = "server") -> ServerPlan:
-    """Read `server:` (or `given:`), whose variables have been put in; raises Mistake.
+    """Read `server:` (or `given:`), whose variables have been put in; raises CaseFormatError.
 
     Args:
         raw: The object.
@@ -41,7 +41,7 @@ def read_server(raw: dict[str, Any], namespace: str, path: str = "server") -> Se
     nodes = fields.whole("nodes", 1, minimum=1) or 1
     shards = fields.whole("shards", 4, minimum=1) or 1
     if nodes > _NODES_MAX or shards > _SHARDS_MAX:
-        raise Mistake(f"at most {_NODES_MAX} nodes and {_SHARDS_MAX} shards", path)
+        raise CaseFormatError(f"at most {_NODES_MAX} nodes and {_SHARDS_MAX} shards", path)
     plan = ServerPlan(
         nodes=nodes,
         shards=shards,
@@ -93,13 +93,13 @@ def _replicas(raw: dict[str, Any], nodes: int, shards: int) -> dict[str, Replica
     for shard, places in raw.items():
         path = f"server.replicas.{shard}"
         if shard not in known:
-            raise Mistake(f"there is no shard {shard!r}", "server.replicas")
+            raise CaseFormatError(f"there is no shard {shard!r}", "server.replicas")
         fields = Fields(places, path)
         voters = tuple(read_node(element, at, nodes) for at, element in fields.items("voters"))
         learners = tuple(read_node(element, at, nodes) for at, element in fields.items("learners"))
         fields.end()
         if not voters or len({*voters, *learners}) < len(voters) + len(learners):
-            raise Mistake("a shard has one voter or more, and a node has one replica of it", path)
+            raise CaseFormatError("a shard has one voter or more, and a node has one replica of it", path)
         found[str(shard)] = ReplicasPlan(voters, learners)
     return found
 
@@ -109,14 +109,14 @@ def _entity(path: str, raw: Any) -> EntityPlan:
     urn = fields.need_text("urn")
     try:
         name = parse_urn(urn)
-    except NotAName as error:
-        raise Mistake(f"{urn!r} is no URN: {error}", fields.at("urn")) from None
+    except InvalidUrn as error:
+        raise CaseFormatError(f"{urn!r} is no URN: {error}", fields.at("urn")) from None
     document = fields.need("doc")
     if not isinstance(document, dict):
-        raise Mistake("a document is an object", fields.at("doc"))
+        raise CaseFormatError("a document is an object", fields.at("doc"))
     version = fields.whole("version", minimum=1)
     if version is not None and version > _VERSION_MAX:
-        raise Mistake("a version is at most 2^53-1", fields.at("version"))
+        raise CaseFormatError("a version is at most 2^53-1", fields.at("version"))
     plan = EntityPlan(str(name), document, version, fields.text("save"))
     fields.end()
     return plan
@@ -124,7 +124,7 @@ def _entity(path: str, raw: Any) -> EntityPlan:
 
 def _name(text: str, path: str) -> str:
     if not NAME.fullmatch(text):
-        raise Mistake(f"{text!r} is no name", path)
+        raise CaseFormatError(f"{text!r} is no name", path)
     return text
 
 

@@ -1,4 +1,4 @@
-"""The steps of a case: each has one verb, and the keys that go with it."""
+"""Parses the steps of a case: one verb each, with its keys."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import Any, Final
 from themis_conformance.format.fields import ABSENT, Fields
 from themis_conformance.format.options import features_of_options, read_options
 from themis_conformance.format.wire import read_wire
-from themis_conformance.mistake import Mistake
+from themis_conformance.format_error import CaseFormatError
 from themis_conformance.model import CALL_FEATURES, CLUSTER_ACTIONS, Step
 
 __all__ = ["features_of_steps", "read_steps"]
@@ -33,9 +33,9 @@ _SERVER_VERBS: Final = frozenset(
 
 
 def read_steps(raw: Any, path: str) -> tuple[Step, ...]:
-    """Read `steps:`; raises Mistake."""
+    """Read `steps:`; raises CaseFormatError."""
     if not isinstance(raw, list) or not raw:
-        raise Mistake("expected a list of steps", path)
+        raise CaseFormatError("expected a list of steps", path)
     steps = tuple(_read(step, f"{path}[{index}]") for index, step in enumerate(raw))
     _check_references(steps)
     return steps
@@ -49,7 +49,7 @@ def _read(raw: Any, path: str) -> Step:
         if verb in verbs:
             verbs = [verb]
     if len(verbs) != 1:
-        raise Mistake(f"a step has exactly one of {', '.join(_READERS)}", path)
+        raise CaseFormatError(f"a step has exactly one of {', '.join(_READERS)}", path)
     step = _READERS[verbs[0]](fields)
     fields.end()
     return step
@@ -58,16 +58,16 @@ def _read(raw: Any, path: str) -> Step:
 def _outcome(fields: Fields, *, needed: bool) -> tuple[str, Any]:
     given = [name for name in ("value", "error", "any") if name in fields]
     if len(given) > 1 or (needed and not given):
-        raise Mistake("expected exactly one of value, error and any: true", fields.path)
+        raise CaseFormatError("expected exactly one of value, error and any: true", fields.path)
     if not given:
         return "", None
     if given == ["any"]:
         if fields.take("any") is not True:
-            raise Mistake("the only value is true", fields.at("any"))
+            raise CaseFormatError("the only value is true", fields.at("any"))
         return "any", None
     expected = fields.expectation(given[0])
     if given == ["error"] and not isinstance(expected, dict | str):
-        raise Mistake(f"expected an object, not {expected!r}", fields.at("error"))
+        raise CaseFormatError(f"expected an object, not {expected!r}", fields.at("error"))
     return given[0], expected
 
 
@@ -80,21 +80,21 @@ def _save(fields: Fields) -> dict[str, str]:
     saved = fields.table("save")
     for name, place in saved.items():
         if not isinstance(name, str) or not isinstance(place, str) or "." in name:
-            raise Mistake("expected names and paths into the value: {v: version}", fields.at("save"))
+            raise CaseFormatError("expected names and paths into the value: {v: version}", fields.at("save"))
     return saved
 
 
 def _op(fields: Fields, verb: str) -> str:
     op = fields.need_text(verb)
     if op not in CALL_FEATURES and "${" not in op:
-        raise Mistake(f"there is no op {op!r}", fields.at(verb))
+        raise CaseFormatError(f"there is no op {op!r}", fields.at(verb))
     return op
 
 
 def _args(fields: Fields) -> Any:
     args = fields.take("args", {})
     if not isinstance(args, dict) and not (isinstance(args, str) and "${" in args):
-        raise Mistake(f"expected an object, not {args!r}", fields.at("args"))
+        raise CaseFormatError(f"expected an object, not {args!r}", fields.at("args"))
     return args
 
 
@@ -102,10 +102,10 @@ def _call(fields: Fields) -> Step:
     outcome, expected = _outcome(fields, needed=True)
     repeat = fields.take("repeat", 1)
     if isinstance(repeat, bool) or not (isinstance(repeat, int) and 1 <= repeat <= 10_000):
-        raise Mistake(f"expected a whole number from 1, not {repeat!r}", fields.at("repeat"))
+        raise CaseFormatError(f"expected a whole number from 1, not {repeat!r}", fields.at("repeat"))
     save, parallel = _save(fields), fields.flag("parallel")
     if repeat > 1 and save:
-        raise Mistake("nothing can be saved of many calls", fields.at("save"))
+        raise CaseFormatError("nothing can be saved of many calls", fields.at("save"))
     return Step(
         fields.path,
         "call",
@@ -169,7 +169,7 @@ def _query(fields: Fields) -> Step:
     call: dict[str, Any] = {"call": "query", "args": _asked(fields)}
     if "rows" in fields:
         if any(name in fields for name in ("value", "error", "any")):
-            raise Mistake("expected rows, or another outcome, not both", fields.path)
+            raise CaseFormatError("expected rows, or another outcome, not both", fields.path)
         expected = {"rows": fields.expectation("rows"), "warnings": fields.take("warnings", [])}
         if "stats" in fields:
             expected["stats"] = {"$$subset": fields.take("stats")}
@@ -231,14 +231,14 @@ def _close_client(fields: Fields) -> Step:
 def _events(fields: Fields) -> Step:
     expected = fields.expectation("events")
     if not isinstance(expected, list | dict | str):
-        raise Mistake("expected a list of events", fields.at("events"))
+        raise CaseFormatError("expected a list of events", fields.at("events"))
     return Step(fields.path, "events", expected, fields.text("client"))
 
 
 def _server(fields: Fields) -> Step:
     change = Fields(fields.need("server"), fields.at("server"))
     if not change.raw:
-        raise Mistake("expected something to change", change.path)
+        raise CaseFormatError("expected something to change", change.path)
     for verb in _SERVER_VERBS:
         change.take(verb)
     change.end()
@@ -248,7 +248,7 @@ def _server(fields: Fields) -> Step:
 def _cluster(fields: Fields) -> Step:
     act = Fields(fields.need("cluster"), fields.at("cluster"))
     if len(act.raw) != 1:
-        raise Mistake("expected exactly one thing to do", act.path)
+        raise CaseFormatError("expected exactly one thing to do", act.path)
     for action in CLUSTER_ACTIONS:
         if action in act:
             _check_node(act.take(action), act.at(action))
@@ -258,7 +258,7 @@ def _cluster(fields: Fields) -> Step:
         _check_node(lead.need("node"), lead.at("node"))
         lead.end()
     if act.take("settle", True) is not True:
-        raise Mistake("the only value is true", act.at("settle"))
+        raise CaseFormatError("the only value is true", act.at("settle"))
     act.end()
     return Step(fields.path, "cluster", act.raw)
 
@@ -269,7 +269,7 @@ def _check_node(raw: Any, path: str) -> None:
         fields.need_text("leader_of")
         fields.end()
     elif isinstance(raw, bool) or not isinstance(raw, int):
-        raise Mistake(f"expected the number of a node, or {{leader_of: URN}}, not {raw!r}", path)
+        raise CaseFormatError(f"expected the number of a node, or {{leader_of: URN}}, not {raw!r}", path)
 
 
 def _until(fields: Fields) -> Step:
@@ -279,9 +279,9 @@ def _until(fields: Fields) -> Step:
     if "call" in until:
         call = _call(until)
         if call.save or call.took_ms is not None or call.repeat != 1:
-            raise Mistake("a call that is tried again and again has no save, took_ms or repeat", until.path)
+            raise CaseFormatError("a call that is tried again and again has no save, took_ms or repeat", until.path)
     if wire is None and call is None:
-        raise Mistake("expected wire, or call, or both", until.path)
+        raise CaseFormatError("expected wire, or call, or both", until.path)
     until.end()
     within_ms = fields.whole("within_ms", 2000, minimum=1) or 1
     return Step(fields.path, "until", None, wire=wire, within_ms=within_ms, call=call)
@@ -319,22 +319,22 @@ def _check_references(steps: tuple[Step, ...]) -> None:
     for step in steps:
         if step.kind == "start":
             if step.ref in started:
-                raise Mistake(f"{step.ref!r} was started before", step.path)
+                raise CaseFormatError(f"{step.ref!r} was started before", step.path)
             started[step.ref] = step
         elif step.kind in ("wait", "cancel"):
             if step.ref not in started:
-                raise Mistake(f"{step.ref!r} was not started, or has been waited for", step.path)
+                raise CaseFormatError(f"{step.ref!r} was not started, or has been waited for", step.path)
             if step.kind == "wait":
                 first = started.pop(step.ref)
                 if bool(step.outcome) == bool(first.outcome):
-                    raise Mistake(f"{step.ref!r} needs one expectation: where it starts, or here", step.path)
+                    raise CaseFormatError(f"{step.ref!r} needs one expectation: where it starts, or here", step.path)
         elif step.kind in ("iterate", "stream"):
             iterators.add(step.ref)
         elif step.kind in ("next", "drain", "close_iterator") and step.ref not in iterators:
-            raise Mistake(f"there is no iterator {step.ref!r}", step.path)
+            raise CaseFormatError(f"there is no iterator {step.ref!r}", step.path)
     for ref, step in started.items():
         if not step.outcome:
-            raise Mistake(f"{ref!r} is never waited for", step.path)
+            raise CaseFormatError(f"{ref!r} is never waited for", step.path)
 
 
 def features_of_steps(steps: tuple[Step, ...]) -> set[str]:

@@ -8,9 +8,9 @@ from typing import Any, Final, NamedTuple
 
 from themis_conformance.adapter import FEATURES, MODES
 from themis_conformance.format.fields import Fields, check_id
+from themis_conformance.format_error import CaseFormatError
 from themis_conformance.makers import counts_copies
-from themis_conformance.mistake import Mistake
-from themis_conformance.model import Requires
+from themis_conformance.model import Requirements
 from themis_conformance.variables import names_in, substitute
 from themis_conformance.yaml_text import read_yaml
 
@@ -31,24 +31,24 @@ class Entry(NamedTuple):
     raw: dict[str, Any]
 
 
-def read_suite(path: Path, layer: str, defaults_allowed: tuple[str, ...]) -> Iterator[Entry | Mistake]:
-    """Read a file: one Entry a case, or the Mistake instead of it."""
+def read_suite(path: Path, layer: str, defaults_allowed: tuple[str, ...]) -> Iterator[Entry | CaseFormatError]:
+    """Read a file: one Entry a case, or the CaseFormatError instead of it."""
     try:
         fields = Fields(read_yaml(path), "")
         suite = fields.need_text("suite")
         if suite != path.stem:
-            raise Mistake(f"the suite is called {suite!r}, and the file {path.name}", "suite")
+            raise CaseFormatError(f"the suite is called {suite!r}, and the file {path.name}", "suite")
         check_id(suite, "suite")
         fields.need_text("about")
         defaults = fields.table("defaults")
         for key in defaults:
             if key not in defaults_allowed:
-                raise Mistake(f"unknown key {key!r}", "defaults")
+                raise CaseFormatError(f"unknown key {key!r}", "defaults")
         cases = fields.items("cases")
         fields.end()
         if not cases:
-            raise Mistake("there are no cases", "cases")
-    except Mistake as mistake:
+            raise CaseFormatError("there are no cases", "cases")
+    except CaseFormatError as mistake:
         yield mistake.at(str(path))
         return
     for where, raw in cases:
@@ -57,7 +57,7 @@ def read_suite(path: Path, layer: str, defaults_allowed: tuple[str, ...]) -> Ite
             name = check_id(Fields(raw, where).need("name"), f"{where}.name")
             place = f"{path}: {layer}/{suite}/{name}"
             yield from _expanded(layer, suite, name, merged(defaults, raw))
-        except Mistake as mistake:
+        except CaseFormatError as mistake:
             yield mistake.at(place)
 
 
@@ -71,12 +71,12 @@ def _expanded(layer: str, suite: str, name: str, raw: dict[str, Any]) -> Iterato
     rest = {key: value for key, value in raw.items() if key != "each"}
     entries = fields.items("each")
     if not entries:
-        raise Mistake("expected a list of {id, with}", "each")
+        raise CaseFormatError("expected a list of {id, with}", "each")
     for where, element in entries:
         one = Fields(element, where)
         entry_id = check_id(str(one.need("id")), f"{where}.id")
         if entry_id in seen:
-            raise Mistake(f"the id {entry_id!r} occurs twice", where)
+            raise CaseFormatError(f"the id {entry_id!r} occurs twice", where)
         seen.add(entry_id)
         values = {f"with.{key}": value for key, value in one.table("with").items()}
         one.end()
@@ -107,18 +107,18 @@ def merged(below: Any, above: Any) -> Any:
     }
 
 
-def take_requires(fields: Fields, derived: set[str]) -> Requires:
+def take_requires(fields: Fields, derived: set[str]) -> Requirements:
     """`requires:`, and the features that follow from what the case does."""
     requires = Fields(fields.take("requires", {}), fields.at("requires"))
     features, modes = requires.texts("features"), requires.texts("modes")
     requires.end()
     for feature in features:
         if feature not in FEATURES:
-            raise Mistake(f"there is no feature {feature!r}", requires.at("features"))
+            raise CaseFormatError(f"there is no feature {feature!r}", requires.at("features"))
     for mode in modes:
         if mode not in MODES:
-            raise Mistake(f"there is no mode {mode!r}", requires.at("modes"))
-    return Requires(frozenset(features) | derived, tuple(modes))
+            raise CaseFormatError(f"there is no mode {mode!r}", requires.at("modes"))
+    return Requirements(frozenset(features) | derived, tuple(modes))
 
 
 def take_limit(fields: Fields) -> float:
@@ -149,4 +149,4 @@ def check_variables(value: Any, path: str, *, saved: set[str], nodes: int, tls: 
             or (kind == "tls" and tls and rest in _FILES)
         )
         if not known:
-            raise Mistake(f"${{{name}}} stands for nothing here ({text[:100]!r})", path)
+            raise CaseFormatError(f"${{{name}}} stands for nothing here ({text[:100]!r})", path)

@@ -1,4 +1,4 @@
-"""`wire:`, what the wire log must say."""
+"""Parses `wire:`: assertions on the wire log."""
 
 from __future__ import annotations
 
@@ -6,8 +6,8 @@ from typing import Any
 
 from themis_conformance._generated.requests import REQUESTS
 from themis_conformance.format.fields import ABSENT, Fields
+from themis_conformance.format_error import CaseFormatError
 from themis_conformance.matching import is_matcher
-from themis_conformance.mistake import Mistake
 from themis_conformance.model import WireCheck
 
 __all__ = ["check_subsets", "lower_headers", "read_wire"]
@@ -27,13 +27,13 @@ _REQUEST_KEYS = (
 
 
 def read_wire(raw: Any, path: str) -> WireCheck:
-    """Read `wire:`; raises Mistake."""
+    """Read `wire:`; raises CaseFormatError."""
     fields = Fields(raw, path)
     count = fields.expectation("count")
     if isinstance(count, dict) and not is_matcher(count):
         for operation in count:
             if operation not in REQUESTS and "${" not in str(operation):
-                raise Mistake(f"there is no operation {operation!r}", fields.at("count"))
+                raise CaseFormatError(f"there is no operation {operation!r}", fields.at("count"))
     requests = _requests(fields)
     last = fields.expectation("last")
     if last is not ABSENT:
@@ -71,7 +71,7 @@ def _requests(fields: Fields) -> Any:
         lowered = [lower_headers(request) for request in listed]
         return {"$$any_order": lowered} if any_order else lowered
     if not is_matcher(raw):
-        raise Mistake("expected a list of requests", fields.at("requests"))
+        raise CaseFormatError("expected a list of requests", fields.at("requests"))
     return raw
 
 
@@ -86,7 +86,7 @@ def _check_request(request: Any, path: str) -> None:
     fields.end()
     operation = request.get("operation")
     if isinstance(operation, str) and operation not in REQUESTS and "${" not in operation:
-        raise Mistake(f"there is no operation {operation!r}", f"{path}.operation")
+        raise CaseFormatError(f"there is no operation {operation!r}", f"{path}.operation")
     check_subsets(request, path)
 
 
@@ -94,7 +94,7 @@ def check_subsets(request: dict[str, Any], path: str) -> None:
     """Headers and query are objects."""
     for key in ("headers", "query"):
         if not isinstance(request.get(key, {}), dict):
-            raise Mistake("expected an object", f"{path}.{key}")
+            raise CaseFormatError("expected an object", f"{path}.{key}")
 
 
 def lower_headers(request: Any) -> Any:

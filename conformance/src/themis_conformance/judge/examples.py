@@ -1,4 +1,4 @@
-"""An expectation as a value: where it has a matcher, the matcher's example."""
+"""Turns an expectation into a concrete value by replacing each matcher with its example."""
 
 from __future__ import annotations
 

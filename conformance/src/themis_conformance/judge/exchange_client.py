@@ -1,4 +1,4 @@
-"""A protocol case, asked of an SDK: what it sends for a call, and what it makes of the answer."""
+"""Runs a protocol case on an SDK: checks the request it sends and how it interprets the response."""
 
 from __future__ import annotations
 
@@ -6,16 +6,16 @@ from typing import Any
 from urllib.parse import parse_qsl
 
 from themis_conformance.adapter import Adapter
+from themis_conformance.judge.environment import CaseEnvironment, Certificates
 from themis_conformance.judge.examples import example_of
 from themis_conformance.judge.reply import check_outcome, value_of
 from themis_conformance.judge.scenario import close_after, scripted_stage
-from themis_conformance.judge.stage import Certificates, Stage
 from themis_conformance.matching import HeaderText, is_matcher, mismatches, subset_mismatches
 from themis_conformance.matching.match import shown
 from themis_conformance.model import Exchange, ProtocolCase
 from themis_conformance.outcome import CaseFailed
-from themis_conformance.plan import Action, Answer, FaultMatch, FaultPlan
-from themis_conformance.wire.log import Seen
+from themis_conformance.plan import Action, CannedResponse, FaultMatch, FaultPlan
+from themis_conformance.wire.log import LoggedRequest
 
 __all__ = ["run_for_client"]
 
@@ -37,24 +37,24 @@ async def run_for_client(
         await stage.close_clients()
 
 
-def _answering(case: ProtocolCase, exchange: Exchange, stage: Stage) -> FaultPlan:
+def _answering(case: ProtocolCase, exchange: Exchange, stage: CaseEnvironment) -> FaultPlan:
     """The rule by which the node gives the answer of the case, as often as it is asked."""
     resolve = stage.variables.resolve
     headers = {name: str(value) for name, value in example_of(resolve(exchange.response_headers)).items()}
     answer = example_of(resolve(exchange.answer))
     if exchange.answer_kind == "json":
-        planned = Answer(exchange.status, headers=headers, json=answer, has_json=True)
+        planned = CannedResponse(exchange.status, headers=headers, json=answer, has_json=True)
     elif exchange.answer_kind == "text":
-        planned = Answer(exchange.status, headers=headers, text=answer)
+        planned = CannedResponse(exchange.status, headers=headers, text=answer)
     elif exchange.answer_kind == "problem":
         members = {name: value for name, value in answer.items() if name != "code"}
-        planned = Answer(exchange.status, code=answer.get("code"), problem=members, headers=headers)
+        planned = CannedResponse(exchange.status, code=answer.get("code"), problem=members, headers=headers)
     else:
-        planned = Answer(exchange.status, headers=headers)
+        planned = CannedResponse(exchange.status, headers=headers)
     return FaultPlan(FaultMatch(operations=(case.operation,)), Action(answer=planned), times=None)
 
 
-async def _exchange(case: ProtocolCase, stage: Stage) -> None:
+async def _exchange(case: ProtocolCase, stage: CaseEnvironment) -> None:
     assert stage.cluster is not None
     resolve = stage.variables.resolve
     # One exchange is the subject: what is tried again is told by the scenarios.
@@ -74,7 +74,7 @@ async def _exchange(case: ProtocolCase, stage: Stage) -> None:
     check_outcome(case.outcome, resolve(case.expected), reply, case.op, "call")
 
 
-def _check_requests(case: ProtocolCase, exchange: Exchange, seen: list[Seen], stage: Stage) -> None:
+def _check_requests(case: ProtocolCase, exchange: Exchange, seen: list[LoggedRequest], stage: CaseEnvironment) -> None:
     if not seen:
         raise CaseFailed(f"no request was sent; expected {exchange.method} {exchange.path}")
     # Of topology requests some are the SDK's own.
@@ -87,7 +87,7 @@ def _check_requests(case: ProtocolCase, exchange: Exchange, seen: list[Seen], st
         raise CaseFailed(*complaints)
 
 
-def _request_mismatches(exchange: Exchange, seen: Seen, stage: Stage, path: str) -> list[str]:
+def _request_mismatches(exchange: Exchange, seen: LoggedRequest, stage: CaseEnvironment, path: str) -> list[str]:
     resolve = stage.variables.resolve
     found = mismatches(exchange.method, seen.method, f"{path}.method")
     wanted = resolve(exchange.path)
@@ -108,7 +108,7 @@ def _pairs(query: str) -> list[list[str]]:
     return sorted([name, value] for name, value in parse_qsl(query, keep_blank_values=True))
 
 
-def _body_mismatches(exchange: Exchange, seen: Seen, body: Any, path: str) -> list[str]:
+def _body_mismatches(exchange: Exchange, seen: LoggedRequest, body: Any, path: str) -> list[str]:
     if exchange.body_kind == "json":
         return mismatches(body, seen.content(), path)
     if exchange.body_kind == "text":

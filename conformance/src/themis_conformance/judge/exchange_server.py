@@ -1,4 +1,4 @@
-"""A protocol case, asked of a server: it is brought into the given state, sent the request, and its answer judged."""
+"""Runs a protocol case on a server: sets up the given state, sends the request, checks the response."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import Any
 from themis_conformance.format.server import read_server
 from themis_conformance.judge.examples import example_of
 from themis_conformance.judge.reply import saved_values
-from themis_conformance.live.http import NoAnswer, Response, request_bytes
+from themis_conformance.live.http import NoResponse, Response, request_bytes
 from themis_conformance.live.state import LiveServer
 from themis_conformance.matching import MISSING, HeaderText, mismatches, subset_mismatches
 from themis_conformance.model import Exchange, Preparation, ProtocolCase
@@ -37,7 +37,7 @@ async def run_for_server(case: ProtocolCase, live: LiveServer, context: list[str
         context.append(f"sent: {data[:600]!r}")
         try:
             answer = await live.send(data, head=case.exchange.method == "HEAD", expected=case.exchange.status)
-        except NoAnswer as error:
+        except NoResponse as error:
             raise CaseFailed(f"no answer: {error}") from error
         context.append(f"answered: {answer.status} {answer.headers} {answer.body[:600]!r}")
         complaints = _answer_mismatches(case.exchange, answer, variables)
@@ -57,7 +57,7 @@ async def _prepare(planned: Preparation, path: str, live: LiveServer, variables:
     await asyncio.sleep(planned.wait_ms / 1000)
     try:
         answer = await live.send(data, head=planned.method == "HEAD", expected=planned.status or 200)
-    except NoAnswer as error:
+    except NoResponse as error:
         raise CaseFailed(f"{path}: no answer: {error}") from error
     if answer.status >= 400 if planned.status is None else answer.status != planned.status:
         raise CaseFailed(f"{path}: {planned.method} {target} was answered {answer.status} {answer.body[:300]!r}")

@@ -1,4 +1,4 @@
-"""Steps on a real server: the documents, the proxy in front of it, and whoever is told what to do."""
+"""Runs a live case: sets up the documents, the proxy before the real server, and the subject under test."""
 
 from __future__ import annotations
 
@@ -6,8 +6,8 @@ import asyncio
 
 from themis_conformance.adapter import Adapter, AdapterBroken
 from themis_conformance.format.faults import read_proxy_fault
+from themis_conformance.judge.environment import CaseEnvironment
 from themis_conformance.judge.scenario import play, wire_log
-from themis_conformance.judge.stage import Stage
 from themis_conformance.live.plain import PlainHttp
 from themis_conformance.live.proxy import Proxy
 from themis_conformance.live.state import LiveServer
@@ -33,7 +33,7 @@ async def run_live_for_client(
         async with Proxy(live.address, rules) as proxy:
             variables.nodes = [proxy.url]
             try:
-                await play(case, Stage(adapter, mode, variables, None, live, proxy=proxy), stderr_from)
+                await play(case, CaseEnvironment(adapter, mode, variables, None, live, proxy=proxy), stderr_from)
                 # It would have proved nothing.
                 if unused := rules.unused():
                     raise CaseFailed(*[f"faults[{place}] has never happened" for place in unused])
@@ -49,7 +49,7 @@ async def run_live_for_server(case: LiveCase, live: LiveServer) -> None:
     variables = Variables(ring=await live.ring(), nodes=[live.url])
     try:
         await _fill(case, live, variables)
-        await play(case, Stage(PlainHttp(live), "", variables, None, live), 0)
+        await play(case, CaseEnvironment(PlainHttp(live), "", variables, None, live), 0)
     finally:
         await live.clean_up(variables.namespace)
 

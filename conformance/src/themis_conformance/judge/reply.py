@@ -1,10 +1,10 @@
-"""What an adapter answered, against what is expected."""
+"""Compares an adapter's reply with the expectation."""
 
 from __future__ import annotations
 
 from typing import Any, Final
 
-from themis_conformance.matching import MISSING, mismatches, subset_mismatches, tidy
+from themis_conformance.matching import MISSING, mismatches, normalize, subset_mismatches
 from themis_conformance.matching.match import shown
 from themis_conformance.outcome import CaseFailed
 
@@ -41,7 +41,7 @@ def check_outcome(outcome: str, expected: Any, reply: dict[str, Any], op: str, p
     if outcome == "error":
         if "error" not in reply:
             raise CaseFailed(f"{path}: the value {shown(reply['value'])}; expected the error {shown(expected)}")
-        complaints = subset_mismatches(tidy(expected), tidy(reply["error"]), f"{path}.error")
+        complaints = subset_mismatches(normalize(expected), normalize(reply["error"]), f"{path}.error")
         # The whole error helps more than the one member that differs.
         complaints += [f"{path}: the error was {shown(reply['error'])}"] if complaints else []
     else:
@@ -49,7 +49,7 @@ def check_outcome(outcome: str, expected: Any, reply: dict[str, Any], op: str, p
             raise CaseFailed(f"{path}: the error {shown(reply['error'])}; expected the value {shown(expected)}")
         value = reply["value"]
         if op not in _DOCUMENTS:
-            value, expected = tidy(value), tidy(expected)
+            value, expected = normalize(value), normalize(expected)
         complaints = mismatches(expected, value, f"{path}.value")
     if complaints:
         raise CaseFailed(*complaints)

@@ -1,4 +1,4 @@
-"""A scenario: the cluster, the clients, the steps, and what is looked at when they are over."""
+"""Runs a scenario: sets up the cluster and clients, executes the steps, and makes the final checks."""
 
 from __future__ import annotations
 
@@ -9,12 +9,12 @@ from typing import Any, Final
 
 from themis_conformance.adapter import Adapter, AdapterBroken
 from themis_conformance.format.server import read_server
+from themis_conformance.judge.environment import CaseEnvironment, Certificates
 from themis_conformance.judge.reply import value_of
-from themis_conformance.judge.stage import Certificates, Stage
-from themis_conformance.judge.steps import Walk
+from themis_conformance.judge.steps import StepRunner
 from themis_conformance.live.cluster import LiveCluster
 from themis_conformance.live.state import LiveServer
-from themis_conformance.model import PlayedCase, ScenarioCase
+from themis_conformance.model import ScenarioCase, StepCase
 from themis_conformance.outcome import CaseFailed
 from themis_conformance.plan import ServerPlan
 from themis_conformance.ring import scripted_ring
@@ -55,7 +55,7 @@ async def run_scenario(
 @asynccontextmanager
 async def scripted_stage(
     server: dict[str, Any], mode: str, adapter: Adapter, certificates: Certificates, context: list[str]
-) -> AsyncIterator[Stage]:
+) -> AsyncIterator[CaseEnvironment]:
     """A stage on a scripted cluster of its own; how the clients left it is checked at the end."""
     # Ports are known once there are nodes, and a plan may name them: so the sizes are read first.
     sizes = read_server({key: server[key] for key in ("nodes", "shards", "tls") if key in server}, "sizes")
@@ -71,7 +71,7 @@ async def scripted_stage(
     cluster.fill(read_server(variables.resolve(server), variables.namespace))
     _save_versions(cluster.plan, cluster.versions(), variables)
     cluster.start()
-    stage = Stage(adapter, mode, variables, cluster, None)
+    stage = CaseEnvironment(adapter, mode, variables, cluster, None)
     try:
         yield stage
         _check_defects(cluster)
@@ -89,7 +89,7 @@ async def _on_live(case: ScenarioCase, mode: str, adapter: Adapter, live: LiveSe
     try:
         plan = read_server(variables.resolve(case.server), variables.namespace)
         _save_versions(plan, await live.make(plan), variables)
-        stage = Stage(adapter, mode, variables, None, live)
+        stage = CaseEnvironment(adapter, mode, variables, None, live)
         await play(case, stage, stderr_from)
     finally:
         await live.clean_up(variables.namespace)
@@ -102,7 +102,7 @@ async def _on_cluster(case: ScenarioCase, mode: str, adapter: Adapter, harmed: L
     try:
         plan = read_server(variables.resolve(case.server), variables.namespace)
         _save_versions(plan, await live.make(plan), variables)
-        await play(case, Stage(adapter, mode, variables, None, live, harmed), stderr_from)
+        await play(case, CaseEnvironment(adapter, mode, variables, None, live, harmed), stderr_from)
     finally:
         await harmed.settle()
         await live.clean_up(variables.namespace)
@@ -114,9 +114,9 @@ def _save_versions(plan: ServerPlan, versions: dict[str, int], variables: Variab
             variables.saved[entity.save] = versions[entity.urn]
 
 
-async def play(case: PlayedCase, stage: Stage, stderr_from: int) -> None:
+async def play(case: StepCase, stage: CaseEnvironment, stderr_from: int) -> None:
     """Make the clients, take the steps, and look at what is left; raises CaseFailed or AdapterBroken."""
-    walk = Walk(stage)
+    walk = StepRunner(stage)
     try:
         for name, options in case.clients.items():
             path = f"clients.{name}" if name else "client"
@@ -136,7 +136,7 @@ async def play(case: PlayedCase, stage: Stage, stderr_from: int) -> None:
     await check_secrets(_secrets(case, stage), stage, stderr_from)
 
 
-async def close_after(failed: CaseFailed, stage: Stage) -> None:
+async def close_after(failed: CaseFailed, stage: CaseEnvironment) -> None:
     """Close the clients of a case that failed; what goes wrong with that is one complaint more."""
     try:
         await stage.close_clients()
@@ -144,7 +144,7 @@ async def close_after(failed: CaseFailed, stage: Stage) -> None:
         failed.complaints += another.complaints
 
 
-def _secrets(case: PlayedCase, stage: Stage) -> set[str]:
+def _secrets(case: StepCase, stage: CaseEnvironment) -> set[str]:
     found = set(stage.variables.resolve(list(case.secrets)))
     for options in case.clients.values():
         for token in (options.get("token"), *(options.get("token_sequence") or ())):
@@ -153,7 +153,7 @@ def _secrets(case: PlayedCase, stage: Stage) -> set[str]:
     return found
 
 
-async def check_secrets(secrets: set[str], stage: Stage, stderr_from: int) -> None:
+async def check_secrets(secrets: set[str], stage: CaseEnvironment, stderr_from: int) -> None:
     """Search messages, events and stderr for what must not be there."""
     if not secrets:
         return

@@ -1,4 +1,4 @@
-"""Each kind of step: what is sent to the adapter or done to the cluster, and what must come of it."""
+"""Executes each kind of step against the adapter or the cluster and checks its result."""
 
 from __future__ import annotations
 
@@ -11,25 +11,25 @@ from typing import Any, Final
 from themis_conformance.format.faults import read_fault
 from themis_conformance.format.fields import Fields
 from themis_conformance.format.server import read_label
+from themis_conformance.format_error import CaseFormatError
+from themis_conformance.judge.environment import CaseEnvironment
 from themis_conformance.judge.reply import check_outcome, saved_values, value_of
-from themis_conformance.judge.stage import Stage
 from themis_conformance.live.cluster import LiveCluster
 from themis_conformance.makers import counts_copies
-from themis_conformance.matching import mismatches, subset_mismatches, tidy
+from themis_conformance.matching import mismatches, normalize, subset_mismatches
 from themis_conformance.matching.match import any_order_mismatches
-from themis_conformance.mistake import Mistake
 from themis_conformance.model import Step
 from themis_conformance.outcome import CaseFailed
 from themis_conformance.scripted import ScriptedCluster
 
-__all__ = ["Walk"]
+__all__ = ["StepRunner"]
 
 # While a condition is waited for that a call has to bring about.
 _PAUSE_S: Final = 0.01
 
 
 @dataclass
-class _Started:
+class _PendingCall:
     """A call that is under way."""
 
     step: Step
@@ -42,12 +42,12 @@ class _Started:
         self.ended = time.monotonic()
 
 
-class Walk:
+class StepRunner:
     """Takes the steps of a scenario, one after another."""
 
-    def __init__(self, stage: Stage) -> None:
+    def __init__(self, stage: CaseEnvironment) -> None:
         self._stage = stage
-        self._started: dict[str, _Started] = {}
+        self._started: dict[str, _PendingCall] = {}
         self._streams: set[str] = set()
         self._takers: dict[str, Callable[[Step], Awaitable[None]]] = {
             "call": self._call,
@@ -86,18 +86,18 @@ class Walk:
             return await asyncio.to_thread(self._stage.variables.resolve, template, **more)
         return self._stage.variables.resolve(template, **more)
 
-    async def _send(self, step: Step, index: int | None = None) -> _Started:
+    async def _send(self, step: Step, index: int | None = None) -> _PendingCall:
         stage = self._stage
         more = {} if index is None else {"i": index}
         args = await self._resolved(step.args, **more)
         client = stage.client(step.client, step.path)
         began = time.monotonic()
         command_id, future = stage.adapter.send("call", client=client, op=step.subject, args=args)
-        started = _Started(step, command_id, future, began)
+        started = _PendingCall(step, command_id, future, began)
         future.add_done_callback(started.note_end)
         return started
 
-    async def _judge_started(self, started: _Started, step: Step, index: int | None = None) -> dict[str, Any]:
+    async def _judge_started(self, started: _PendingCall, step: Step, index: int | None = None) -> dict[str, Any]:
         """Wait for a reply and compare it with what `step` expects."""
         reply = await started.future
         self._stage.note(reply)
@@ -202,7 +202,7 @@ class Walk:
             self._stage.note(reply)
             if "value" not in reply:
                 break
-            value = tidy(reply["value"])
+            value = normalize(reply["value"])
             if value == {"end": True}:
                 reply = {"value": {all_of_them: found}}
                 break
@@ -236,7 +236,7 @@ class Walk:
         stage.texts.append(str(value))
         events = value.get("events") if isinstance(value, dict) else None
         expected = stage.variables.resolve(step.subject)
-        actual = tidy(events)
+        actual = normalize(events)
         path = f"{step.path}.events"
         if isinstance(expected, dict) and set(expected) == {"$$any_order"}:
             complaints = any_order_mismatches(expected["$$any_order"], actual, path, subset_mismatches)
@@ -261,7 +261,7 @@ class Walk:
         try:
             for verb in list(change.raw):
                 await _change(cluster, verb, change.take(verb), nodes, change.at(verb))
-        except (Mistake, KeyError, IndexError, TypeError) as error:
+        except (CaseFormatError, KeyError, IndexError, TypeError) as error:
             raise CaseFailed(f"{step.path}: the cluster cannot be changed so: {error!r}") from error
 
     async def _harm(self, step: Step) -> None:
@@ -323,7 +323,7 @@ def _in_order(expected: Any, actual: Any, path: str) -> list[str]:
     if len(expected) != len(actual):
         found.append(f"{path}: there were {len(actual)} events; expected {len(expected)}")
     for index, (wanted, event) in enumerate(zip(expected, actual, strict=False)):
-        found += subset_mismatches(tidy(wanted), event, f"{path}[{index}]")
+        found += subset_mismatches(normalize(wanted), event, f"{path}[{index}]")
     return found
 
 

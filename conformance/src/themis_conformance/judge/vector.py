@@ -1,4 +1,4 @@
-"""A vector: one function of an SDK, applied to one input."""
+"""Runs a test vector: applies one SDK function to one input."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a wire log must say."""
+"""Checks assertions on the wire log."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from themis_conformance.matching import is_matcher, mismatches, subset_mismatche
 from themis_conformance.matching.match import any_order_mismatches
 from themis_conformance.model import WireCheck
 from themis_conformance.variables import Variables
-from themis_conformance.wire.log import Seen, WireLog
+from themis_conformance.wire.log import LoggedRequest, WireLog
 
 __all__ = ["request_mismatches", "wire_mismatches"]
 
@@ -63,7 +63,7 @@ def request_mismatches(expected: Any, actual: dict[str, Any], path: str) -> list
     return found
 
 
-def _requests(expected: Any, seen: list[Seen], path: str) -> list[str]:
+def _requests(expected: Any, seen: list[LoggedRequest], path: str) -> list[str]:
     actual = [one.to_wire() for one in seen]
     if isinstance(expected, dict):
         if set(expected) == {"$$any_order"}:
@@ -77,7 +77,7 @@ def _requests(expected: Any, seen: list[Seen], path: str) -> list[str]:
     return found
 
 
-def _count(expected: Any, seen: list[Seen], path: str) -> list[str]:
+def _count(expected: Any, seen: list[LoggedRequest], path: str) -> list[str]:
     if not isinstance(expected, dict) or is_matcher(expected):
         return mismatches(expected, len(seen), path)
     counts = Counter(one.operation for one in seen)
@@ -88,7 +88,7 @@ def _count(expected: Any, seen: list[Seen], path: str) -> list[str]:
     ]
 
 
-def _same(header: str, seen: list[Seen], path: str) -> list[str]:
+def _same(header: str, seen: list[LoggedRequest], path: str) -> list[str]:
     values = {one.headers.get(header) for one in seen}
     if not seen:
         return [f"{path}.same_header: there was no request with {header}"]
@@ -97,7 +97,7 @@ def _same(header: str, seen: list[Seen], path: str) -> list[str]:
     return [f"{path}.same_header: {header} differs: {sorted(map(str, values))}"] if len(values) > 1 else []
 
 
-def _distinct(header: str, seen: list[Seen], path: str) -> list[str]:
+def _distinct(header: str, seen: list[LoggedRequest], path: str) -> list[str]:
     counts = Counter(one.headers.get(header) for one in seen)
     if not seen or None in counts:
         return [f"{path}.distinct_header: a request has no {header}"]

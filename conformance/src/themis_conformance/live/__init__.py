@@ -1,1 +1,1 @@
-"""A real server: asked by raw sockets, filled through its API."""
+"""Access to a real server: requests over raw sockets, state set up through its API."""

@@ -1,4 +1,4 @@
-"""A real cluster that cases may harm: nodes are killed, paused and moved by a command that somebody else provides.
+"""A real cluster for fault cases: an external command kills and pauses nodes and moves leaders.
 
 The command of `--cluster` is run once an action, with the action as its arguments, and answers a JSON object on stdout:
 
@@ -18,7 +18,7 @@ import json
 import shlex
 from typing import Any, Final
 
-from themis_conformance.live.http import Address, NoAnswer
+from themis_conformance.live.http import Address, NoResponse
 from themis_conformance.live.state import LiveServer
 from themis_conformance.names import parse_urn
 from themis_conformance.outcome import CaseFailed
@@ -79,7 +79,7 @@ class LiveCluster:
         for url in self.urls:
             try:
                 content = (await LiveServer(Address.parse(url)).call("GET", "/topology")).content()
-            except (NoAnswer, OSError):
+            except (NoResponse, OSError):
                 continue
             shard = Ring.from_wire(content["tokens"]).shard_of(parse_urn(urn).uuid)
             told = next(one for one in content["shards"] if one["shard_id"] == shard)

@@ -1,4 +1,4 @@
-"""HTTP/1.1 by hand, so that a server can be asked what no HTTP library would send."""
+"""A minimal HTTP/1.1 client that can send requests no HTTP library would."""
 
 from __future__ import annotations
 
@@ -10,12 +10,12 @@ from dataclasses import dataclass, replace
 from typing import Any, Final
 from urllib.parse import urlsplit
 
-__all__ = ["Address", "NoAnswer", "Response", "exchange", "request_bytes"]
+__all__ = ["Address", "NoResponse", "Response", "exchange", "request_bytes"]
 
 _HEAD_BYTES_MAX: Final = 1 << 18
 
 
-class NoAnswer(Exception):
+class NoResponse(Exception):
     """The server did not answer with HTTP."""
 
 
@@ -81,7 +81,7 @@ def request_bytes(address: Address, method: str, target: str, headers: dict[str,
 
 
 async def exchange(address: Address, data: bytes, *, head: bool = False) -> Response:
-    """Send bytes on a new connection and read one answer; raises NoAnswer.
+    """Send bytes on a new connection and read one answer; raises NoResponse.
 
     Args:
         address: Where to.
@@ -93,7 +93,7 @@ async def exchange(address: Address, data: bytes, *, head: bool = False) -> Resp
             address.host, address.port, ssl=address.tls, limit=_HEAD_BYTES_MAX
         )
     except OSError as error:
-        raise NoAnswer(f"{address.url}: {error}") from error
+        raise NoResponse(f"{address.url}: {error}") from error
     try:
         writer.write(data)
         # A server may answer and close before it has read everything: then writing fails and reading works.
@@ -105,7 +105,7 @@ async def exchange(address: Address, data: bytes, *, head: bool = False) -> Resp
             with contextlib.suppress(ConnectionError, asyncio.CancelledError):
                 await sending
     except (ConnectionError, asyncio.IncompleteReadError, asyncio.LimitOverrunError, ValueError) as error:
-        raise NoAnswer(f"{address.url}: {type(error).__name__}: {error}") from error
+        raise NoResponse(f"{address.url}: {type(error).__name__}: {error}") from error
     finally:
         writer.transport.abort()
 

@@ -1,7 +1,6 @@
-"""Speaks for a server: understands the commands that adapters do, and sends the plain requests that they stand for.
+"""A built-in adapter that translates adapter commands into plain HTTP requests.
 
-So the cases for SDKs judge a server, too. It repeats nothing, chooses no node and keeps no session; what it cannot do,
-a case that is asked of servers does not need.
+It lets the SDK cases test a server too. It has no retries, routing or sessions, which the server cases do not need.
 """
 
 from __future__ import annotations
@@ -12,7 +11,7 @@ from collections.abc import Awaitable, Callable
 from typing import Any, Final
 from urllib.parse import quote
 
-from themis_conformance.live.http import NoAnswer, Response
+from themis_conformance.live.http import NoResponse, Response
 from themis_conformance.live.problems import error_of
 from themis_conformance.live.state import LiveServer
 
@@ -24,7 +23,7 @@ _OF_THE_REQUEST: Final = ("batch_size", "query_id")
 """What an SDK has among the options of a query, and a request beside them."""
 
 
-class _Failed(Exception):
+class _ProblemError(Exception):
     """The server answered with a problem."""
 
     def __init__(self, answer: Response) -> None:
@@ -153,7 +152,7 @@ class PlainHttp:
     async def _answer(self, method: str, target: str, value: Any = None, conditions: Any = None) -> Response:
         answer = await self._server.call(method, target, value, conditions)
         if answer.status >= 400:
-            raise _Failed(answer)
+            raise _ProblemError(answer)
         return answer
 
     def _query(self, args: dict[str, Any]) -> dict[str, Any]:
@@ -202,11 +201,11 @@ class PlainHttp:
 async def _replied(task: asyncio.Task[Any]) -> dict[str, Any]:
     try:
         return {"value": await task}
-    except _Failed as failed:
+    except _ProblemError as failed:
         return {"error": error_of(failed.answer)}
     except _Unsupported as unsupported:
         return {"unsupported": str(unsupported)}
-    except NoAnswer as error:
+    except NoResponse as error:
         return {"error": {"kind": "transport", "type": "Transport", "message": str(error)}}
     except asyncio.CancelledError:
         asking = asyncio.current_task()
@@ -220,7 +219,7 @@ async def _replied(task: asyncio.Task[Any]) -> dict[str, Any]:
 async def _or_none(answering: Awaitable[Any]) -> Any:
     try:
         return await answering
-    except _Failed as failed:
+    except _ProblemError as failed:
         if error_of(failed.answer)["code"] == "entity_not_found":
             return None
         raise

@@ -1,4 +1,4 @@
-"""A problem document as the error that an SDK makes of it: the table at the end of PROTOCOL.md."""
+"""Converts a problem document to the error an SDK would raise (the table at the end of PROTOCOL.md)."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
-"""What stands between an SDK and a real server: passes requests on, writes them down, and lets some go wrong.
+"""A proxy between an SDK and a real server that forwards and logs requests and injects faults.
 
-An SDK asks the nodes that the topology names. So the proxy has a port for each node that it hears of, and answers that
-name nodes (the topology, and 421 with the owner of a key) name these ports instead.
+SDKs connect to the nodes listed in the topology. The proxy therefore opens a port per node and rewrites responses that
+name nodes (the topology, and 421 with a key's owner) to name these ports.
 """
 
 from __future__ import annotations
@@ -15,12 +15,12 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from typing import Any, Final
 
-from themis_conformance.live.http import Address, NoAnswer, Response, exchange, request_bytes
-from themis_conformance.plan import Action, Answer
-from themis_conformance.wire.accepting import Acceptor
+from themis_conformance.live.http import Address, NoResponse, Response, exchange, request_bytes
+from themis_conformance.plan import Action, CannedResponse
+from themis_conformance.wire.acceptor import Acceptor
 from themis_conformance.wire.faults import Faults
-from themis_conformance.wire.framing import Malformed, read_request
-from themis_conformance.wire.log import Seen, WireLog
+from themis_conformance.wire.framing import MalformedRequest, read_request
+from themis_conformance.wire.log import LoggedRequest, WireLog
 
 __all__ = ["Proxy"]
 
@@ -103,10 +103,12 @@ class Proxy:
         """One request and its answer; returns whether the connection goes on."""
         try:
             raw = await read_request(connection.reader, connection.writer)
-        except Malformed as malformed:
-            self.log.note(Seen(connection.node, connection.number, "?", "?", {}, b"", f"no request: {malformed}"))
+        except MalformedRequest as malformed:
+            self.log.note(
+                LoggedRequest(connection.node, connection.number, "?", "?", {}, b"", f"no request: {malformed}")
+            )
             return False
-        seen = Seen(connection.node, connection.number, raw.method, raw.target, raw.headers, raw.body)
+        seen = LoggedRequest(connection.node, connection.number, raw.method, raw.target, raw.headers, raw.body)
         action = self._faults.next_for(seen) or Action()
         self.log.note(seen)
         if action.delay_ms:
@@ -119,7 +121,7 @@ class Proxy:
             return await _write(connection, seen, _made_up(action.answer))
         try:
             answer = await _while_connected(connection.reader, self._passed_on(seen, action.repeat))
-        except NoAnswer as error:
+        except NoResponse as error:
             seen.outcome = f"no answer: {error}"
             return False
         seen.outcome = str(answer.status)
@@ -133,8 +135,8 @@ class Proxy:
             seen.outcome += ", truncated"
         return await _write(connection, seen, answer, action.truncate)
 
-    async def _passed_on(self, seen: Seen, times: int) -> Response:
-        """What the node answers, to the last of several requests if there are to be several; raises NoAnswer."""
+    async def _passed_on(self, seen: LoggedRequest, times: int) -> Response:
+        """What the node answers, to the last of several requests if there are to be several; raises NoResponse."""
         node, is_head = self._ports[seen.node].node, seen.method == "HEAD"
         headers = {name: value for name, value in seen.headers.items() if name not in _OF_A_CONNECTION}
         names_nodes = seen.operation == "getTopology"
@@ -149,14 +151,14 @@ class Proxy:
         return answer
 
     async def _renamed(self, content: Any) -> bytes:
-        """An answer that names nodes, with our ports in their place; raises NoAnswer where a name leads nowhere."""
+        """An answer that names nodes, with our ports in their place; raises NoResponse where a name leads nowhere."""
         if isinstance(content, dict):
             for place, member in [(content, "owner"), *((node, "endpoint") for node in content.get("nodes", []))]:
                 if isinstance(place.get(member), str):
                     try:
                         node = self._server.beside(place[member])
                     except ValueError as error:
-                        raise NoAnswer(f"the server names a node that cannot be asked: {error}") from error
+                        raise NoResponse(f"the server names a node that cannot be asked: {error}") from error
                     place[member] = await self._port_of(node)
         return json.dumps(content).encode()
 
@@ -177,7 +179,7 @@ async def _while_connected(reader: asyncio.StreamReader, answering: Coroutine[An
         await asyncio.gather(answer, end, return_exceptions=True)
 
 
-def _made_up(answer: Answer) -> Response:
+def _made_up(answer: CannedResponse) -> Response:
     """An answer that a case has written down."""
     if answer.has_json:
         body, kind = json.dumps(answer.json).encode(), "application/json"
@@ -187,7 +189,7 @@ def _made_up(answer: Answer) -> Response:
     return Response(answer.status or HTTPStatus.OK, headers, body)
 
 
-async def _write(connection: _Connection, seen: Seen, answer: Response, truncate: int | None = None) -> bool:
+async def _write(connection: _Connection, seen: LoggedRequest, answer: Response, truncate: int | None = None) -> bool:
     """Answer, with no more than so many bytes of the body; returns whether the connection goes on."""
     headers = {name: value for name, value in answer.headers.items() if name not in _OF_A_CONNECTION}
     if seen.method == "HEAD" and "content-length" in answer.headers:

@@ -1,4 +1,4 @@
-"""The state a case begins with, made on a real server through its API, and cleaned up behind it."""
+"""Creates a case's initial state on a real server through its API, and cleans it up afterwards."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import random
 from typing import Any, Final
 from urllib.parse import quote
 
-from themis_conformance.live.http import Address, NoAnswer, Response, exchange, request_bytes
+from themis_conformance.live.http import Address, NoResponse, Response, exchange, request_bytes
 from themis_conformance.outcome import CaseFailed
 from themis_conformance.plan import ServerPlan
 from themis_conformance.ring import Ring
@@ -41,13 +41,13 @@ class LiveServer:
     async def call(
         self, method: str, target: str, value: Any = None, headers: dict[str, str] | None = None
     ) -> Response:
-        """Send a request with a JSON body, or none, until it is not told to come again; raises NoAnswer."""
+        """Send a request with a JSON body, or none, until it is not told to come again; raises NoResponse."""
         body = b"" if value is None else json.dumps(value).encode()
         kind = {} if value is None else {"Content-Type": "application/json"}
         return await self.send(request_bytes(self.address, method, target, {**kind, **(headers or {})}, body))
 
     async def send(self, data: bytes, *, head: bool = False, expected: int = 200) -> Response:
-        """Send a request as it is; raises NoAnswer.
+        """Send a request as it is; raises NoResponse.
 
         Cases run side by side, and a server may have to tell one of them to come again (another one changed the
         catalogue, say). That is no answer yet, unless its status is the one expected.
@@ -62,12 +62,12 @@ class LiveServer:
         return await exchange(self.address, data, head=head)
 
     async def ring(self) -> Ring:
-        """Who owns which uuid, as the server itself says; raises NoAnswer."""
+        """Who owns which uuid, as the server itself says; raises NoResponse."""
         if self._ring is None:
             answer = await self.call("GET", "/topology")
             content = answer.content()
             if answer.status != 200 or not isinstance(content, dict):
-                raise NoAnswer(f"{self.url}: /topology answered {answer.status}")
+                raise NoResponse(f"{self.url}: /topology answered {answer.status}")
             self._ring = Ring.from_wire(content["tokens"])
         return self._ring
 

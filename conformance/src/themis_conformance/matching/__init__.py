@@ -1,12 +1,12 @@
-"""Compares what was seen with what is expected.
+"""Compares actual values with expectations.
 
-Equality is exact: a number is no text, 1 is not true, and a member that is not expected is a mismatch. An object whose
-members all begin with `$$` is no value but a matcher. The package knows nothing of cases, adapters or HTTP.
+Equality is exact: a number is not a string, 1 is not true, and an unexpected member is a mismatch. An object whose keys
+all begin with `$$` is a matcher. The package is independent of cases, adapters and HTTP.
 """
 
 from themis_conformance.matching.match import MISSING, HeaderText, mismatches, subset_mismatches
 from themis_conformance.matching.matchers import MATCHERS, check_expectation, is_matcher
-from themis_conformance.matching.tidy import tidy
+from themis_conformance.matching.normalization import normalize
 
 __all__ = [
     "MATCHERS",
@@ -15,6 +15,6 @@ __all__ = [
     "check_expectation",
     "is_matcher",
     "mismatches",
+    "normalize",
     "subset_mismatches",
-    "tidy",
 ]

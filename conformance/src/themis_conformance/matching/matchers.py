@@ -1,4 +1,4 @@
-"""Which matchers there are, and what they take: what can be said of an expectation before anything is compared."""
+"""The available matchers and static validation of their arguments."""
 
 from __future__ import annotations
 

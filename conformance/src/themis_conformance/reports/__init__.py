@@ -1,4 +1,4 @@
-"""What is left of a run: a line per subject, JUnit XML, a matrix in Markdown, JSON."""
+"""Reports of a run: a summary line per subject, JUnit XML, a Markdown matrix and JSON."""
 
 from themis_conformance.reports.json_report import write_json
 from themis_conformance.reports.junit import write_junit

@@ -1,13 +1,13 @@
-"""A small ThemisDB that fails on command: real sockets, entities in a dictionary, faults by script.
+"""An in-memory fake of ThemisDB on real sockets, with scripted faults.
 
-It speaks HTTP by hand, because what it must get wrong (half a body, a connection closed after the commit) no HTTP
-server offers. Several nodes share the data: any of them answers any request, as a cluster that forwards does. What it
-was asked is in its wire log.
+It implements HTTP itself, because no HTTP server offers the required faults (a truncated body, a connection closed
+after the commit). The nodes share their data and any node serves any request, like a cluster that forwards. Requests
+are recorded in the wire log.
 
     cluster.py      the nodes: listen, stop, start again
     exchange.py     one connection: requests in, answers or faults out
     service.py      one request: token, limits, idempotency, then the handler of its operation
-    entities.py batches.py catalogue.py cluster_info.py     the 28 operations
+    entities.py batches.py catalog.py cluster_info.py     the 28 operations
     store.py        what is in it
 """
 

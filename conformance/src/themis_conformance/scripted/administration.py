@@ -1,6 +1,6 @@
-"""What an operator sees and changes: nodes, shards, replicas, join tokens.
+"""Handlers for the admin API: nodes, shards, replicas and join tokens.
 
-Changes are made at once, where a cluster would take its time: a drained node has no replica in the next answer.
+Unlike in a real cluster, changes apply immediately: a drained node has no replicas in the next response.
 """
 
 from __future__ import annotations
@@ -13,9 +13,9 @@ from typing import Any, Final
 from themis_conformance.names import NAME
 from themis_conformance.plan import ReplicasPlan
 from themis_conformance.scripted.call import Call, Reply
-from themis_conformance.scripted.problems import Refusal
-from themis_conformance.scripted.shape import Shape, node_id
+from themis_conformance.scripted.problems import Rejection
 from themis_conformance.scripted.store import Store
+from themis_conformance.scripted.topology import ClusterTopology, node_id
 
 __all__ = ["AdminHandlers"]
 
@@ -34,7 +34,7 @@ class AdminHandlers:
         shape: Nodes and shards.
     """
 
-    def __init__(self, store: Store, shape: Shape) -> None:
+    def __init__(self, store: Store, shape: ClusterTopology) -> None:
         self._store = store
         self._shape = shape
         self._target = max(len(places.voters) for places in shape.replicas.values())
@@ -168,7 +168,7 @@ class AdminHandlers:
         holds = self._on(number)
         alone = len(self._present()) == 1 or any(self._shape.replicas[shard].voters == (number,) for shard in holds)
         if alone or (holds and not force):
-            raise Refusal("node_in_use", f"{node_id(number)} still holds {len(holds)} replicas.")
+            raise Rejection("node_in_use", f"{node_id(number)} still holds {len(holds)} replicas.")
         self._empty(number)
         self._removed.add(number)
         return Reply.of({"removed": node_id(number), "epoch": self._next_epoch()})
@@ -178,7 +178,7 @@ class AdminHandlers:
         call.query()
         number = self._node(call.name("node_id"))
         if len(self._present()) == 1:
-            raise Refusal("node_in_use", f"{node_id(number)} is the only node.")
+            raise Rejection("node_in_use", f"{node_id(number)} is the only node.")
         self._empty(number)
         return self._turn(number, "leaving")
 
@@ -198,10 +198,10 @@ class AdminHandlers:
         else:
             others = [number for number in self._shape.replicas[shard].voters if number != leader]
             if not others:
-                raise Refusal("transfer_refused", f"{shard} has no other voter.")
+                raise Rejection("transfer_refused", f"{shard} has no other voter.")
             number = others[0]
         if number not in self._shape.replicas[shard].voters:
-            raise Refusal("transfer_refused", f"{node_id(number)} has no voting replica of {shard}.")
+            raise Rejection("transfer_refused", f"{node_id(number)} has no voting replica of {shard}.")
         self._shape.lead(shard, number)
         return Reply.of({"shard_id": shard, "leader": node_id(number), "leader_term": self._shape.terms[shard]})
 
@@ -217,9 +217,9 @@ class AdminHandlers:
         elif free:
             target = free[0]
         else:
-            raise Refusal("placement_refused", f"There is no node without a replica of {shard}.")
+            raise Rejection("placement_refused", f"There is no node without a replica of {shard}.")
         if source not in _numbers(places) or target in _numbers(places):
-            raise Refusal("placement_refused", f"A replica of {shard} cannot move so.")
+            raise Rejection("placement_refused", f"A replica of {shard} cannot move so.")
         self._shape.replicas[shard] = ReplicasPlan(
             _swapped(places.voters, source, target), _swapped(places.learners, source, target)
         )
@@ -231,7 +231,7 @@ class AdminHandlers:
         """Set how many there shall be."""
         wanted = call.json_object(("replicas",), ("replicas",))["replicas"]
         if type(wanted) is not int or not 1 <= wanted <= _REPLICAS_MAX:
-            raise Refusal("invalid_body", f"replicas is 1 to {_REPLICAS_MAX}.", {"pointer": "/replicas"})
+            raise Rejection("invalid_body", f"replicas is 1 to {_REPLICAS_MAX}.", {"pointer": "/replicas"})
         self._target = wanted
         return Reply.of({"replicas": wanted, "epoch": self._next_epoch()})
 
@@ -247,9 +247,9 @@ class AdminHandlers:
         body = call.json_object(("ttl_s", "description"))
         ttl_s, description = body.get("ttl_s", _A_DAY_S), body.get("description", "")
         if type(ttl_s) is not int or not _TTL_S[0] <= ttl_s <= _TTL_S[1]:
-            raise Refusal("invalid_body", f"ttl_s is {_TTL_S[0]} to {_TTL_S[1]}.", {"pointer": "/ttl_s"})
+            raise Rejection("invalid_body", f"ttl_s is {_TTL_S[0]} to {_TTL_S[1]}.", {"pointer": "/ttl_s"})
         if not isinstance(description, str) or len(description) > _DESCRIPTION_CHARS_MAX:
-            raise Refusal("invalid_body", "That is no description.", {"pointer": "/description"})
+            raise Rejection("invalid_body", "That is no description.", {"pointer": "/description"})
         self._tokens_made += 1
         now = datetime.now(UTC)
         made = {
@@ -266,7 +266,7 @@ class AdminHandlers:
         call.query()
         token_id = call.name("token_id")
         if self._tokens.pop(token_id, None) is None:
-            raise Refusal("join_token_not_found", f"There is no join token {token_id!r}.")
+            raise Rejection("join_token_not_found", f"There is no join token {token_id!r}.")
         return Reply.of({"revoked": token_id})
 
     # Parts
@@ -278,11 +278,11 @@ class AdminHandlers:
         for number in self._present():
             if node_id(number) == text:
                 return number
-        raise Refusal("node_not_found", f"There is no node {text!r}.")
+        raise Rejection("node_not_found", f"There is no node {text!r}.")
 
     def _known(self, shard: str) -> str:
         if shard not in self._shape.leaders:
-            raise Refusal("shard_not_found", f"There is no shard {shard!r}.")
+            raise Rejection("shard_not_found", f"There is no shard {shard!r}.")
         return shard
 
     def _next_epoch(self) -> int:
@@ -392,7 +392,7 @@ def _counts(healths: list[str]) -> dict[str, int]:
 
 def _name(value: Any, pointer: str) -> str:
     if not isinstance(value, str) or not NAME.fullmatch(value):
-        raise Refusal("invalid_body", "That is no id.", {"pointer": pointer})
+        raise Rejection("invalid_body", "That is no id.", {"pointer": pointer})
     return value
 
 

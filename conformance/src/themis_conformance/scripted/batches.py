@@ -1,4 +1,4 @@
-"""POST /batch/get, /batch/put, /batch/delete: each item by itself, in the order asked."""
+"""Handlers for POST /batch/get, /batch/put and /batch/delete; items are processed separately, in order."""
 
 from __future__ import annotations
 
@@ -7,12 +7,12 @@ import time
 from collections.abc import Callable
 from typing import Any, Final
 
-from themis_conformance.names import EntityName, NotAName, parse_urn
+from themis_conformance.names import EntityName, InvalidUrn, parse_urn
 from themis_conformance.scripted.call import Call, Reply
 from themis_conformance.scripted.documents import check_document
 from themis_conformance.scripted.entities import EntityHandlers, find
-from themis_conformance.scripted.problems import Refusal, item_error
-from themis_conformance.scripted.replicas import Replicas, Serving
+from themis_conformance.scripted.problems import Rejection, item_error
+from themis_conformance.scripted.replicas import Replicas, ServingReplica
 from themis_conformance.scripted.store import Store, json_bytes
 
 __all__ = ["BatchHandlers", "ItemFaults"]
@@ -38,7 +38,7 @@ class BatchHandlers:
         query = call.query()
         urns = _list(call.json_object(("urns",), ("urns",)), "urns", call.limits.batch_items_max)
         size = 0
-        servings: dict[str, Serving] = {}
+        servings: dict[str, ServingReplica] = {}
 
         def read(index: int, name: EntityName, _: Any) -> dict[str, Any]:
             nonlocal size
@@ -48,7 +48,7 @@ class BatchHandlers:
             found = find(self._store.collection_of(name), name, servings[shard].as_of)
             size += len(found.raw)
             if index >= call.limits.answer_items_max or size > call.limits.answer_bytes_max:
-                raise Refusal("batch_response_limit", "The answer is full.", {"limit": call.limits.answer_bytes_max})
+                raise Rejection("batch_response_limit", "The answer is full.", {"limit": call.limits.answer_bytes_max})
             return {"version": found.version, "doc": found.doc}
 
         items = [{"urn": urn} for urn in urns]
@@ -65,7 +65,7 @@ class BatchHandlers:
             raw = json_bytes(item["doc"])
             if len(raw) > call.limits.body_bytes_max:
                 limit = call.limits.body_bytes_max
-                raise Refusal("document_too_large", f"The document has {len(raw)} bytes.", {"limit": limit})
+                raise Rejection("document_too_large", f"The document has {len(raw)} bytes.", {"limit": limit})
             check_document(item["doc"])
             return {"version": self._entities.write_put(name, raw, _expected(item)).version}
 
@@ -76,7 +76,7 @@ class BatchHandlers:
         call.query()
         body = call.json_object(("urns", "items"))
         if len(body) != 1:
-            raise Refusal("invalid_body", "The body has exactly one of urns and items.", {"pointer": ""})
+            raise Rejection("invalid_body", "The body has exactly one of urns and items.", {"pointer": ""})
         (member,) = body
         items = _list(body, member, call.limits.batch_items_max)
         if member == "urns":
@@ -113,10 +113,10 @@ async def _each(
             name = parse_urn(urn)
             urn = str(name)
             result = {"error": planned} if planned is not None else act(index, name, item)
-        except NotAName as error:
+        except InvalidUrn as error:
             members = {"position": error.position}
             result = {"error": item_error("invalid_urn", str(error), with_key=with_key, members=members)}
-        except Refusal as refusal:
+        except Rejection as refusal:
             error_of_item = item_error(refusal.code, refusal.detail, with_key=with_key, members=refusal.members)
             result = {"error": error_of_item}
         found.append({"urn": urn, **result})
@@ -126,10 +126,10 @@ async def _each(
 def _list(body: dict[str, Any], member: str, items_max: int) -> list[Any]:
     value = body[member]
     if not isinstance(value, list) or (member == "urns" and not all(isinstance(urn, str) for urn in value)):
-        raise Refusal("invalid_body", f"{member} is no list of the right kind.", {"pointer": f"/{member}"})
+        raise Rejection("invalid_body", f"{member} is no list of the right kind.", {"pointer": f"/{member}"})
     if len(value) > items_max:
         detail = f"The batch has {len(value)} items; the limit is {items_max}."
-        raise Refusal("too_many_items", detail, {"limit": items_max})
+        raise Rejection("too_many_items", detail, {"limit": items_max})
     return value
 
 
@@ -137,12 +137,12 @@ def _check_items(items: list[Any], needed: tuple[str, ...], allowed: tuple[str, 
     for index, item in enumerate(items):
         here = {"pointer": f"/items/{index}"}
         if not isinstance(item, dict) or not isinstance(item.get("urn"), str):
-            raise Refusal("invalid_body", "An item is an object with a urn.", here)
+            raise Rejection("invalid_body", "An item is an object with a urn.", here)
         if any(name not in item for name in needed) or any(name not in allowed for name in item):
-            raise Refusal("invalid_body", "An item lacks a member, or has one too many.", here)
+            raise Rejection("invalid_body", "An item lacks a member, or has one too many.", here)
         expected = item.get("if_match", 0)
         if isinstance(expected, bool) or not isinstance(expected, int) or not 0 <= expected <= _EXPECTED_MAX:
-            raise Refusal("invalid_body", "if_match is a version, or 0.", {"pointer": f"/items/{index}/if_match"})
+            raise Rejection("invalid_body", "if_match is a version, or 0.", {"pointer": f"/items/{index}/if_match"})
 
 
 def _expected(item: dict[str, Any]) -> list[int] | None:

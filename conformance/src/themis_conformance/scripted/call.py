@@ -1,4 +1,4 @@
-"""One request to one operation, as its handler sees it, and the reply it makes."""
+"""A parsed request as its handler sees it, and the handler's reply."""
 
 from __future__ import annotations
 
@@ -9,10 +9,10 @@ from dataclasses import dataclass, field
 from typing import Any, Final
 from urllib.parse import unquote
 
-from themis_conformance.names import NAME, EntityName, NotAName, parse_urn
+from themis_conformance.names import NAME, EntityName, InvalidUrn, parse_urn
 from themis_conformance.operations import Route
 from themis_conformance.plan import Limits
-from themis_conformance.scripted.problems import Refusal
+from themis_conformance.scripted.problems import Rejection
 from themis_conformance.scripted.store import json_bytes
 
 __all__ = ["Call", "Reply", "read_json"]
@@ -75,14 +75,14 @@ class Call:
         """The URN in the path."""
         try:
             return parse_urn(_decoded(self.route.parameters["urn"]))
-        except NotAName as error:
-            raise Refusal("invalid_urn", str(error), {"position": error.position}) from None
+        except InvalidUrn as error:
+            raise Rejection("invalid_urn", str(error), {"position": error.position}) from None
 
     def name(self, parameter: str) -> str:
         """A name in the path."""
         value = _decoded(self.route.parameters[parameter])
         if not NAME.fullmatch(value):
-            raise Refusal("invalid_parameter", f"{value!r} is no name.", {"parameter": parameter})
+            raise Rejection("invalid_parameter", f"{value!r} is no name.", {"parameter": parameter})
         return value
 
     def query(self) -> dict[str, str]:
@@ -93,7 +93,7 @@ class Call:
                 continue
             name, _, value = (_decoded(part.replace("+", " ")) for part in pair.partition("="))
             if name not in self.route.operation.query or name in found:
-                raise Refusal("invalid_parameter", f"{name!r} is unknown or given twice.", {"parameter": name})
+                raise Rejection("invalid_parameter", f"{name!r} is unknown or given twice.", {"parameter": name})
             _check_parameter(name, value)
             found[name] = value
         return found
@@ -102,7 +102,7 @@ class Call:
         """The Idempotency-Key of a write."""
         key = self.headers.get("idempotency-key")
         if key is not None and not _KEY.fullmatch(key):
-            raise Refusal("invalid_header", "That is no Idempotency-Key.", {"parameter": "Idempotency-Key"})
+            raise Rejection("invalid_header", "That is no Idempotency-Key.", {"parameter": "Idempotency-Key"})
         return key
 
     def if_none_match(self) -> list[int] | None:
@@ -119,11 +119,11 @@ class Call:
         if if_none_match is not None:
             if if_none_match.strip(_BLANKS) != "*" or "if-match" in self.headers:
                 detail = "If-None-Match of a write is * and goes without If-Match."
-                raise Refusal("invalid_header", detail, {"parameter": "If-None-Match"})
+                raise Rejection("invalid_header", detail, {"parameter": "If-None-Match"})
             return [0]
         versions = self._versions("If-Match", weak=False)
         if versions and 0 in versions:
-            raise Refusal("invalid_header", "If-Match has what is no strong ETag.", {"parameter": "If-Match"})
+            raise Rejection("invalid_header", "If-Match has what is no strong ETag.", {"parameter": "If-Match"})
         return versions
 
     def _versions(self, header: str, *, weak: bool) -> list[int] | None:
@@ -134,7 +134,7 @@ class Call:
             return []
         tags = re.findall(_TAG, text) if _TAGS.fullmatch(text) else []
         if not tags:
-            raise Refusal("invalid_header", f"{text!r} is no list of ETags.", {"parameter": header})
+            raise Rejection("invalid_header", f"{text!r} is no list of ETags.", {"parameter": header})
         known = [int(tag) if _VERSION.fullmatch(tag) and (weak or not is_weak) else 0 for is_weak, tag in tags]
         return [version if version <= _VERSION_MAX else 0 for version in known]
 
@@ -142,20 +142,20 @@ class Call:
         """The body, checked for encoding, type and size."""
         operation = self.route.operation
         if "content-encoding" in self.headers:
-            raise Refusal("content_encoding_unsupported", "Send it as it is.", {"allowed": ["identity"]})
+            raise Rejection("content_encoding_unsupported", "Send it as it is.", {"allowed": ["identity"]})
         allowed = ["application/json"]
         if operation.operation_id == "patchEntity":
             allowed.insert(0, _MERGE_PATCH)
         media_type, _, parameters = self.headers.get("content-type", "").partition(";")
         charset = re.search(r"charset=\"?([^\";]*)", parameters.lower())
         if media_type.strip().lower() not in allowed or (charset and charset[1].strip() != "utf-8"):
-            raise Refusal("unsupported_media_type", f"It takes {' or '.join(allowed)}.", {"allowed": allowed})
+            raise Rejection("unsupported_media_type", f"It takes {' or '.join(allowed)}.", {"allowed": allowed})
         largest = {
             "entity": self.limits.body_bytes_max,
             "batch": self.limits.batch_bytes_max,
         }.get(operation.body, _SMALL_BODY_BYTES_MAX)
         if len(self.raw_body) > largest:
-            raise Refusal("body_too_large", f"The body may have {largest} bytes.", {"limit": largest})
+            raise Rejection("body_too_large", f"The body may have {largest} bytes.", {"limit": largest})
         return self.raw_body
 
     def json_object(self, allowed: tuple[str, ...], needed: tuple[str, ...] = ()) -> dict[str, Any]:
@@ -163,13 +163,13 @@ class Call:
         self.query()
         value = read_json(self.body())
         if not isinstance(value, dict):
-            raise Refusal("invalid_body", "The body is no object.", {"pointer": ""})
+            raise Rejection("invalid_body", "The body is no object.", {"pointer": ""})
         for name in value:
             if name not in allowed:
-                raise Refusal("invalid_body", f"The body has no member {name!r}.", {"pointer": f"/{name}"})
+                raise Rejection("invalid_body", f"The body has no member {name!r}.", {"pointer": f"/{name}"})
         for name in needed:
             if name not in value:
-                raise Refusal("invalid_body", f"The member {name!r} is missing.", {"pointer": ""})
+                raise Rejection("invalid_body", f"The member {name!r} is missing.", {"pointer": ""})
         return value
 
 
@@ -180,7 +180,7 @@ def _decoded(text: str) -> str:
             raise ValueError("a % is followed by two hex digits")
         return unquote(text, errors="strict")
     except ValueError as error:
-        raise Refusal("bad_request", f"The path or query cannot be read: {error}.") from None
+        raise Rejection("bad_request", f"The path or query cannot be read: {error}.") from None
 
 
 def read_json(raw: bytes) -> Any:
@@ -190,11 +190,11 @@ def read_json(raw: bytes) -> Any:
         if b"\\u" in raw:
             json_bytes(value)  # a lone surrogate is no UTF-8
     except RecursionError:
-        raise Refusal("json_too_deep", "The body nests too deeply.", {"limit": 64}) from None
+        raise Rejection("json_too_deep", "The body nests too deeply.", {"limit": 64}) from None
     except json.JSONDecodeError as error:
-        raise Refusal("invalid_json", f"The body is not JSON: {error.msg}.", {"position": error.pos}) from None
+        raise Rejection("invalid_json", f"The body is not JSON: {error.msg}.", {"position": error.pos}) from None
     except ValueError as error:
-        raise Refusal("invalid_json", f"The body is not JSON: {error}.", {"position": 0}) from None
+        raise Rejection("invalid_json", f"The body is not JSON: {error}.", {"position": 0}) from None
     return value
 
 
@@ -212,10 +212,10 @@ def _finite(text: str) -> float:
 def _check_parameter(name: str, value: str) -> None:
     members: dict[str, Any] = {"parameter": name}
     if name in _ENUMS and value not in _ENUMS[name]:
-        raise Refusal("invalid_parameter", f"{name} is {value!r}.", members | {"allowed": list(_ENUMS[name])})
+        raise Rejection("invalid_parameter", f"{name} is {value!r}.", members | {"allowed": list(_ENUMS[name])})
     if name in _RANGES:
         low, high = _RANGES[name]
         if not re.fullmatch(r"-?[0-9]{1,19}", value) or not low <= int(value) <= high:
-            raise Refusal("invalid_parameter", f"{name} is {value!r}; it is from {low} to {high}.", members)
+            raise Rejection("invalid_parameter", f"{name} is {value!r}; it is from {low} to {high}.", members)
     if name == "cursor" and not re.fullmatch(r"[A-Za-z0-9_=-]{1,1024}", value):
-        raise Refusal("invalid_parameter", "That is no cursor.", members)
+        raise Rejection("invalid_parameter", "That is no cursor.", members)

@@ -1,4 +1,4 @@
-"""The nodes of a scripted cluster: ports that are listened at, or not."""
+"""The nodes of a scripted cluster, as ports that can start and stop listening."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ from themis_conformance.plan import FaultPlan, NodePlan, ServerPlan
 from themis_conformance.ring import Ring
 from themis_conformance.scripted.exchange import Backend, Exchange
 from themis_conformance.scripted.service import Service
-from themis_conformance.scripted.shape import Shape
-from themis_conformance.wire.accepting import Acceptor
+from themis_conformance.scripted.topology import ClusterTopology
+from themis_conformance.wire.acceptor import Acceptor
 from themis_conformance.wire.faults import Faults
 from themis_conformance.wire.log import WireLog
 
@@ -81,7 +81,7 @@ class ScriptedCluster:
         await self.stop()
 
     def _filled(self, plan: ServerPlan) -> Backend:
-        shape = Shape.of(plan, self.urls)
+        shape = ClusterTopology.of(plan, self.urls)
         return Backend(Service(plan, shape), shape, Faults(plan.faults), self.log)
 
     # Life

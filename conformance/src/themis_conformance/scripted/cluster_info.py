@@ -6,7 +6,7 @@ from typing import Any, Final
 
 from themis_conformance.operations import OPERATIONS
 from themis_conformance.scripted.call import Call, Reply
-from themis_conformance.scripted.shape import Shape
+from themis_conformance.scripted.topology import ClusterTopology
 
 __all__ = ["ClusterHandlers"]
 
@@ -28,7 +28,7 @@ _OPENAPI: Final = {"openapi": "3.1.0", "info": {"title": "ThemisDB", "version": 
 class ClusterHandlers:
     """What the cluster says of itself to programs."""
 
-    def __init__(self, shape: Shape) -> None:
+    def __init__(self, shape: ClusterTopology) -> None:
         self._shape = shape
 
     async def topology(self, call: Call) -> Reply:

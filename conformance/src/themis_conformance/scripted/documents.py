@@ -1,11 +1,11 @@
-"""What a document may be, and how a merge patch changes one."""
+"""Document validation and JSON merge patch."""
 
 from __future__ import annotations
 
 from typing import Any, Final
 
 from themis_conformance.scripted.call import read_json
-from themis_conformance.scripted.problems import Refusal
+from themis_conformance.scripted.problems import Rejection
 
 __all__ = ["check_document", "merge", "read_document"]
 
@@ -26,10 +26,10 @@ def read_document(raw: bytes) -> dict[str, Any]:
 def check_document(value: Any) -> None:
     """Refuse what cannot be stored."""
     if not isinstance(value, dict):
-        raise Refusal("document_not_object", "A document is a JSON object.")
+        raise Rejection("document_not_object", "A document is a JSON object.")
     for name in _RESERVED:
         if name in value:
-            raise Refusal("reserved_attribute", f"The attribute {name!r} is reserved.", {"pointer": f"/{name}"})
+            raise Rejection("reserved_attribute", f"The attribute {name!r} is reserved.", {"pointer": f"/{name}"})
     _check_level([value])
 
 
@@ -40,7 +40,7 @@ def _check_level(level: list[Any]) -> None:
         below: list[Any] = []
         for value in level:
             if isinstance(value, int) and not isinstance(value, bool) and not _INT_MIN <= value <= _INT_MAX:
-                raise Refusal("integer_out_of_range", "An integer of the document needs more than 64 bits.")
+                raise Rejection("integer_out_of_range", "An integer of the document needs more than 64 bits.")
             if isinstance(value, dict):
                 below.extend(value.values())
             elif isinstance(value, list):
@@ -48,7 +48,7 @@ def _check_level(level: list[Any]) -> None:
         if any(isinstance(value, dict | list) for value in level):
             depth += 1
         if depth > _DEPTH_MAX:
-            raise Refusal(
+            raise Rejection(
                 "json_too_deep", f"The document nests deeper than {_DEPTH_MAX} levels.", {"limit": _DEPTH_MAX}
             )
         level = below

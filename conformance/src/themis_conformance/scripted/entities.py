@@ -7,15 +7,15 @@ from dataclasses import dataclass
 from themis_conformance.names import EntityName
 from themis_conformance.scripted.call import Call, Reply
 from themis_conformance.scripted.documents import merge, read_document
-from themis_conformance.scripted.problems import Refusal
+from themis_conformance.scripted.problems import Rejection
 from themis_conformance.scripted.replicas import Replicas
 from themis_conformance.scripted.store import Collection, Entity, Store, json_bytes
 
-__all__ = ["EntityHandlers", "Written"]
+__all__ = ["EntityHandlers", "WriteResult"]
 
 
 @dataclass(frozen=True)
-class Written:
+class WriteResult:
     """A write that took effect."""
 
     version: int
@@ -46,7 +46,7 @@ class EntityHandlers:
             known = find(collection, name, serving.as_of)
             if wanted and known.version not in wanted:
                 raise failed_condition(known.version)
-        except Refusal as refusal:
+        except Rejection as refusal:
             refusal.headers |= told
             raise
         headers = {"ETag": f'"{known.version}"', "Cache-Control": _cache_control(collection), **told}
@@ -74,8 +74,8 @@ class EntityHandlers:
         limit = call.limits.body_bytes_max
         if len(raw) > limit:
             detail = f"The patched document would have {len(raw)} bytes."
-            raise Refusal("document_too_large", detail, {"limit": limit}, decided=True)
-        return self._written(name, Written(self._store.put(name, raw), created=False), 200)
+            raise Rejection("document_too_large", detail, {"limit": limit}, decided=True)
+        return self._written(name, WriteResult(self._store.put(name, raw), created=False), 200)
 
     def delete(self, call: Call) -> Reply:
         """Delete."""
@@ -86,21 +86,21 @@ class EntityHandlers:
         del reply.headers["ETag"]
         return reply
 
-    def write_put(self, name: EntityName, raw: bytes, expect: list[int] | None) -> Written:
+    def write_put(self, name: EntityName, raw: bytes, expect: list[int] | None) -> WriteResult:
         """Store a document under a condition (see `Call.expectation`)."""
         collection = self._store.collection_for_write(name)
         check(collection, name, expect)
         created = name.uuid not in collection.entities
-        return Written(self._store.put(name, raw), created)
+        return WriteResult(self._store.put(name, raw), created)
 
-    def write_delete(self, name: EntityName, expect: list[int] | None) -> Written:
+    def write_delete(self, name: EntityName, expect: list[int] | None) -> WriteResult:
         """Delete under a condition."""
         collection = self._store.collection_of(name)
         check(collection, name, expect)
         find(collection, name)
-        return Written(self._store.remove(name), created=False)
+        return WriteResult(self._store.remove(name), created=False)
 
-    def _written(self, name: EntityName, written: Written, status: int) -> Reply:
+    def _written(self, name: EntityName, written: WriteResult, status: int) -> Reply:
         serving = self._replicas.leader(self._replicas.shard_of(name.uuid))
         told = self._replicas.headers(serving, version=written.version, read=False)
         body = {"urn": str(name), "version": written.version}
@@ -111,7 +111,7 @@ def find(collection: Collection, name: EntityName, as_of: int | None = None) -> 
     """The entity (as it was at a version), or the refusal that it does not exist."""
     known = collection.at(name.uuid, as_of)
     if known is None:
-        raise Refusal("entity_not_found", "There is no entity with this URN.", decided=True)
+        raise Rejection("entity_not_found", "There is no entity with this URN.", decided=True)
     return known
 
 
@@ -124,9 +124,9 @@ def check(collection: Collection, name: EntityName, expect: list[int] | None) ->
     raise failed_condition(version)
 
 
-def failed_condition(version: int | None) -> Refusal:
+def failed_condition(version: int | None) -> Rejection:
     """Say which version there is instead."""
-    return Refusal("precondition_failed", f"The entity has version {version}.", {"version": version}, decided=True)
+    return Rejection("precondition_failed", f"The entity has version {version}.", {"version": version}, decided=True)
 
 
 def _cache_control(collection: Collection) -> str:

@@ -1,4 +1,4 @@
-"""One connection of a node: requests come in, answers go out, or what a fault makes of them."""
+"""Serves one connection: reads requests and writes responses or injected faults."""
 
 from __future__ import annotations
 
@@ -10,15 +10,15 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from typing import Any, Final
 
-from themis_conformance.plan import Action, Answer, Relayed
+from themis_conformance.plan import Action, CannedResponse, ProxyFraming
 from themis_conformance.scripted.batches import ItemFaults
 from themis_conformance.scripted.call import Reply
 from themis_conformance.scripted.problems import error_table, item_error
 from themis_conformance.scripted.service import Service, problem_reply, request_id_of
-from themis_conformance.scripted.shape import Shape
+from themis_conformance.scripted.topology import ClusterTopology
 from themis_conformance.wire.faults import Faults
-from themis_conformance.wire.framing import Malformed, read_request
-from themis_conformance.wire.log import Seen, WireLog
+from themis_conformance.wire.framing import MalformedRequest, read_request
+from themis_conformance.wire.log import LoggedRequest, WireLog
 
 __all__ = ["Backend", "Exchange"]
 
@@ -30,7 +30,7 @@ class Backend:
     """What all connections of a cluster share."""
 
     service: Service
-    shape: Shape
+    shape: ClusterTopology
     faults: Faults
     log: WireLog
 
@@ -65,9 +65,9 @@ class Exchange:
     async def _one(self) -> bool:
         try:
             raw = await read_request(self._reader, self._writer)
-        except Malformed as malformed:
+        except MalformedRequest as malformed:
             return await self._refuse(malformed)
-        seen = Seen(self._node, self._number, raw.method, raw.target, raw.headers, raw.body)
+        seen = LoggedRequest(self._node, self._number, raw.method, raw.target, raw.headers, raw.body)
         action = self._backend.faults.next_for(seen)
         self._backend.log.note(seen)
         request_id = request_id_of(seen)
@@ -77,9 +77,9 @@ class Exchange:
             await asyncio.sleep(action.delay_ms / 1000)
         return await self._fail(action, seen, request_id)
 
-    async def _refuse(self, malformed: Malformed) -> bool:
+    async def _refuse(self, malformed: MalformedRequest) -> bool:
         """Answer what is no request; it is in the log as one without a path, so that nobody can miss it."""
-        seen = Seen(self._node, self._number, "?", "?", {}, b"")
+        seen = LoggedRequest(self._node, self._number, "?", "?", {}, b"")
         self._backend.log.note(seen)
         status = error_table()[malformed.code].status
         request_id = request_id_of(seen)
@@ -89,7 +89,7 @@ class Exchange:
 
     # Out
 
-    def _encoded(self, seen: Seen, request_id: str, reply: Reply) -> tuple[bytes, bytes]:
+    def _encoded(self, seen: LoggedRequest, request_id: str, reply: Reply) -> tuple[bytes, bytes]:
         headers = {
             "Content-Type": "application/json",
             "X-Request-Id": request_id,
@@ -114,7 +114,7 @@ class Exchange:
         lines = "".join(f"{name}: {value}\r\n" for name, value in headers.items())
         return f"HTTP/1.1 {reply.status} {phrase}\r\n{lines}\r\n".encode("latin-1"), body
 
-    async def _write(self, seen: Seen, request_id: str, reply: Reply) -> bool:
+    async def _write(self, seen: LoggedRequest, request_id: str, reply: Reply) -> bool:
         head, body = self._encoded(seen, request_id, reply)
         seen.outcome = str(reply.status)
         self._writer.write(head + body)
@@ -123,7 +123,7 @@ class Exchange:
 
     # Faults
 
-    async def _fail(self, action: Action, seen: Seen, request_id: str) -> bool:
+    async def _fail(self, action: Action, seen: LoggedRequest, request_id: str) -> bool:
         backend = self._backend
         if action.close == "before":
             seen.outcome = "closed before it was carried out"
@@ -151,7 +151,7 @@ class Exchange:
         reply = await backend.service.answer(seen, request_id, planned)
         return await self._break(action, seen, request_id, reply)
 
-    async def _break(self, action: Action, seen: Seen, request_id: str, reply: Reply) -> bool:
+    async def _break(self, action: Action, seen: LoggedRequest, request_id: str, reply: Reply) -> bool:
         """Give an answer to what was carried out, or less than all of it."""
         if action.relayed is not None:
             return await self._relay(action.relayed, seen, request_id, reply)
@@ -173,7 +173,7 @@ class Exchange:
             return False
         return await self._write(seen, request_id, reply)
 
-    async def _relay(self, relayed: Relayed, seen: Seen, request_id: str, reply: Reply) -> bool:
+    async def _relay(self, relayed: ProxyFraming, seen: LoggedRequest, request_id: str, reply: Reply) -> bool:
         """Give the right answer as a proxy might: after interim ones, in chunks, or ended by the connection."""
         head, body = self._encoded(seen, request_id, reply)
         if relayed.framing != "length" and body:
@@ -218,7 +218,7 @@ def _item_faults(planned: dict[int | str, dict[str, Any]], *, with_key: bool) ->
     return of
 
 
-def _scripted(answer: Answer, seen: Seen, request_id: str) -> Reply:
+def _scripted(answer: CannedResponse, seen: LoggedRequest, request_id: str) -> Reply:
     """The answer that a case has written down."""
     info = error_table().get(answer.code or "")
     status = answer.status if answer.status is not None else info.status if info else 200

@@ -1,4 +1,4 @@
-"""Errors as the API answers them: problem documents, filled from the table of all errors (spec/errors.yaml)."""
+"""Builds the API's problem documents from the error table (spec/errors.yaml)."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import Any, Final
 from themis_conformance.data import errors_file
 from themis_conformance.yaml_text import read_yaml
 
-__all__ = ["ErrorInfo", "Refusal", "error_table", "item_error", "problem_document"]
+__all__ = ["ErrorInfo", "Rejection", "error_table", "item_error", "problem_document"]
 
 _CLOSING: Final = frozenset({"bad_request", "body_too_large", "request_timeout", "content_encoding_unsupported"})
 
@@ -41,7 +41,7 @@ def error_table() -> dict[str, ErrorInfo]:
 
 
 @dataclass
-class Refusal(Exception):
+class Rejection(Exception):
     """A request, or an item of a batch, is not carried out."""
 
     code: str

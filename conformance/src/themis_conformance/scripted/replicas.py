@@ -1,7 +1,7 @@
-"""Which replica answers a request, how old what it has is, and what the answer says of that in its headers.
+"""Selects the replica that serves a request, and reports its staleness in the response headers.
 
-Every node forwards at once: what it may not answer itself, the leader answers. A node that is *held* has replicas that
-stand still: they serve reads that allow it, unless a session has seen more.
+A request that a node may not serve is served by the leader immediately. The replicas of a *held* node stop advancing:
+they serve reads that allow staleness, unless the session has seen newer data.
 """
 
 from __future__ import annotations
@@ -11,11 +11,11 @@ from typing import Final
 
 from themis_conformance.names import NAME
 from themis_conformance.scripted.call import Call
-from themis_conformance.scripted.problems import Refusal
-from themis_conformance.scripted.shape import Shape, node_id
+from themis_conformance.scripted.problems import Rejection
 from themis_conformance.scripted.store import Store
+from themis_conformance.scripted.topology import ClusterTopology, node_id
 
-__all__ = ["Replicas", "Serving"]
+__all__ = ["Replicas", "ServingReplica"]
 
 _FOLLOWERS_LAG_MS: Final = 5
 _HELD_LAG_MS: Final = 60_000
@@ -25,7 +25,7 @@ _WEAKER: Final = ("leader", "follower", "learner")
 
 
 @dataclass(frozen=True)
-class Serving:
+class ServingReplica:
     """Who answers for a shard.
 
     Attributes:
@@ -51,12 +51,12 @@ class Replicas:
         store: The data.
     """
 
-    def __init__(self, shape: Shape, store: Store) -> None:
+    def __init__(self, shape: ClusterTopology, store: Store) -> None:
         self._shape = shape
         self._store = store
 
-    def for_read(self, call: Call, query: dict[str, str], shard: str) -> Serving:
-        """Who answers a read; raises Refusal for a session that is none."""
+    def for_read(self, call: Call, query: dict[str, str], shard: str) -> ServingReplica:
+        """Who answers a read; raises Rejection for a session that is none."""
         session = _session(call)
         asked, held = call.node, self._shape.held.get(call.node)
         role = self._shape.role_of(asked, shard)
@@ -68,17 +68,17 @@ class Replicas:
         unseen = held is not None and session.get(shard, 0) > held
         if too_old or unseen:
             return self.leader(shard)
-        return Serving(shard, asked, role, lag_ms, held)
+        return ServingReplica(shard, asked, role, lag_ms, held)
 
-    def leader(self, shard: str) -> Serving:
+    def leader(self, shard: str) -> ServingReplica:
         """The leader's answer."""
-        return Serving(shard, self._shape.leaders[shard], "leader", 0)
+        return ServingReplica(shard, self._shape.leaders[shard], "leader", 0)
 
     def shard_of(self, uuid: str) -> str:
         """The shard of a uuid."""
         return self._shape.ring.shard_of(uuid)
 
-    def headers(self, serving: Serving, *, version: int | None = None, read: bool = True) -> dict[str, str]:
+    def headers(self, serving: ServingReplica, *, version: int | None = None, read: bool = True) -> dict[str, str]:
         """What the answer of one shard says of it; `version` is the one that a write gave."""
         headers = {"Themis-Role": serving.role}
         if serving.node is not None:
@@ -90,7 +90,7 @@ class Replicas:
             headers["Themis-Session"] = f"{serving.shard}:{seen}"
         return headers
 
-    def headers_of_many(self, asked: int, servings: list[Serving], *, read: bool = True) -> dict[str, str]:
+    def headers_of_many(self, asked: int, servings: list[ServingReplica], *, read: bool = True) -> dict[str, str]:
         """What the answer of several shards says: who put it together, and the weakest of each."""
         if not servings:
             return {}
@@ -104,7 +104,7 @@ class Replicas:
         token = ",".join(f"{shard}:{version}" for shard, version in sorted(seen.items()) if version)
         return headers | ({"Themis-Session": token} if token else {})
 
-    def all_shards(self, call: Call, query: dict[str, str]) -> list[Serving]:
+    def all_shards(self, call: Call, query: dict[str, str]) -> list[ServingReplica]:
         """Who answers for each shard."""
         return [self.for_read(call, query, shard) for shard in self._shape.leaders]
 
@@ -116,6 +116,6 @@ def _session(call: Call) -> dict[str, int]:
         shard, _, version = part.strip(" \t").partition(":")
         digits = version.isascii() and version.isdigit() and not version.startswith("0")
         if not NAME.fullmatch(shard) or not digits or int(version) > _VERSION_MAX:
-            raise Refusal("invalid_header", f"{part!r} is no part of a session.", {"parameter": "Themis-Session"})
+            raise Rejection("invalid_header", f"{part!r} is no part of a session.", {"parameter": "Themis-Session"})
         found[shard] = max(found.get(shard, 0), int(version))
     return found

@@ -1,4 +1,4 @@
-"""One request: who may ask, what is asked, whether it was asked before, and what the answer is."""
+"""Handles one request: authorization, routing, idempotency and dispatch."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ from themis_conformance.plan import ServerPlan
 from themis_conformance.scripted.administration import AdminHandlers
 from themis_conformance.scripted.batches import BatchHandlers, ItemFaults
 from themis_conformance.scripted.call import Call, Reply
-from themis_conformance.scripted.catalogue import CatalogueHandlers
+from themis_conformance.scripted.catalog import CatalogHandlers
 from themis_conformance.scripted.cluster_info import ClusterHandlers
 from themis_conformance.scripted.entities import EntityHandlers
-from themis_conformance.scripted.problems import Refusal, problem_document
+from themis_conformance.scripted.problems import Rejection, problem_document
 from themis_conformance.scripted.replicas import Replicas
-from themis_conformance.scripted.shape import Shape
 from themis_conformance.scripted.store import Store, json_bytes
-from themis_conformance.wire.log import Seen
+from themis_conformance.scripted.topology import ClusterTopology
+from themis_conformance.wire.log import LoggedRequest
 
 __all__ = ["Service", "problem_reply", "request_id_of"]
 
@@ -32,21 +32,21 @@ Handler = Callable[[Call], Reply]
 
 
 @dataclass(frozen=True)
-class _Remembered:
+class _IdempotencyRecord:
     """What a request with an idempotency key came to."""
 
     fingerprint: tuple[Any, ...]
-    result: Reply | Refusal
+    result: Reply | Rejection
 
 
-def request_id_of(seen: Seen) -> str:
+def request_id_of(seen: LoggedRequest) -> str:
     """The caller's X-Request-Id if it is one, otherwise a new one."""
     given = seen.headers.get("x-request-id", "")
     return given if _REQUEST_ID.fullmatch(given) else uuid4().hex
 
 
 def problem_reply(
-    seen: Seen, request_id: str, status: int, code: str | None, detail: str, members: dict[str, Any]
+    seen: LoggedRequest, request_id: str, status: int, code: str | None, detail: str, members: dict[str, Any]
 ) -> Reply:
     """An answer with a problem document; `members` go over what is always in it."""
     with_key = "idempotency-key" in seen.headers
@@ -64,15 +64,15 @@ def problem_reply(
 class Service:
     """The database behind all nodes of a cluster."""
 
-    def __init__(self, plan: ServerPlan, shape: Shape) -> None:
+    def __init__(self, plan: ServerPlan, shape: ClusterTopology) -> None:
         self.store = Store(plan, shape.ring.shard_of)
         self.tokens = plan.tokens
         self._limits = plan.limits
-        self._remembered: dict[str, _Remembered] = {}
+        self._remembered: dict[str, _IdempotencyRecord] = {}
         self._writing = asyncio.Lock()
         replicas = Replicas(shape, self.store)
         entities = EntityHandlers(self.store, replicas)
-        catalogue = CatalogueHandlers(self.store, shape.ring, replicas)
+        catalogue = CatalogHandlers(self.store, shape.ring, replicas)
         self._cluster = cluster = ClusterHandlers(shape)
         admin = AdminHandlers(self.store, shape)
         batches = BatchHandlers(self.store, entities, replicas)
@@ -118,14 +118,14 @@ class Service:
             "adminRevokeJoinToken": admin.revoke_join_token,
         }
 
-    async def answer(self, seen: Seen, request_id: str, item_faults: ItemFaults | None = None) -> Reply:
+    async def answer(self, seen: LoggedRequest, request_id: str, item_faults: ItemFaults | None = None) -> Reply:
         """Carry a request out; `item_faults` are the errors that items of a batch are to have."""
         try:
             return await self._answer(seen, request_id, item_faults)
-        except Refusal as refusal:
+        except Rejection as refusal:
             return _refused(seen, request_id, refusal)
 
-    async def _answer(self, seen: Seen, request_id: str, item_faults: ItemFaults | None) -> Reply:
+    async def _answer(self, seen: LoggedRequest, request_id: str, item_faults: ItemFaults | None) -> Reply:
         self._check_token(seen)
         if seen.route is None:
             raise _no_route(seen)
@@ -138,18 +138,18 @@ class Service:
         async with self._writing:
             return await self._once(seen, request_id, call, item_faults)
 
-    def _check_token(self, seen: Seen) -> None:
+    def _check_token(self, seen: LoggedRequest) -> None:
         if self.tokens is None:
             return
         scheme, _, token = seen.headers.get("authorization", "").partition(" ")
         if scheme.lower() != "bearer" or token not in self.tokens:
-            raise Refusal("unauthorized", "The token is missing or not accepted.")
+            raise Rejection("unauthorized", "The token is missing or not accepted.")
 
     async def _carry_out(self, call: Call, item_faults: ItemFaults | None) -> Reply:
         batch = self._batches.get(call.operation_id)
         return await batch(call, item_faults) if batch is not None else self._handlers[call.operation_id](call)
 
-    async def _once(self, seen: Seen, request_id: str, call: Call, item_faults: ItemFaults | None) -> Reply:
+    async def _once(self, seen: LoggedRequest, request_id: str, call: Call, item_faults: ItemFaults | None) -> Reply:
         """Carry a write out, or answer what was answered to the same one under its key."""
         key = call.idempotency_key()
         if key is None:
@@ -159,29 +159,29 @@ class Service:
         known = self._remembered.get(key)
         if known is not None and known.fingerprint != fingerprint:
             members = {"parameter": "Idempotency-Key"}
-            raise Refusal("idempotency_key_reused", "This Idempotency-Key was used for another request.", members)
+            raise Rejection("idempotency_key_reused", "This Idempotency-Key was used for another request.", members)
         if known is not None:
             result = known.result
-            reply = _refused(seen, request_id, result) if isinstance(result, Refusal) else result
+            reply = _refused(seen, request_id, result) if isinstance(result, Rejection) else result
             return replace(reply, headers={**reply.headers, "Idempotency-Replayed": "true"})
         try:
             reply = await self._carry_out(call, item_faults)
-        except Refusal as refusal:
+        except Rejection as refusal:
             if refusal.decided:
-                self._remembered[key] = _Remembered(fingerprint, refusal)
+                self._remembered[key] = _IdempotencyRecord(fingerprint, refusal)
             raise
-        self._remembered[key] = _Remembered(fingerprint, reply)
+        self._remembered[key] = _IdempotencyRecord(fingerprint, reply)
         return reply
 
 
-def _no_route(seen: Seen) -> Refusal:
+def _no_route(seen: LoggedRequest) -> Rejection:
     allowed = allowed_methods(seen.path)
     if allowed:
-        return Refusal("method_not_allowed", f"The path takes {', '.join(allowed)}.", {"allowed": allowed})
-    return Refusal("route_not_found", f"No operation has the path {seen.path!r}.")
+        return Rejection("method_not_allowed", f"The path takes {', '.join(allowed)}.", {"allowed": allowed})
+    return Rejection("route_not_found", f"No operation has the path {seen.path!r}.")
 
 
-def _refused(seen: Seen, request_id: str, refusal: Refusal) -> Reply:
+def _refused(seen: LoggedRequest, request_id: str, refusal: Rejection) -> Reply:
     reply = problem_reply(seen, request_id, refusal.status, refusal.code, refusal.detail, refusal.members)
     if refusal.code == "method_not_allowed":
         reply.headers["Allow"] = ", ".join(refusal.members["allowed"])

@@ -1,4 +1,4 @@
-"""What a scripted cluster holds: entities, namespaces and collections, and how often each was changed."""
+"""The data of a scripted cluster: entities, namespaces and collections, with their change counts."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from typing import Any, Final
 
 from themis_conformance.names import EntityName, parse_urn
 from themis_conformance.plan import CollectionPlan, NamespacePlan, ServerPlan
-from themis_conformance.scripted.problems import Refusal
+from themis_conformance.scripted.problems import Rejection
 
 __all__ = ["Collection", "Entity", "Namespace", "Store", "json_bytes"]
 
@@ -98,7 +98,7 @@ class Namespace:
 
 
 class Store:
-    """All data of a cluster. What is not there is a Refusal.
+    """All data of a cluster. What is not there is a Rejection.
 
     Args:
         plan: What there is at the beginning.
@@ -193,14 +193,14 @@ class Store:
         """The namespace of this name."""
         found = self.namespaces.get(name)
         if found is None:
-            raise Refusal("namespace_not_found", f"There is no namespace {name!r}.")
+            raise Rejection("namespace_not_found", f"There is no namespace {name!r}.")
         return found
 
     def collection(self, namespace: str, name: str) -> Collection:
         """The collection of this name."""
         found = self.namespace(namespace).collections.get(name)
         if found is None:
-            raise Refusal("collection_not_found", f"There is no collection {name!r} in the namespace {namespace!r}.")
+            raise Rejection("collection_not_found", f"There is no collection {name!r} in the namespace {namespace!r}.")
         return found
 
     def collection_of(self, name: EntityName) -> Collection:
@@ -208,7 +208,7 @@ class Store:
         found = self.collection(name.namespace, name.collection)
         if found.model != name.model:
             detail = f"The collection {found.name!r} has the model {found.model}, not {name.model}."
-            raise Refusal("collection_model_mismatch", detail, {"expected": found.model})
+            raise Rejection("collection_model_mismatch", detail, {"expected": found.model})
         return found
 
     def collection_for_write(self, name: EntityName) -> Collection:

@@ -1,9 +1,7 @@
-"""What passes between an SDK and a server.
+"""Connection handling shared by the scripted cluster and the proxy.
 
-    accepting.py  connections that come, and their end
-    framing.py    requests as they come off a connection
-    log.py        what was asked, in the order it arrived
-    faults.py     which request goes wrong
-
-Whoever stands at the other end of the connection, the scripted cluster or the proxy, has the rest.
+acceptor.py   accepts and closes connections
+framing.py    parses requests
+log.py        records requests in order of arrival
+faults.py     matches requests against fault rules
 """

@@ -1,4 +1,4 @@
-"""Which request goes wrong: the rules of a case, and how far each has come."""
+"""Matches requests against a case's fault rules and tracks each rule's remaining count."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from typing import Any
 
 from themis_conformance.matching import MISSING, HeaderText, mismatches
 from themis_conformance.plan import Action, FaultMatch, FaultPlan
-from themis_conformance.wire.log import Seen
+from themis_conformance.wire.log import LoggedRequest
 
 __all__ = ["Faults"]
 
@@ -20,7 +20,7 @@ class _Rule:
         self.times = plan.times
         self.has_applied = False
 
-    def applies(self, seen: Seen) -> bool:
+    def applies(self, seen: LoggedRequest) -> bool:
         """Whether it is this request's turn; counts it if it matches."""
         if self.times == 0 or not _fits(self.plan.match, seen):
             return False
@@ -51,7 +51,7 @@ class Faults:
         """The places of the rules that have never applied."""
         return [place for place, rule in enumerate(self._rules) if not rule.has_applied]
 
-    def next_for(self, seen: Seen) -> Action | None:
+    def next_for(self, seen: LoggedRequest) -> Action | None:
         """What is to go wrong with a request."""
         for rule in self._rules:
             if rule.applies(seen):
@@ -59,7 +59,7 @@ class Faults:
         return None
 
 
-def _fits(match: FaultMatch, seen: Seen) -> bool:
+def _fits(match: FaultMatch, seen: LoggedRequest) -> bool:
     if match.operations and seen.operation not in match.operations:
         return False
     # The topology is loaded when an SDK thinks it right, so that only a rule that names it may count on it.

@@ -1,4 +1,4 @@
-"""What was asked, in the order it arrived."""
+"""The wire log: all requests in order of arrival."""
 
 from __future__ import annotations
 
@@ -11,10 +11,10 @@ from urllib.parse import parse_qsl, unquote
 
 from themis_conformance._generated.requests import REQUESTS
 from themis_conformance.matching import HeaderText
-from themis_conformance.names import NotAName, parse_urn
+from themis_conformance.names import InvalidUrn, parse_urn
 from themis_conformance.operations import Route, find_route
 
-__all__ = ["Seen", "WireLog"]
+__all__ = ["LoggedRequest", "WireLog"]
 
 _PATHS: Final = [
     (method, re.compile(re.sub(r"\\{\w+\\}", "[^/]*", re.escape(path))), operation)
@@ -27,7 +27,7 @@ def _operation_of(method: str, path: str) -> str:
 
 
 @dataclass
-class Seen:
+class LoggedRequest:
     """One request as it arrived, and what became of it."""
 
     node: int
@@ -57,7 +57,7 @@ class Seen:
         text = unquote(text)
         try:
             return str(parse_urn(text))
-        except NotAName:
+        except InvalidUrn:
             return text
 
     def content(self) -> Any:
@@ -92,11 +92,11 @@ class WireLog:
     """All requests so far, and how many connections there were."""
 
     def __init__(self) -> None:
-        self.seen: list[Seen] = []
+        self.seen: list[LoggedRequest] = []
         self.connections = 0
         self._news = asyncio.Event()
 
-    def note(self, seen: Seen) -> None:
+    def note(self, seen: LoggedRequest) -> None:
         """A request has arrived."""
         self.seen.append(seen)
         self._news.set()
@@ -109,7 +109,7 @@ class WireLog:
         except TimeoutError:
             return
 
-    def requests(self) -> list[Seen]:
+    def requests(self) -> list[LoggedRequest]:
         """What was asked, the topology aside: that is the SDK's own business."""
         return [seen for seen in self.seen if seen.operation != "getTopology"]
 

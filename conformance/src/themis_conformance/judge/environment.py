@@ -1,4 +1,4 @@
-"""What a case happens on: its variables, the cluster (scripted or live), the adapter, and the clients made there."""
+"""The environment of a running case: variables, cluster (scripted or live), adapter and clients."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import itertools
 from dataclasses import dataclass, field
 from typing import Any, Final
 
-from themis_conformance.adapter import Judged
+from themis_conformance.adapter import Subject
 from themis_conformance.certificates import Authority
 from themis_conformance.judge.reply import value_of
 from themis_conformance.judge.wire import wire_mismatches
@@ -19,7 +19,7 @@ from themis_conformance.scripted import ScriptedCluster
 from themis_conformance.variables import Variables
 from themis_conformance.wire.log import WireLog
 
-__all__ = ["Certificates", "Stage"]
+__all__ = ["CaseEnvironment", "Certificates"]
 
 # Names of clients and iterators are unique in their process, whatever a case calls them.
 _serials: Final = itertools.count(1)
@@ -45,10 +45,10 @@ class Certificates:
 
 
 @dataclass
-class Stage:
+class CaseEnvironment:
     """Made for one run of one case."""
 
-    adapter: Judged
+    adapter: Subject
     mode: str
     variables: Variables
     cluster: ScriptedCluster | None

@@ -1,4 +1,4 @@
-"""Listening, and a task for each connection that comes; at the end none is left open.
+"""Accepts connections, runs a task for each, and closes them all on shutdown.
 
 Not `asyncio.start_server`: up to Python 3.11, one that is closed while a connection comes leaves that one open.
 """

@@ -12,11 +12,11 @@ from typing import Any, Final, TypeVar
 from themis_conformance.names import MODELS, NAME
 from themis_conformance.ring import Ring
 from themis_conformance.scripted.call import Call, Reply
-from themis_conformance.scripted.problems import Refusal
+from themis_conformance.scripted.problems import Rejection
 from themis_conformance.scripted.replicas import Replicas
 from themis_conformance.scripted.store import Collection, Store
 
-__all__ = ["CatalogueHandlers"]
+__all__ = ["CatalogHandlers"]
 
 _T = TypeVar("_T")
 
@@ -32,7 +32,7 @@ _COLLECTION_OPTIONS: Final[dict[str, Callable[[Any], bool]]] = {
 }
 
 
-class CatalogueHandlers:
+class CatalogHandlers:
     """The twelve operations of the catalogue."""
 
     def __init__(self, store: Store, ring: Ring, replicas: Replicas) -> None:
@@ -51,7 +51,7 @@ class CatalogueHandlers:
         body = call.json_object(("name", "options"), ("name",))
         name, options = _name(body), _options(body, _NAMESPACE_OPTIONS)
         if name in self._store.namespaces:
-            raise Refusal("namespace_exists", f"The namespace {name!r} exists already.")
+            raise Rejection("namespace_exists", f"The namespace {name!r} exists already.")
         made = self._store.add_namespace(name, options)
         self._store.note_commit(f"/namespaces/{name}")
         return Reply.of(made.to_wire(), 201)
@@ -76,7 +76,7 @@ class CatalogueHandlers:
         found = self._store.namespace(call.name("namespace"))
         if found.collections and not force:
             detail = f"The namespace {found.name!r} has {len(found.collections)} collections."
-            raise Refusal("namespace_not_empty", detail)
+            raise Rejection("namespace_not_empty", detail)
         del self._store.namespaces[found.name]
         self._store.note_commit(f"/namespaces/{found.name}")
         return Reply.of({"dropped": found.name})
@@ -94,14 +94,14 @@ class CatalogueHandlers:
         body = call.json_object(("name", "model", "options"), ("name", "model"))
         name, options, model = _name(body), _options(body, _COLLECTION_OPTIONS), body["model"]
         if model not in MODELS:
-            raise Refusal("invalid_body", f"{model!r} is no model.", {"pointer": "/model"})
+            raise Rejection("invalid_body", f"{model!r} is no model.", {"pointer": "/model"})
         namespace = self._store.namespace(call.name("namespace"))
         known = namespace.collections.get(name)
         if known is not None and known.model != model:
             detail = f"The collection {name!r} has the model {known.model}, not {model}."
-            raise Refusal("collection_model_mismatch", detail, {"expected": known.model})
+            raise Rejection("collection_model_mismatch", detail, {"expected": known.model})
         if known is not None:
-            raise Refusal("collection_exists", f"The collection {name!r} exists already.")
+            raise Rejection("collection_exists", f"The collection {name!r} exists already.")
         made = self._store.add_collection(namespace, name, model, options)
         self._note(made)
         return Reply.of(made.to_wire(), 201)
@@ -165,17 +165,17 @@ class CatalogueHandlers:
 def _name(body: dict[str, Any]) -> str:
     name = body["name"]
     if not isinstance(name, str) or not NAME.fullmatch(name):
-        raise Refusal("invalid_body", "That is no name.", {"pointer": "/name"})
+        raise Rejection("invalid_body", "That is no name.", {"pointer": "/name"})
     return name
 
 
 def _options(body: dict[str, Any], allowed: dict[str, Callable[[Any], bool]]) -> dict[str, Any]:
     options = body.get("options", {})
     if not isinstance(options, dict):
-        raise Refusal("invalid_body", "The options are no object.", {"pointer": "/options"})
+        raise Rejection("invalid_body", "The options are no object.", {"pointer": "/options"})
     for name, value in options.items():
         if name not in allowed or not allowed[name](value):
-            raise Refusal("invalid_body", f"There is no such option: {name!r}.", {"pointer": f"/options/{name}"})
+            raise Rejection("invalid_body", f"There is no such option: {name!r}.", {"pointer": f"/options/{name}"})
     return options
 
 
@@ -207,5 +207,5 @@ def _position(cursor: str, scope: str) -> str:
     except (ValueError, TypeError, binascii.Error):
         made_for, position = None, None
     if made_for != scope or not isinstance(position, str):
-        raise Refusal("invalid_cursor", "The cursor was not made for this listing.", {"parameter": "cursor"})
+        raise Rejection("invalid_cursor", "The cursor was not made for this listing.", {"parameter": "cursor"})
     return position

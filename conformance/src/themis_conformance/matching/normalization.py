@@ -1,23 +1,23 @@
-"""Members that are null and members that are missing are the same between runner and adapter, but not in documents."""
+"""Normalizes adapter messages: null and missing members are equivalent, except inside documents."""
 
 from __future__ import annotations
 
 from typing import Any, Final
 
-__all__ = ["tidy"]
+__all__ = ["normalize"]
 
 # Below these the values are a user's, and every null counts.
 _USERS: Final = frozenset({"doc", "text", "row", "rows"})
 
 
-def tidy(value: Any) -> Any:
+def normalize(value: Any) -> Any:
     """Drop members that are null, but not inside documents or matchers; works on values and on expectations."""
     if isinstance(value, list):
-        return [tidy(element) for element in value]
+        return [normalize(element) for element in value]
     if not isinstance(value, dict):
         return value
     return {
-        name: member if name in _USERS else tidy(member)
+        name: member if name in _USERS else normalize(member)
         for name, member in value.items()
         if member is not None or str(name).startswith("$$") or name in _USERS
     }

@@ -1,4 +1,4 @@
-"""A server of our own: `themis-server`, where it is installed, on a free port and an empty directory."""
+"""Starts an installed `themis-server` on a free port and an empty directory."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from contextlib import asynccontextmanager
 from pathlib import Path
 from typing import Final
 
-from themis_conformance.live.http import Address, NoAnswer, exchange, request_bytes
+from themis_conformance.live.http import Address, NoResponse, exchange, request_bytes
 
 __all__ = ["ServerNotStarted", "installed_server", "started"]
 
@@ -65,7 +65,7 @@ async def _until_ready(process: subprocess.Popen[bytes], address: Address, log: 
         try:
             if (await exchange(address, question)).status == 200:
                 return
-        except NoAnswer:
+        except NoResponse:
             pass  # it does not listen yet
         await asyncio.sleep(_PAUSE_S)
     why = "is not ready" if process.poll() is None else f"ended with status {process.returncode}"

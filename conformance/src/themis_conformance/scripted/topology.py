@@ -1,4 +1,4 @@
-"""What a scripted cluster looks like: its nodes, who leads which shard, and under which epoch."""
+"""The topology of a scripted cluster: nodes, shard leaders and epoch."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from typing import Any
 from themis_conformance.plan import NodePlan, ReplicasPlan, ServerPlan
 from themis_conformance.ring import Ring, scripted_ring
 
-__all__ = ["Shape", "node_id"]
+__all__ = ["ClusterTopology", "node_id"]
 
 
 def node_id(number: int) -> str:
@@ -20,7 +20,7 @@ def node_id(number: int) -> str:
 
 
 @dataclass
-class Shape:
+class ClusterTopology:
     """Nodes by number, their URLs, the replicas of the shards, and who leads them.
 
     Attributes:
@@ -43,7 +43,7 @@ class Shape:
     changed: asyncio.Event = field(default_factory=asyncio.Event)
 
     @classmethod
-    def of(cls, plan: ServerPlan, urls: list[str]) -> Shape:
+    def of(cls, plan: ServerPlan, urls: list[str]) -> ClusterTopology:
         """The shape at the beginning: the shards are led in turn by their voters."""
         shards = [f"shard_{number:03}" for number in range(1, plan.shards + 1)]
         everywhere = ReplicasPlan(tuple(range(plan.nodes)))

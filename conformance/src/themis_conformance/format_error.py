@@ -1,11 +1,11 @@
-"""What is wrong with a case, and where."""
+"""The error raised for a malformed case, with its location."""
 
 from __future__ import annotations
 
-__all__ = ["Mistake"]
+__all__ = ["CaseFormatError"]
 
 
-class Mistake(Exception):
+class CaseFormatError(Exception):
     """A case is not of the form that CASES.md describes.
 
     Args:
@@ -23,6 +23,6 @@ class Mistake(Exception):
     def __str__(self) -> str:
         return ": ".join(part for part in (self.place, self.path, self.complaint) if part)
 
-    def at(self, place: str) -> Mistake:
+    def at(self, place: str) -> CaseFormatError:
         """The same, in a file or case, unless it says one already."""
-        return self if self.place else Mistake(self.complaint, self.path, place)
+        return self if self.place else CaseFormatError(self.complaint, self.path, place)

@@ -1,4 +1,4 @@
-"""What all cases with steps have in common: clients, and names that stand for something."""
+"""Parsing shared by all cases with steps: clients and variable names."""
 
 from __future__ import annotations
 
@@ -7,8 +7,8 @@ from typing import Any
 from themis_conformance.format.fields import Fields
 from themis_conformance.format.options import read_options
 from themis_conformance.format.suite import check_variables, merged
-from themis_conformance.mistake import Mistake
-from themis_conformance.model import PlayedCase, Step
+from themis_conformance.format_error import CaseFormatError
+from themis_conformance.model import Step, StepCase
 
 __all__ = ["check_names", "read_clients"]
 
@@ -25,7 +25,7 @@ def read_clients(fields: Fields) -> dict[str, Any]:
     }
 
 
-def check_names(case: PlayedCase, raw: dict[str, Any], *, saved: set[str], nodes: int, tls: bool) -> None:
+def check_names(case: StepCase, raw: dict[str, Any], *, saved: set[str], nodes: int, tls: bool) -> None:
     """Refuse clients, variables and nodes that there are not.
 
     Args:
@@ -56,6 +56,6 @@ def check_names(case: PlayedCase, raw: dict[str, Any], *, saved: set[str], nodes
 
 def _check_client(step: Step, clients: set[str]) -> None:
     if step.client is None and clients != {""}:
-        raise Mistake(f"there are several clients ({', '.join(sorted(clients))}): say which", step.path)
+        raise CaseFormatError(f"there are several clients ({', '.join(sorted(clients))}): say which", step.path)
     if step.client is not None and step.client not in clients:
-        raise Mistake(f"there is no client {step.client!r}", step.path)
+        raise CaseFormatError(f"there is no client {step.client!r}", step.path)
