@@ -20,7 +20,6 @@ from themis_server.gateway.scan import Scanner
 from themis_server.gateway.shards import PageRequest, Shards
 from themis_server.gateway.snapshot import LocalState, LocalView, intact_shards
 from themis_server.indexes.secondary.entries import Span
-from themis_server.indexes.secondary.lookup import Pairs, lookup_documents
 from themis_server.metadata import catalog
 from themis_server.metadata.topology import shard_id as shard_name
 from themis_server.query.store import Collection
@@ -103,23 +102,6 @@ class ReadSession:
             found.append(hit[0])
             self.observe(hit[1])
         return found
-
-    def index_lookup_local(
-        self, collection: Collection, index: int, spans: Sequence[Span], count_max: int
-    ) -> Pairs | None:
-        """Return the entities in some ranges of an index, in scan order, from local replicas.
-
-        None if this node cannot serve it, or there are more than `count_max`.
-
-        Raises:
-            BarrierRequired: it can after a read barrier.
-        """
-
-        def read(view: LocalView) -> Pairs | None:
-            groups = [group for group, _ in view.shards]
-            return lookup_documents(view.engine, groups, collection.id, index, spans, count_max)
-
-        return self.read_local(collection, read)
 
     def read_local(self, collection: Collection, read_all: Callable[[LocalView], T | None]) -> T | None:
         """Run `read_all` over local replicas of all shards under the read guard; None if this node cannot serve it.
