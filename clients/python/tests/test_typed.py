@@ -108,7 +108,7 @@ def test_a_document_that_is_none_of_the_type_reports_where(server: ScriptedServe
     client = connect(server.urls)
     client.put("document", "orders", "1", {**WRITTEN, "day": "yesterday"})
     for kind in (AsDataclass, AsModel):
-        with pytest.raises(EncodingError, match=rf"is no {kind.__name__}: (.|\n)*day"):
+        with pytest.raises(EncodingError, match=rf"is not a valid {kind.__name__}: (.|\n)*day"):
             client.get("document", "orders", "1", type=kind)
     with pytest.raises(ConfigurationError):
         client.get("document", "orders", "1", type=list[int] | set[int])
