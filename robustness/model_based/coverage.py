@@ -46,7 +46,6 @@ PATHS: Final = (
     FastPath("entity cache", "metric", "themis_entity_cache_hits_total", "by_key"),
     _probe("inline key look-up", "coordinator.inline_store:InlineStore.fetch", "by_key", "one"),
     _probe("inline index look-up", "coordinator.inline_store:InlineStore.index_scan", "by_value", "one"),
-    _probe("inline index look-up", "gateway.read_session:ReadSession.found_now", "by_value"),
     _probe("index look-up", "worker.secondary_indexes:IndexReader.lookup", "by_index"),
     _probe("covering index", "worker.secondary_indexes:IndexReader.lookup_covered", "covered"),
     _probe("top-k by index", "worker.secondary_indexes:IndexReader.scan_ordered", "top_by_index"),
