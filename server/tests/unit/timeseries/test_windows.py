@@ -285,9 +285,9 @@ def test_nan_is_no_value() -> None:
         (WindowQuery({"x": Aggregate("sum", "v")}, 1, start=0, end=10**12, fill="null"), "limit 1000000"),
     ],
 )
-def test_an_invalid_window_query_is_explained(asked: WindowQuery, complaint: str) -> None:
+def test_an_invalid_window_query_is_explained(query: WindowQuery, complaint: str) -> None:
     with pytest.raises(InvalidWindow, match=complaint):
-        aggregate_windows([series([0, 10], v=[1, 2])], asked)
+        aggregate_windows([series([0, 10], v=[1, 2])], query)
 
 
 @pytest.mark.parametrize(
