@@ -1,10 +1,10 @@
-"""What tries to break ThemisDB and is too long, or too random, for every test run.
+"""Robustness tests that are too long or too random for the regular test suite.
 
     fuzz/          bytes that no client would send
     simulation/    the replicated core on a simulated clock, network and disk
     chaos.py       `python -m robustness.chaos`: real processes under load while things break
 
-Of the last, each in a room of its own: workloads/ ask and write down (history.py), faults/ break things on a cluster
-(cluster.py, network.py, proxy/) and take it back (undo.py), checkers/ judge the history alone, rounds.py puts them
-together, report.py and picture.py tell.
+In a chaos run, workloads/ send and record requests (history.py), faults/ inject faults into a cluster (cluster.py,
+network.py, proxy/) and revert them (undo.py), checkers/ verify the history, rounds.py combines these, and report.py
+and chart.py present the results.
 """

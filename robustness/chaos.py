@@ -1,7 +1,7 @@
-"""`python -m robustness.chaos`: a real cluster under load while things break, one after another, and a verdict on each.
+"""`python -m robustness.chaos`: injects faults one by one into a real cluster under load and checks each round.
 
-It makes a cluster of its own in a directory of its own and removes both, or (--data) works on one that runs, which it
-leaves running. Where it may (root, iproute2, nftables), the nodes stand in networks of their own.
+It creates a temporary cluster and removes it afterwards, or (--data) uses a running one and leaves it running. With
+root, iproute2 and nftables, each node runs in its own network namespace.
 """
 
 from __future__ import annotations
@@ -20,9 +20,9 @@ from pathlib import Path
 from robustness import report as reports
 from robustness import rounds
 from robustness.checkers import Verdict, second_opinion
-from robustness.cluster import Cluster, Extra
-from robustness.faults import Fault, Need, Stage
-from robustness.faults.catalogue import all_faults, missing
+from robustness.cluster import Cluster, StartOverrides
+from robustness.faults import Fault, FaultContext, Requirement
+from robustness.faults.registry import all_faults, missing
 from robustness.history import Recorder, now
 from robustness.network import Network
 from robustness.proxy.control import LinkProxy
@@ -141,7 +141,7 @@ async def _chaos(options: argparse.Namespace, cluster: Cluster, undo: Undo) -> R
     seed = options.seed or int(time.time())
     chosen, skipped = choose(all_faults(), options.faults, cluster)
     each_s = options.minutes * 60 / max(len(chosen), 1) if options.minutes else _ROUND_S
-    stage = Stage(cluster, undo, random.Random(seed))
+    stage = FaultContext(cluster, undo, random.Random(seed))
     options.out.mkdir(parents=True, exist_ok=True)
     history = options.out / "history.jsonl"
     history.unlink(missing_ok=True)
@@ -149,14 +149,14 @@ async def _chaos(options: argparse.Namespace, cluster: Cluster, undo: Undo) -> R
     done: list[rounds.Round] = []
     with Recorder(history) as recorder:
         cluster.wait_settled()  # In this thread: a thread that is there already would not enter the network.
-        if any(Need.NETWORK in fault.needs or Need.PROXIES in fault.needs for fault in chosen):
+        if any(Requirement.NETWORK in fault.needs or Requirement.PROXIES in fault.needs for fault in chosen):
             _enter_network(stage)
         watcher = asyncio.create_task(watch(cluster, timeline))
         try:
             for number, fault in enumerate(chosen, start=1):
-                if Need.PROXIES in fault.needs and not stage.proxies:
+                if Requirement.PROXIES in fault.needs and not stage.proxies:
                     await _interpose(stage)
-                elif Need.PROXIES not in fault.needs and stage.proxies:
+                elif Requirement.PROXIES not in fault.needs and stage.proxies:
                     await _withdraw(stage)
                 done.append(await _round(number, len(chosen), fault, stage, recorder, timeline, each_s))
         finally:
@@ -181,15 +181,15 @@ def choose(faults: dict[str, Fault], wanted: Sequence[str], cluster: Cluster) ->
         else:
             chosen.append(faults[name])
     # Faults that stand behind proxies come together: to put these in, all nodes are started anew.
-    return sorted(chosen, key=lambda fault: Need.PROXIES in fault.needs), skipped
+    return sorted(chosen, key=lambda fault: Requirement.PROXIES in fault.needs), skipped
 
 
 async def _round(
-    number: int, total: int, fault: Fault, stage: Stage, recorder: Recorder, timeline: Timeline, each_s: float
+    number: int, total: int, fault: Fault, stage: FaultContext, recorder: Recorder, timeline: Timeline, each_s: float
 ) -> rounds.Round:
     step = Step(fault.name, number=number, total=total)
     done = await rounds.run(
-        fault, stage, recorder, timeline, rounds.Pace.within(each_s), f"{number}-{fault.name}", step.tick
+        fault, stage, recorder, timeline, rounds.RoundTiming.within(each_s), f"{number}-{fault.name}", step.tick
     )
     notes = "; ".join(done.notes)[:80]
     if done.result == "pass":
@@ -199,7 +199,7 @@ async def _round(
     return done
 
 
-def _enter_network(stage: Stage) -> None:
+def _enter_network(stage: FaultContext) -> None:
     """Make the namespaces and start the nodes anew within. This thread, and so all load, goes to the clients' one."""
     cluster = stage.cluster
     stage.network = Network({node.id: node.host for node in cluster.nodes.values()}, stage.undo)
@@ -208,14 +208,14 @@ def _enter_network(stage: Stage) -> None:
     cluster.wait_settled()
 
 
-async def _interpose(stage: Stage) -> None:
+async def _interpose(stage: FaultContext) -> None:
     """Put a proxy in front of each peer port: it takes the node's old port, and the node another."""
     cluster = stage.cluster
     await asyncio.to_thread(cluster.stop_all)
     for node in cluster.nodes.values():
         behind = node.peer_port + _PORT_SHIFT
         settings = {"peer.port": str(behind), "peer.advertise": node.state.peer}
-        node.always = node.always.and_also(Extra(settings=settings))
+        node.always = node.always.and_also(StartOverrides(settings=settings))
         control = Path(tempfile.gettempdir()) / f"themis-proxy-{node.pid}-{node.id}"
         proxy = LinkProxy(node.state.peer, f"{node.host}:{behind}", control, stage.undo)
         proxy.start(stage.network.command(node.id, ()) if stage.network is not None else ())
@@ -224,7 +224,7 @@ async def _interpose(stage: Stage) -> None:
     await asyncio.to_thread(cluster.wait_settled)
 
 
-async def _withdraw(stage: Stage) -> None:
+async def _withdraw(stage: FaultContext) -> None:
     """Take the proxies away again."""
     if not stage.proxies:
         return
@@ -233,7 +233,7 @@ async def _withdraw(stage: Stage) -> None:
     for node in cluster.nodes.values():
         stage.proxies.pop(node.id).stop()
         settings = {name: value for name, value in node.always.settings.items() if not name.startswith("peer.")}
-        node.always = Extra(node.always.wrapper, node.always.environment, settings)
+        node.always = StartOverrides(node.always.wrapper, node.always.environment, settings)
     await asyncio.to_thread(cluster.start_all)
     await asyncio.to_thread(cluster.wait_settled)
 
@@ -242,7 +242,7 @@ def _second_opinion(history: Path, recorder: Recorder) -> Verdict:
     recorder.close()
     try:
         return second_opinion.check(history)
-    except second_opinion.NotAvailable as reason:
+    except second_opinion.PorcupineUnavailable as reason:
         return Verdict(second_opinion.NAME, "unknown", (f"not asked: {reason}",), 0)
 
 

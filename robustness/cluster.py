@@ -1,8 +1,8 @@
-"""The cluster under test: real processes that can be ended, stopped and started again, with something added if need be.
+"""The cluster under test: real processes that can be killed, paused and restarted.
 
-It stands on the state file of `./themis cluster` (tools.cluster), which is kept right: what this program starts again,
-`./themis cluster` finds. What a fault adds for one start (a wrapper, variables, settings) is not written there, and
-holds until the node is started without it.
+It uses and maintains the state file of `./themis cluster` (tools.cluster), so that command finds restarted nodes.
+Overrides that a fault adds for one start (a wrapper, variables, settings) are not saved there, and last until the node
+is started without them.
 """
 
 from __future__ import annotations
@@ -15,8 +15,8 @@ from pathlib import Path
 from typing import Any, Final
 
 from robustness import processes
-from robustness.ask import ask, ask_json
 from robustness.network import Network
+from robustness.probe import ask, ask_json
 from robustness.undo import Action, Undo
 from themis.placement import TokenTable
 from tools.cluster import process
@@ -31,23 +31,23 @@ class StartFailed(Exception):
 
 
 @dataclass(frozen=True)
-class Extra:
+class StartOverrides:
     """What a start of a node has beyond its usual command."""
 
     wrapper: tuple[str, ...] = ()
     environment: Mapping[str, str] = field(default_factory=dict)
     settings: Mapping[str, str] = field(default_factory=dict)
 
-    def and_also(self, other: Extra) -> Extra:
+    def and_also(self, other: StartOverrides) -> StartOverrides:
         """Return both together, this one's wrapper outside."""
-        return Extra(
+        return StartOverrides(
             (*self.wrapper, *other.wrapper),
             {**self.environment, **other.environment},
             {**self.settings, **other.settings},
         )
 
 
-PLAIN: Final = Extra()
+PLAIN: Final = StartOverrides()
 
 
 class Node:
@@ -134,7 +134,7 @@ class Node:
         processes.resume(self.pid)
         self._undo.drop(self._pause_ticket)
 
-    def spawn(self, extra: Extra = PLAIN) -> None:
+    def spawn(self, extra: StartOverrides = PLAIN) -> None:
         """Start it, and do not wait for it."""
         added = self.always.and_also(extra)
         usual = (self.state.wrapper, self.state.environment, self.state.settings)
@@ -149,7 +149,7 @@ class Node:
         self.starts += 1
         self._life_ticket = self._undo.push(Action.kill(self.pid))
 
-    def start(self, extra: Extra = PLAIN, timeout_s: float = process.READY_TIMEOUT_S) -> None:
+    def start(self, extra: StartOverrides = PLAIN, timeout_s: float = process.READY_TIMEOUT_S) -> None:
         """Start it and wait until it takes requests; raises `StartFailed`."""
         self.spawn(extra)
         self.wait_ready(timeout_s)
@@ -310,7 +310,7 @@ class Cluster:
         network.enter()
         self.network = network
         for node in self.nodes.values():
-            node.always = Extra(wrapper=tuple(network.command(node.id, ())))
+            node.always = StartOverrides(wrapper=tuple(network.command(node.id, ())))
         self.start_all()
 
     def move_out(self) -> None:

@@ -1,4 +1,4 @@
-"""What clients asked for and what they were told: the only thing that the checkers look at.
+"""The operation history: client requests and their outcomes, the only input of the checkers.
 
 One operation is one line of JSON. Times are nanoseconds of the monotonic clock of the machine that all clients run on,
 so they can be compared. Invariant: `outcome` says no more than the client knows. A write is `refused` only if it surely

@@ -1,4 +1,4 @@
-"""A network of its own for each node: namespaces, joined by a bridge, cut by packet filters.
+"""Gives each node its own network namespace, joined by a bridge and partitioned by packet filters.
 
 Every node has a loopback address of its own (127.77.0.1, 127.77.0.2, ...), which on Linux is there without any set-up.
 Here the same addresses are put on pairs of virtual cards instead, so a cluster that was started without namespaces can
@@ -36,7 +36,7 @@ table inet themis {
 """
 
 
-class NotPossible(Exception):
+class NetworkUnavailable(Exception):
     """The network cannot be made here; the text says why."""
 
 
@@ -61,7 +61,7 @@ class Network:
         """
         networks = {ipaddress.ip_network(f"{host}/24", strict=False) for host in hosts.values()}
         if len(networks) != 1 or len(set(hosts.values())) != len(hosts):
-            raise NotPossible(f"every node needs an address of its own, in one /24: {dict(hosts)}")
+            raise NetworkUnavailable(f"every node needs an address of its own, in one /24: {dict(hosts)}")
         (network,) = networks
         self.hosts = {**hosts, CLIENTS: str(network[_CLIENT_HOST_NUMBER])}
         self._undo = undo
@@ -74,7 +74,7 @@ class Network:
         return f"{self._prefix}-{name}"
 
     def create(self) -> None:
-        """Make namespaces, cards and the bridge; raises `NotPossible`."""
+        """Make namespaces, cards and the bridge; raises `NetworkUnavailable`."""
         for name in self.hosts:
             self._tickets.append(self._undo.push(Action.run("ip", "netns", "del", self.namespace(name))))
             self._run("ip", "netns", "add", self.namespace(name))
@@ -165,7 +165,7 @@ class Network:
     def _run(self, *words: str, text: str = "") -> None:
         done = subprocess.run(words, input=text.encode(), capture_output=True, timeout=_TIMEOUT_S, check=False)
         if done.returncode:
-            raise NotPossible(f"{' '.join(words)}: {done.stderr.decode(errors='replace').strip()}")
+            raise NetworkUnavailable(f"{' '.join(words)}: {done.stderr.decode(errors='replace').strip()}")
 
 
 def _set_namespace(descriptor: int) -> None:

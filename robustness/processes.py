@@ -1,6 +1,6 @@
-"""Processes of this machine, by their number: whether they live, how to end and to stop them.
+"""Checks, kills and pauses local processes by PID.
 
-A number alone may come to mean another process; with its start time it does not.
+PIDs can be reused, so a process is identified by its PID and start time.
 """
 
 from __future__ import annotations

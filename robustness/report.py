@@ -1,4 +1,4 @@
-"""What a run found: a table for a terminal, a file for programs, and a picture (robustness.picture)."""
+"""The report of a run: a terminal table, a machine-readable file and a chart (robustness.chart)."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ from typing import Any
 
 import msgspec
 
+from robustness.chart import draw
 from robustness.checkers import Verdict, worst
-from robustness.picture import draw
 from robustness.rounds import Round
 from robustness.timeline import Timeline
 

@@ -1,4 +1,4 @@
-"""One round: load, a fault under it, its end, and the verdicts. Every round has keys and collections of its own."""
+"""One chaos round: load, fault, recovery and verdicts. Each round uses its own keys and collections."""
 
 from __future__ import annotations
 
@@ -29,10 +29,10 @@ from robustness.checkers import (
 )
 from robustness.checkers.bank import Bank
 from robustness.cluster import Cluster, Node
-from robustness.faults import Fault, Stage, blocking
+from robustness.faults import Fault, FaultContext, blocking
 from robustness.history import Operation, Recorder, now
 from robustness.survey import SurveyFailed, listed, listing, when_quiet
-from robustness.timeline import Band, Timeline
+from robustness.timeline import FaultInterval, Timeline
 from robustness.workloads import loads
 from robustness.workloads.callers import Caller, RawCaller, SdkCaller
 from robustness.workloads.client import VALUE, Client
@@ -50,11 +50,11 @@ _PROBE_CLIENT: Final = 900
 _LAST_CLIENT: Final = 990
 _PROBE_TIMEOUT_S: Final = 20.0
 _LONGER_S: Final = 30.0
-_MINIMUM: Final = load.Minimum()
+_MINIMUM: Final = load.MinimumLoad()
 
 
 @dataclass(frozen=True)
-class Pace:
+class RoundTiming:
     """How long the parts of a round take, in seconds, and the least load it must have.
 
     Attributes:
@@ -65,11 +65,11 @@ class Pace:
     hold_s: float = 6.0
     recover_s: float = 4.0
     pause_s: float = loads.PAUSE_S
-    minimum: load.Minimum = _MINIMUM
+    minimum: load.MinimumLoad = _MINIMUM
     operations: int = 0
 
     @classmethod
-    def within(cls, seconds: float, pause_s: float = loads.PAUSE_S) -> Pace:
+    def within(cls, seconds: float, pause_s: float = loads.PAUSE_S) -> RoundTiming:
         """Divide the time of one round."""
         return cls(max(1.0, seconds * 0.15), max(2.0, seconds * 0.5), max(2.0, seconds * 0.35), pause_s)
 
@@ -114,7 +114,7 @@ class Load:
     def __init__(self, cluster: Cluster, table: TokenTable, recorder: Recorder, name: str, seed: str, pause_s: float):
         """Make the clients; `start` lets them go."""
         self.collections = {kind: _collection(name, kind) for kind in ("register", "inserts", "bank", "session")}
-        self.shared = loads.Shared(asyncio.Event(), pause_s)
+        self.shared = loads.WorkloadContext(asyncio.Event(), pause_s)
         self._cluster = cluster
         self._table = table
         self._recorder = recorder
@@ -213,10 +213,10 @@ def _collection(name: str, kind: str) -> str:
 
 async def run(
     fault: Fault,
-    stage: Stage,
+    stage: FaultContext,
     recorder: Recorder,
     timeline: Timeline,
-    pace: Pace,
+    pace: RoundTiming,
     name: str,
     say: Callable[[str], None] = lambda text: None,
 ) -> Round:
@@ -248,7 +248,7 @@ async def run(
     try:
         say("warming up")
         await asyncio.sleep(pace.warm_s)
-        band = Band(fault.name, now(), 0, 0)
+        band = FaultInterval(fault.name, now(), 0, 0)
         timeline.bands.append(band)
         say(fault.about)
         problems += await _attempt("it could not be done", fault.start(stage))
@@ -304,7 +304,7 @@ async def _attempt(what: str, work: Awaitable[object]) -> list[str]:
 
 
 async def _judge(
-    work: Load, cluster: Cluster, recorder: Recorder, name: str, took_s: float, pace: Pace
+    work: Load, cluster: Cluster, recorder: Recorder, name: str, took_s: float, pace: RoundTiming
 ) -> list[Verdict]:
     during = recorder.of_round(name)
     last = await work.read_last(during)

@@ -1,4 +1,4 @@
-"""What a cluster holds when all is quiet: everything, as the cluster says, and as each node says by itself."""
+"""Lists the contents of an idle cluster, both cluster-wide and per node."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ from typing import Any, Final
 
 import msgspec
 
-from robustness.checkers.replicas import Copy, checksum
-from robustness.checkers.sets import Listed
+from robustness.checkers.replicas import ReplicaEntity, checksum
+from robustness.checkers.sets import ListedKey
 from robustness.history import Consistency
 from robustness.workloads.callers import NAMESPACE
 from robustness.workloads.client import VALUE
@@ -26,14 +26,14 @@ class SurveyFailed(Exception):
     """A node did not list what it has; the text says what it answered."""
 
 
-async def listing(endpoint: str, collection: str, consistency: Consistency) -> list[Copy]:
+async def listing(endpoint: str, collection: str, consistency: Consistency) -> list[ReplicaEntity]:
     """Return everything of a collection, as a node lists it; empty if there is no such collection.
 
     Raises:
         SurveyFailed: The node did not answer, or not with a list.
     """
     transport = StreamTransport(pool_size=1)
-    found: list[Copy] = []
+    found: list[ReplicaEntity] = []
     cursor = ""
     try:
         while True:
@@ -51,7 +51,7 @@ async def listing(endpoint: str, collection: str, consistency: Consistency) -> l
                 raise SurveyFailed(f"{endpoint} answered {answer.status} {answer.body[:200]!r}")
             page: dict[str, Any] = msgspec.json.decode(answer.body)
             found += [
-                Copy(item["urn"], item["version"], msgspec.json.encode(item["doc"], order="deterministic"))
+                ReplicaEntity(item["urn"], item["version"], msgspec.json.encode(item["doc"], order="deterministic"))
                 for item in page["items"]
             ]
             if not page.get("cursor"):
@@ -63,7 +63,7 @@ async def listing(endpoint: str, collection: str, consistency: Consistency) -> l
 
 async def when_quiet(
     endpoints: Mapping[str, str], collections: Sequence[str], timeout_s: float
-) -> Mapping[str, list[Copy]]:
+) -> Mapping[str, list[ReplicaEntity]]:
     """Return what each node has by itself, as soon as all have the same, at the latest after `timeout_s`.
 
     Args:
@@ -91,9 +91,9 @@ async def when_quiet(
         await asyncio.sleep(_POLL_S)
 
 
-def listed(copies: Sequence[Copy]) -> list[Listed]:
+def listed(copies: Sequence[ReplicaEntity]) -> list[ListedKey]:
     """Return a listing as the checker of inserts takes it."""
     return [
-        Listed(copy.urn.rpartition(":")[2], copy.version, str(msgspec.json.decode(copy.document)[VALUE]))
+        ListedKey(copy.urn.rpartition(":")[2], copy.version, str(msgspec.json.decode(copy.document)[VALUE]))
         for copy in copies
     ]

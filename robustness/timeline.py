@@ -1,4 +1,4 @@
-"""What happened when: faults, leaders, and what was noted, on the clock of the history."""
+"""The timeline of a run: faults, leaders and notes, on the same clock as the history."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from robustness.history import now
 _SAMPLE_S: Final = 0.5
 
 
-class Band(msgspec.Struct):
+class FaultInterval(msgspec.Struct):
     """A fault, from its start to the end of its taking back; `healed` is when that began. All in ns."""
 
     name: str
@@ -36,7 +36,7 @@ class Timeline(msgspec.Struct):
     """The run, beside its operations."""
 
     begun: int
-    bands: list[Band] = []
+    bands: list[FaultInterval] = []
     samples: list[Sample] = []
 
     def changes(self) -> dict[str, list[tuple[int, str | None]]]:

@@ -1,8 +1,8 @@
-"""What a fault changes on the machine is undone, whatever happens to the program that changed it.
+"""Reverts the changes that faults make to the machine, even if the test program crashes.
 
-Every change is announced, before it is made, to a helper process that does nothing but wait: when the connection to it
-ends (closed in order, or because the program crashed or was killed), it undoes what is left, the latest first. There is
-no other way of undoing at the end, so the crash is the tested path.
+Each change is registered beforehand with a helper process. When the connection to it closes (normally, or because the
+program crashed or was killed), it reverts the remaining changes, latest first. Normal shutdown uses the same mechanism,
+so the crash path is always tested.
 """
 
 from __future__ import annotations

@@ -1,8 +1,8 @@
-"""The judges: functions from a history to a verdict.
+"""Consistency checkers: functions from an operation history to a verdict.
 
-Invariant: a checker passes only what it has proved. What it could not decide is `unknown`, a history that says too
-little is `void`, and neither counts as passed. Checkers must not know how a history came about: no server, no clock, no
-network. Every rule of every checker is broken on purpose in the tests.
+Invariant: a checker passes only what it has verified. An undecided history is `unknown`, one with too little data is
+`void`, and neither counts as passed. Checkers see only the history: no server, clock or network. The tests violate
+every rule of every checker.
 """
 
 from __future__ import annotations

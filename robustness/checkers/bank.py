@@ -1,7 +1,7 @@
-"""A bank in one entity: transfers by compare-and-set; money is neither made nor lost, and no transfer counts twice.
+"""Bank checker: with compare-and-set transfers in one entity, money is conserved and no transfer applies twice.
 
-The document holds the balances and the transfers that were made, so that every state can be recomputed from its own
-list. A document is judged wherever it is read, which catches a state that was served and taken back.
+The document holds the balances and the list of transfers, so every state can be recomputed. Every read is checked,
+which catches a state that was served and then rolled back.
 """
 
 from __future__ import annotations

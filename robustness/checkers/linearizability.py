@@ -1,4 +1,4 @@
-"""Is there an order in which everything could have happened one at a time, that agrees with every answer?
+"""Linearizability checker: searches for a sequential order consistent with every response.
 
 Wing and Gong's search ("Testing and Verifying Concurrent Objects", 1993) with Lowe's memory of configurations ("Testing
 for linearizability", 2017): walk the calls and returns in the order of time; take any pending call that the state

@@ -1,6 +1,6 @@
-"""Enough happened for a verdict to mean something, and how long nothing did.
+"""Checks that a round had enough load to be meaningful, and measures periods without progress.
 
-A fault that stops the load also stops the proof: a run whose load fell below its minimum is void.
+A run whose load fell below its minimum is void.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ NAME = "load"
 
 
 @dataclass(frozen=True)
-class Minimum:
+class MinimumLoad:
     """The least that a round must contain to be judged: acknowledged writes and answered reads, per second of it."""
 
     writes_per_s: float = 5.0
@@ -25,9 +25,9 @@ class Minimum:
     clients: int = 2
 
 
-def check(operations: Iterable[Operation], took_s: float, minimum: Minimum | None = None) -> Verdict:
+def check(operations: Iterable[Operation], took_s: float, minimum: MinimumLoad | None = None) -> Verdict:
     """Return void if a round of `took_s` seconds had too little load, else pass. `checked` counts what was answered."""
-    minimum = minimum or Minimum()
+    minimum = minimum or MinimumLoad()
     done = [each for each in operations if each.ok]
     counts = Counter("read" if each.kind == "read" else "write" for each in done)
     problems = [

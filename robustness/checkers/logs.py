@@ -1,4 +1,4 @@
-"""What nodes say of themselves: an error in a log that the fault does not explain is a finding, whatever is told."""
+"""Checks node logs: any error that the injected fault does not explain is a finding."""
 
 from __future__ import annotations
 

@@ -1,8 +1,8 @@
-"""What a key may do: a register with a version, as a sequential object.
+"""The sequential specification of a key: a versioned register.
 
-Versions make it a strict judge: they rise with every write, a cas names the one it replaces, and a failed condition
-says which one it found. A write whose outcome is unknown has a version that nobody was told, so a state may know only
-that its version lies above another.
+Versions make it strict: they increase with every write, a cas names the version it replaces, and a failed condition
+reports the version it found. A write with unknown outcome has an unknown version, so a state may have only a lower
+bound for its version.
 """
 
 from __future__ import annotations
@@ -86,7 +86,7 @@ def _written(state: State, operation: Operation, version: int | None) -> State |
 
 
 @dataclass(frozen=True)
-class Prepared:
+class KeyHistory:
     """The steps of one key, and what is wrong with them in any order."""
 
     steps: tuple[Step, ...]
@@ -107,7 +107,7 @@ def plain(operations: Sequence[Operation]) -> list[Step]:
     return steps
 
 
-def prepare(operations: Sequence[Operation]) -> Prepared:
+def prepare(operations: Sequence[Operation]) -> KeyHistory:
     """Return a key's steps with as few open ends as can be.
 
     A write of unknown outcome whose value was read did happen, at the version that was read, and before the first
@@ -127,7 +127,7 @@ def prepare(operations: Sequence[Operation]) -> Prepared:
     steps = [_settled(each, seen) for each in steps]
     if not _traces(steps):
         steps = [each for each in steps if each.must]
-    return Prepared(tuple(steps), tuple(problems))
+    return KeyHistory(tuple(steps), tuple(problems))
 
 
 def _settled(each: Step, seen: dict[str, tuple[int, int]]) -> Step:

@@ -1,4 +1,4 @@
-"""When all is quiet every replica holds the same: the same keys, at the same versions, with the same bytes."""
+"""Checks that idle replicas have converged: the same keys, versions and bytes."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ NAME = "replicas"
 _SHOWN_MAX = 5
 
 
-class Copy(NamedTuple):
+class ReplicaEntity(NamedTuple):
     """One entity as a node has it."""
 
     urn: str
@@ -20,7 +20,7 @@ class Copy(NamedTuple):
     document: bytes
 
 
-def checksum(copies: Iterable[Copy]) -> str:
+def checksum(copies: Iterable[ReplicaEntity]) -> str:
     """Return a digest of entities that does not depend on their order."""
     digest = hashlib.blake2b(digest_size=16)
     for copy in sorted(copies):
@@ -30,7 +30,7 @@ def checksum(copies: Iterable[Copy]) -> str:
     return digest.hexdigest()
 
 
-def check(by_node: Mapping[str, Iterable[Copy]], nodes_min: int = 2) -> Verdict:
+def check(by_node: Mapping[str, Iterable[ReplicaEntity]], nodes_min: int = 2) -> Verdict:
     """Judge what each node has by itself (eventual reads, asked of that node alone). `checked` counts the copies.
 
     Args:
@@ -49,7 +49,7 @@ def check(by_node: Mapping[str, Iterable[Copy]], nodes_min: int = 2) -> Verdict:
     return found if len(contents) >= nodes_min or problems else Verdict(NAME, "void", (), checked)
 
 
-def _differences(contents: Mapping[str, list[Copy]]) -> list[str]:
+def _differences(contents: Mapping[str, list[ReplicaEntity]]) -> list[str]:
     versions: dict[str, dict[str, int]] = {}
     documents: dict[tuple[str, int], set[bytes]] = {}
     for node, copies in contents.items():

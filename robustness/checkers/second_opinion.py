@@ -1,7 +1,7 @@
-"""Porcupine's opinion on a history: another program, in another language, with a model of its own.
+"""Cross-checks a history with Porcupine, an independent linearizability checker.
 
-Our own checker simplifies what it searches, and could be wrong in a way that lets everything pass. Porcupine (Anish
-Athalye, 2017; a module of Go's) is asked in long runs, about the same file. It is built once into the cache.
+The built-in checker simplifies its search and could have a bug that passes everything. Long runs therefore also give
+the same file to Porcupine (Anish Athalye, 2017; a Go module), which is built once into the cache.
 """
 
 from __future__ import annotations
@@ -20,25 +20,25 @@ _BUILD_TIMEOUT_S = 300
 _RESULTS: dict[int, Result] = {0: "pass", 1: "fail", 2: "unknown"}
 
 
-class NotAvailable(Exception):
+class PorcupineUnavailable(Exception):
     """Porcupine cannot be built here; the text says why and what to install."""
 
 
 def program() -> Path:
-    """Return the program, built if its sources are newer; raises `NotAvailable`."""
+    """Return the program, built if its sources are newer; raises `PorcupineUnavailable`."""
     built = CACHE / "porcupine"
     newest = max(file.stat().st_mtime for file in SOURCE.iterdir())
     if built.exists() and built.stat().st_mtime >= newest:
         return built
     go = shutil.which("go") or shutil.which("go", path="/usr/local/go/bin")
     if go is None:
-        raise NotAvailable("Go is not here (apt install golang-go)")
+        raise PorcupineUnavailable("Go is not here (apt install golang-go)")
     CACHE.mkdir(parents=True, exist_ok=True)
     made = subprocess.run(
         [go, "build", "-o", str(built), "."], cwd=SOURCE, capture_output=True, timeout=_BUILD_TIMEOUT_S, check=False
     )
     if made.returncode:
-        raise NotAvailable(f"it cannot be built: {made.stderr.decode(errors='replace').strip()}")
+        raise PorcupineUnavailable(f"it cannot be built: {made.stderr.decode(errors='replace').strip()}")
     return built
 
 
@@ -50,7 +50,7 @@ def check(history: Path, timeout_s: float = 60.0) -> Verdict:
         timeout_s: How long a key may take before it counts as undecided.
 
     Raises:
-        NotAvailable: It is not installed and cannot be built.
+        PorcupineUnavailable: It is not installed and cannot be built.
         subprocess.CalledProcessError: It could not read the history.
     """
     command = [str(program()), "-timeout", f"{timeout_s:g}s", str(history)]

@@ -1,4 +1,4 @@
-"""Session guarantees: a client that carries its session reads what it wrote, and never goes back.
+"""Checks session guarantees: read-your-writes and monotonic reads.
 
 Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", 1994: read your writes, and monotonic reads.
 Both are said with versions, which rise: a read in a session finds no version below one that the session has seen of

@@ -1,6 +1,6 @@
-"""Unique inserts: none lost, none twice, none of nobody.
+"""Set checker: no unique insert is lost or duplicated, and no key appears without an insert.
 
-Clients insert keys that must not exist yet; some keys are fought over. At the end everything is listed.
+Clients insert keys that must not exist yet, some of them contended. All keys are listed at the end.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from robustness.history import Operation, by_key
 NAME = "inserts"
 
 
-class Listed(NamedTuple):
+class ListedKey(NamedTuple):
     """A key as the final listing has it."""
 
     key: str
@@ -23,7 +23,7 @@ class Listed(NamedTuple):
     value: str
 
 
-def check(operations: Iterable[Operation], listed: Sequence[Listed]) -> Verdict:
+def check(operations: Iterable[Operation], listed: Sequence[ListedKey]) -> Verdict:
     """Judge the inserts against what is listed at the end. `checked` counts acknowledged inserts.
 
     Rules: an acknowledged insert is there, with its value, at its version; a key is inserted by one client only, and
@@ -46,7 +46,7 @@ def check(operations: Iterable[Operation], listed: Sequence[Listed]) -> Verdict:
     return verdict(NAME, problems, checked)
 
 
-def _of_key(key: str, history: Sequence[Operation], winners: Sequence[Operation], entry: Listed | None) -> list[str]:
+def _of_key(key: str, history: Sequence[Operation], winners: Sequence[Operation], entry: ListedKey | None) -> list[str]:
     if entry is None:
         return [
             f"{key} was inserted by client {each.client} at version {each.version}, and is lost" for each in winners

@@ -1,4 +1,4 @@
-"""Bounded reads keep their bound, and tell the truth about their lag.
+"""Checks that bounded-staleness reads respect their bound and report their lag correctly.
 
 All clients share one clock, so what was acknowledged before `invoked - lag` was acknowledged more than `lag` before
 the answer was made: a replica that is at most `lag` behind has it.

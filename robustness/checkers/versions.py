@@ -1,4 +1,4 @@
-"""Versions of a key rise strictly, in time and for every reader; one version is one value."""
+"""Checks that a key's versions increase strictly, in time and per reader, and that each has one value."""
 
 from __future__ import annotations
 

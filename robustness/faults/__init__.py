@@ -1,8 +1,8 @@
-"""What goes wrong: one class a fault, each of which says what it needs and takes back what it did.
+"""Fault injection: one class per fault, each declaring its requirements and reverting its changes.
 
-Invariant: after `stop` the machine and the cluster are as they were before `start`, but for what the cluster itself
-made of it; and whatever `start` changes is announced to `Undo` first, so that a crash of this program undoes it too. A
-fault neither makes load nor judges.
+Invariant: `stop` restores the machine and the cluster to their state before `start`, apart from the cluster's own
+reaction. Every change is registered with `Undo` first, so it is reverted even if this program crashes. Faults neither
+generate load nor check results.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from robustness.undo import Undo
 _T = TypeVar("_T")
 
 
-class Need(StrEnum):
+class Requirement(StrEnum):
     """What a fault cannot do without."""
 
     REPLICAS = "at least 3 nodes"
@@ -35,7 +35,7 @@ class Need(StrEnum):
 
 
 @dataclass
-class Stage:
+class FaultContext:
     """What a fault works on.
 
     Attributes:
@@ -88,7 +88,7 @@ class Fault(Protocol):
         ...
 
     @property
-    def needs(self) -> Sequence[Need]:
+    def needs(self) -> Sequence[Requirement]:
         """What it cannot do without."""
         ...
 
@@ -102,11 +102,11 @@ class Fault(Protocol):
         """Events of level error that nodes log because of it."""
         ...
 
-    async def start(self, stage: Stage) -> None:
+    async def start(self, stage: FaultContext) -> None:
         """Let it go wrong."""
         ...
 
-    async def stop(self, stage: Stage) -> None:
+    async def stop(self, stage: FaultContext) -> None:
         """Take it back, and bring up what it ended."""
         ...
 

@@ -1,4 +1,4 @@
-"""Clocks that are wrong: libfaketime under one node, which reads its offset from a file while it runs.
+"""Clock faults: one node runs under libfaketime, which reads its offset from a file at run time.
 
 A wall clock may jump by an hour either way, while the monotonic clock goes on (FAKETIME_DONT_FAKE_MONOTONIC), as when
 an operator or a time server sets it. A drift is of both: a machine whose oscillator is off, in the extreme.
@@ -11,8 +11,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import ClassVar, Final
 
-from robustness.cluster import Extra, Node
-from robustness.faults import Need, Stage, blocking
+from robustness.cluster import Node, StartOverrides
+from robustness.faults import FaultContext, Requirement, blocking
 from robustness.undo import Action
 
 _LIBRARY_NAMES: Final = ("libfaketimeMT.so.1", "libfaketime.so.1")
@@ -40,11 +40,11 @@ class WrongClock:
     """Whether the monotonic clock is wrong too."""
     hold_s: float | None = None
     expected_errors: ClassVar[tuple[str, ...]] = ()
-    needs: ClassVar[tuple[Need, ...]] = (Need.FAKETIME,)
+    needs: ClassVar[tuple[Requirement, ...]] = (Requirement.FAKETIME,)
     _node: Node | None = None
     _file: Path | None = None
 
-    async def start(self, stage: Stage) -> None:
+    async def start(self, stage: FaultContext) -> None:
         """Start it anew under libfaketime, wait until it is well, and set its clock."""
         node = self._node = await stage.leader()
         path = library()
@@ -59,12 +59,12 @@ class WrongClock:
             "FAKETIME_DONT_FAKE_MONOTONIC": "0" if self.monotonic else "1",
         }
         await blocking(node.stop)
-        await blocking(node.start, Extra(environment=environment))
+        await blocking(node.start, StartOverrides(environment=environment))
         await blocking(stage.cluster.wait_settled)
         stage.note(f"{node.id}: {self.about}", node)
         file.write_text(self.setting)
 
-    async def stop(self, stage: Stage) -> None:
+    async def stop(self, stage: FaultContext) -> None:
         """Start it with the right clock."""
         if self._node is not None:
             await blocking(self._node.stop)

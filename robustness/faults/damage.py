@@ -1,4 +1,4 @@
-"""Damage in a log: half a record at its end, as a crash leaves it; a flipped bit in its middle, as a bad disk does."""
+"""Log corruption faults: a torn record at the tail (a crash) and a flipped bit in the middle (a bad disk)."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import ClassVar, Final
 
 from robustness.cluster import Node, StartFailed
-from robustness.faults import Need, Stage, blocking
+from robustness.faults import FaultContext, Requirement, blocking
 
 _RECORD_HEADER: Final = 7
 _BIT: Final = 0x40
@@ -27,12 +27,12 @@ class TornTail:
 
     name: ClassVar[str] = "log-torn"
     about: ClassVar[str] = "kill -9 of a follower whose log then ends in half a record"
-    needs: ClassVar[tuple[Need, ...]] = ()
+    needs: ClassVar[tuple[Requirement, ...]] = ()
     hold_s: float | None = None
     expected_errors: ClassVar[tuple[str, ...]] = ()
     _node: Node | None = None
 
-    async def start(self, stage: Stage) -> None:
+    async def start(self, stage: FaultContext) -> None:
         """Kill it and tear the log."""
         node = self._node = await stage.follower()
         await blocking(node.kill)
@@ -42,7 +42,7 @@ class TornTail:
             stream.write(header + bytes(5))  # less than the header promises
         stage.note(f"{node.id} killed, its log torn", node)
 
-    async def stop(self, stage: Stage) -> None:
+    async def stop(self, stage: FaultContext) -> None:
         """Start it."""
         if self._node is not None and not self._node.running:
             await blocking(self._node.start)
@@ -54,13 +54,13 @@ class FlippedBit:
 
     name: ClassVar[str] = "log-flipped"
     about: ClassVar[str] = "kill -9 of a follower and a flipped bit in its log: it refuses to start"
-    needs: ClassVar[tuple[Need, ...]] = ()
+    needs: ClassVar[tuple[Requirement, ...]] = ()
     hold_s: float | None = None
     expected_errors: ClassVar[tuple[str, ...]] = ()
     _node: Node | None = None
     _place: tuple[Path, int] | None = None
 
-    async def start(self, stage: Stage) -> None:
+    async def start(self, stage: FaultContext) -> None:
         """Kill it, flip a bit, and try to start it."""
         node = self._node = await stage.follower()
         await blocking(node.kill)
@@ -73,11 +73,11 @@ class FlippedBit:
             stage.note(f"{node.id} refuses its damaged log: {str(refused).strip().splitlines()[-1][:120]}", node)
         else:
             stage.note(f"{node.id} started on a damaged log", node)
-            raise DamageNotSeen(
+            raise UndetectedCorruption(
                 f"{node.id} started although bit {_BIT:#x} at {self._place[1]} of {log.name} is flipped"
             )
 
-    async def stop(self, stage: Stage) -> None:
+    async def stop(self, stage: FaultContext) -> None:
         """Put the bit right, and start the node."""
         node = self._node
         if node is None or self._place is None:
@@ -90,7 +90,7 @@ class FlippedBit:
         await blocking(node.start)
 
 
-class DamageNotSeen(Exception):
+class UndetectedCorruption(Exception):
     """A node took a damaged log for a good one."""
 
 

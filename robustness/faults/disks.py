@@ -1,4 +1,4 @@
-"""Disks that are full, that fail to sync, or that take their time."""
+"""Disk faults: a full disk, failing fsync and slow fsync."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from typing import ClassVar, Final
 
 from robustness import processes
 from robustness.cluster import Node
-from robustness.faults import Need, Stage, blocking
+from robustness.faults import FaultContext, Requirement, blocking
 from robustness.undo import Action
 
 MIB: Final = 1 << 20
@@ -33,13 +33,13 @@ class DiskFull:
 
     name: ClassVar[str] = "disk-full"
     about: ClassVar[str] = "the leader's disk is full: it refuses writes, and serves reads"
-    needs: ClassVar[tuple[Need, ...]] = (Need.MOUNT, Need.DISPOSABLE)
+    needs: ClassVar[tuple[Requirement, ...]] = (Requirement.MOUNT, Requirement.DISPOSABLE)
     hold_s: float | None = None
     expected_errors: ClassVar[tuple[str, ...]] = ()
     _node: Node | None = None
     _mounted: int = 0
 
-    async def start(self, stage: Stage) -> None:
+    async def start(self, stage: FaultContext) -> None:
         """Move the data to a small file system and fill it."""
         node = self._node = await stage.leader()
         await blocking(node.stop)
@@ -49,7 +49,7 @@ class DiskFull:
         await blocking(_fill, node.data)
         stage.note(f"the disk of {node.id} is full", node)
 
-    def _move_in(self, stage: Stage, node: Node) -> None:
+    def _move_in(self, stage: FaultContext, node: Node) -> None:
         aside = _aside(node.data)
         node.data.rename(aside)
         node.data.mkdir()
@@ -59,7 +59,7 @@ class DiskFull:
         shutil.copytree(aside, node.data, dirs_exist_ok=True, copy_function=shutil.copy2)
         shutil.rmtree(aside)
 
-    async def stop(self, stage: Stage) -> None:
+    async def stop(self, stage: FaultContext) -> None:
         """Make room, and move the data back."""
         node = self._node
         if node is None or not self._mounted:
@@ -71,7 +71,7 @@ class DiskFull:
         await blocking(self._move_out, stage, node)
         await blocking(node.start)
 
-    def _move_out(self, stage: Stage, node: Node) -> None:
+    def _move_out(self, stage: FaultContext, node: Node) -> None:
         aside = _aside(node.data)
         shutil.copytree(node.data, aside, copy_function=shutil.copy2)
         stage.undo.perform(self._mounted)
@@ -120,7 +120,7 @@ def strace_works() -> bool:
 class Injection:
     """strace attached to a running process; the process goes on untraced when strace is ended, however that happens."""
 
-    def __init__(self, pid: int, what: str, stage: Stage) -> None:
+    def __init__(self, pid: int, what: str, stage: FaultContext) -> None:
         command = ["strace", "-f", "-qq", "-o", os.devnull, "-p", str(pid)]
         command += ["-e", "trace=fsync,fdatasync", "-e", f"inject=fsync,fdatasync:{what}"]
         self._undo = stage.undo
@@ -158,20 +158,20 @@ class FsyncError:
 
     name: ClassVar[str] = "fsync-error"
     about: ClassVar[str] = "fsync of the leader fails (EIO): it ends, and recovers when started again"
-    needs: ClassVar[tuple[Need, ...]] = (Need.STRACE,)
+    needs: ClassVar[tuple[Requirement, ...]] = (Requirement.STRACE,)
     hold_s: float | None = None
     expected_errors: ClassVar[tuple[str, ...]] = ("node.fatal",)
     _node: Node | None = None
     _injection: Injection | None = None
 
-    async def start(self, stage: Stage) -> None:
+    async def start(self, stage: FaultContext) -> None:
         """Let it fail, and wait until the node has ended."""
         node = self._node = await stage.leader()
         self._injection = await blocking(Injection, node.pid, "error=EIO", stage)
         stage.note(f"fsync of {node.id} fails", node)
         await blocking(processes.wait_for, lambda: not node.running, f"{node.id} to end", _FAIL_TIMEOUT_S)
 
-    async def stop(self, stage: Stage) -> None:
+    async def stop(self, stage: FaultContext) -> None:
         """Start it on a disk that works."""
         if self._injection is not None:
             await blocking(self._injection.end)
@@ -186,19 +186,19 @@ class FsyncSlow:
 
     name: ClassVar[str] = "fsync-slow"
     about: ClassVar[str] = "each fsync of the leader takes 400 ms more"
-    needs: ClassVar[tuple[Need, ...]] = (Need.STRACE,)
+    needs: ClassVar[tuple[Requirement, ...]] = (Requirement.STRACE,)
     hold_s: float | None = None
     expected_errors: ClassVar[tuple[str, ...]] = ()
     delay_us: ClassVar[int] = 400_000
     _injection: Injection | None = None
 
-    async def start(self, stage: Stage) -> None:
+    async def start(self, stage: FaultContext) -> None:
         """Slow it down."""
         node = await stage.leader()
         stage.note(f"fsync of {node.id} is slow", node)
         self._injection = await blocking(Injection, node.pid, f"delay_enter={self.delay_us}", stage)
 
-    async def stop(self, stage: Stage) -> None:
+    async def stop(self, stage: FaultContext) -> None:
         """Let it go at its own speed."""
         if self._injection is not None:
             await blocking(self._injection.end)

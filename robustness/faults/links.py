@@ -1,4 +1,4 @@
-"""Links between nodes that are bad: slow, lossy, thin, broken again and again; by a proxy before each peer port."""
+"""Link faults between nodes (delay, loss, low bandwidth, resets), injected by a proxy at each peer port."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import ClassVar
 
-from robustness.faults import Need, Stage, blocking
+from robustness.faults import FaultContext, Requirement, blocking
 from robustness.proxy.rules import EVERYBODY, Rule
 
 
@@ -20,15 +20,15 @@ class BadLinks:
     rule: Rule
     hold_s: float | None = None
     expected_errors: ClassVar[tuple[str, ...]] = ()
-    needs: ClassVar[tuple[Need, ...]] = (Need.REPLICAS, Need.PROXIES)
+    needs: ClassVar[tuple[Requirement, ...]] = (Requirement.REPLICAS, Requirement.PROXIES)
 
-    async def start(self, stage: Stage) -> None:
+    async def start(self, stage: FaultContext) -> None:
         """Put the rule in force."""
         stage.note(self.about)
         for proxy in stage.proxies.values():
             await blocking(proxy.set, self.rule)
 
-    async def stop(self, stage: Stage) -> None:
+    async def stop(self, stage: FaultContext) -> None:
         """Let everything through."""
         for proxy in stage.proxies.values():
             await blocking(proxy.clear)
@@ -40,18 +40,18 @@ class StalledLeader:
 
     name: ClassVar[str] = "links-stalled"
     about: ClassVar[str] = "links to and from the leader stand still, without breaking"
-    needs: ClassVar[tuple[Need, ...]] = (Need.REPLICAS, Need.NETWORK, Need.PROXIES)
+    needs: ClassVar[tuple[Requirement, ...]] = (Requirement.REPLICAS, Requirement.NETWORK, Requirement.PROXIES)
     hold_s: float | None = None
     expected_errors: ClassVar[tuple[str, ...]] = ()
 
-    async def start(self, stage: Stage) -> None:
+    async def start(self, stage: FaultContext) -> None:
         """Stall: what others open to it, and what it opens to others."""
         leader = await stage.leader()
         stage.note(f"links of {leader.id} stand still", leader)
         for node_id, proxy in stage.proxies.items():
             await blocking(proxy.set, Rule(stalled=True), EVERYBODY if node_id == leader.id else leader.host)
 
-    async def stop(self, stage: Stage) -> None:
+    async def stop(self, stage: FaultContext) -> None:
         """Let everything through."""
         for proxy in stage.proxies.values():
             await blocking(proxy.clear)
@@ -63,24 +63,24 @@ class ResetLinks:
 
     name: ClassVar[str] = "links-reset"
     about: ClassVar[str] = "connections between nodes are reset several times a second"
-    needs: ClassVar[tuple[Need, ...]] = (Need.REPLICAS, Need.PROXIES)
+    needs: ClassVar[tuple[Requirement, ...]] = (Requirement.REPLICAS, Requirement.PROXIES)
     hold_s: float | None = None
     expected_errors: ClassVar[tuple[str, ...]] = ()
     _task: asyncio.Task[None] | None = field(default=None, repr=False)
     _resets: dict[str, int] = field(default_factory=dict)
 
-    async def start(self, stage: Stage) -> None:
+    async def start(self, stage: FaultContext) -> None:
         """Begin to reset."""
         self._resets = {}
         self._task = asyncio.create_task(self._reset(stage))
 
-    async def _reset(self, stage: Stage) -> None:
+    async def _reset(self, stage: FaultContext) -> None:
         while True:
             for node_id, proxy in stage.proxies.items():
                 self._resets[node_id] = self._resets.get(node_id, 0) + await blocking(proxy.reset, EVERYBODY)
             await asyncio.sleep(stage.chance.uniform(0.1, 0.5))
 
-    async def stop(self, stage: Stage) -> None:
+    async def stop(self, stage: FaultContext) -> None:
         """Stop it."""
         if self._task is not None:
             self._task.cancel()

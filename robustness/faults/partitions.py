@@ -1,4 +1,4 @@
-"""Networks that are cut: packets are dropped without a word, between some nodes or between clients and a node."""
+"""Network partitions: packets are silently dropped between nodes, or between clients and a node."""
 
 from __future__ import annotations
 
@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from typing import ClassVar
 
 from robustness.cluster import Node
-from robustness.faults import Need, Stage, blocking
+from robustness.faults import FaultContext, Requirement, blocking
 from robustness.network import CLIENTS, Network
 
-Cut = Callable[[Stage, Network, Node, list[Node]], Awaitable[str]]
+Cut = Callable[[FaultContext, Network, Node, list[Node]], Awaitable[str]]
 """Cuts the network around a leader and the other nodes; says what it did."""
 
 
@@ -21,17 +21,17 @@ class Partition:
     name: str
     about: str
     cut: Cut
-    more_needs: tuple[Need, ...] = (Need.REPLICAS,)
+    more_needs: tuple[Requirement, ...] = (Requirement.REPLICAS,)
     hold_s: float | None = None
     expected_errors: ClassVar[tuple[str, ...]] = ()
-    base_needs: ClassVar[tuple[Need, ...]] = (Need.NETWORK,)
+    base_needs: ClassVar[tuple[Requirement, ...]] = (Requirement.NETWORK,)
 
     @property
-    def needs(self) -> Sequence[Need]:
+    def needs(self) -> Sequence[Requirement]:
         """Namespaces, and mostly three nodes."""
         return (*self.base_needs, *self.more_needs)
 
-    async def start(self, stage: Stage) -> None:
+    async def start(self, stage: FaultContext) -> None:
         """Cut."""
         assert stage.network is not None
         leader = await stage.leader()
@@ -39,19 +39,19 @@ class Partition:
         stage.chance.shuffle(others)
         stage.note(await self.cut(stage, stage.network, leader, others), leader)
 
-    async def stop(self, stage: Stage) -> None:
+    async def stop(self, stage: FaultContext) -> None:
         """Heal."""
         assert stage.network is not None
         await blocking(stage.network.heal)
 
 
-async def _minority(stage: Stage, network: Network, leader: Node, others: list[Node]) -> str:
+async def _minority(stage: FaultContext, network: Network, leader: Node, others: list[Node]) -> str:
     for other in others:
         await blocking(network.cut_both, leader.id, other.id)
     return f"{leader.id} is alone"
 
 
-async def _majority(stage: Stage, network: Network, leader: Node, others: list[Node]) -> str:
+async def _majority(stage: FaultContext, network: Network, leader: Node, others: list[Node]) -> str:
     lonely = others[: len(stage.cluster.nodes) // 2]
     for one in lonely:
         for other in stage.cluster.nodes.values():
@@ -61,19 +61,19 @@ async def _majority(stage: Stage, network: Network, leader: Node, others: list[N
     return f"{', '.join(node.id for node in lonely)} cut off from the others"
 
 
-async def _deaf(stage: Stage, network: Network, leader: Node, others: list[Node]) -> str:
+async def _deaf(stage: FaultContext, network: Network, leader: Node, others: list[Node]) -> str:
     for other in others:
         await blocking(network.cut, other.id, leader.id)
     return f"{leader.id} hears no node, and is heard"
 
 
-async def _mute(stage: Stage, network: Network, leader: Node, others: list[Node]) -> str:
+async def _mute(stage: FaultContext, network: Network, leader: Node, others: list[Node]) -> str:
     for other in others:
         await blocking(network.cut, leader.id, other.id)
     return f"{leader.id} is heard by no node, and hears"
 
 
-async def _bridge(stage: Stage, network: Network, leader: Node, others: list[Node]) -> str:
+async def _bridge(stage: FaultContext, network: Network, leader: Node, others: list[Node]) -> str:
     middle, *right = others
     half = len(right) // 2 + 1
     for one in [leader, *right[half:]]:
@@ -83,7 +83,7 @@ async def _bridge(stage: Stage, network: Network, leader: Node, others: list[Nod
     return f"only {middle.id} is reached by all"
 
 
-async def _clients(stage: Stage, network: Network, leader: Node, others: list[Node]) -> str:
+async def _clients(stage: FaultContext, network: Network, leader: Node, others: list[Node]) -> str:
     await blocking(network.cut, CLIENTS, leader.id)
     return f"clients do not reach {leader.id}, nodes do"
 

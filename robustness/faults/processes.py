@@ -1,4 +1,4 @@
-"""Processes that end or stand still."""
+"""Process faults: kills, restarts and pauses."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from typing import ClassVar, Literal
 
 from robustness.cluster import Node
-from robustness.faults import SHORT_HOLD_S, Need, Stage, blocking
+from robustness.faults import SHORT_HOLD_S, FaultContext, Requirement, blocking
 
 
 @dataclass
@@ -18,7 +18,7 @@ class Kill:
     who: Literal["leader", "follower"]
     hold_s: float | None = None
     expected_errors: ClassVar[tuple[str, ...]] = ()
-    needs: ClassVar[tuple[Need, ...]] = ()
+    needs: ClassVar[tuple[Requirement, ...]] = ()
     _node: Node | None = None
 
     @property
@@ -31,13 +31,13 @@ class Kill:
         """What it does."""
         return f"kill -9 of a {self.who}, started again later"
 
-    async def start(self, stage: Stage) -> None:
+    async def start(self, stage: FaultContext) -> None:
         """Kill it."""
         self._node = node = await (stage.leader() if self.who == "leader" else stage.follower())
         stage.note(f"kill -9 {node.id}", node)
         await blocking(node.kill)
 
-    async def stop(self, stage: Stage) -> None:
+    async def stop(self, stage: FaultContext) -> None:
         """Start it again."""
         if self._node is not None and not self._node.running:
             await blocking(self._node.start)
@@ -49,11 +49,11 @@ class KillAll:
 
     name: ClassVar[str] = "kill-all"
     about: ClassVar[str] = "kill -9 of all nodes at once, all started again"
-    needs: ClassVar[tuple[Need, ...]] = ()
+    needs: ClassVar[tuple[Requirement, ...]] = ()
     hold_s: float | None = SHORT_HOLD_S
     expected_errors: ClassVar[tuple[str, ...]] = ()
 
-    async def start(self, stage: Stage) -> None:
+    async def start(self, stage: FaultContext) -> None:
         """Kill them: all signals first, so that none outlives another by more than a moment."""
         nodes = list(stage.cluster.nodes.values())
         stage.note("kill -9 all", *nodes)
@@ -62,7 +62,7 @@ class KillAll:
         for node in nodes:
             await blocking(node.kill)
 
-    async def stop(self, stage: Stage) -> None:
+    async def stop(self, stage: FaultContext) -> None:
         """Start them all."""
         await blocking(stage.cluster.start_all)
 
@@ -73,39 +73,39 @@ class Restart:
 
     name: ClassVar[str] = "stop-leader"
     about: ClassVar[str] = "a clean stop (SIGTERM) of the leader, started again later"
-    needs: ClassVar[tuple[Need, ...]] = ()
+    needs: ClassVar[tuple[Requirement, ...]] = ()
     hold_s: float | None = None
     expected_errors: ClassVar[tuple[str, ...]] = ()
     _node: Node | None = None
 
-    async def start(self, stage: Stage) -> None:
+    async def start(self, stage: FaultContext) -> None:
         """Ask it to stop."""
         self._node = node = await stage.leader()
         in_order = await blocking(node.stop)
         stage.note(f"stop {node.id}" + ("" if in_order else ": killed, as it did not stop in time"), node)
 
-    async def stop(self, stage: Stage) -> None:
+    async def stop(self, stage: FaultContext) -> None:
         """Start it again."""
         if self._node is not None and not self._node.running:
             await blocking(self._node.start)
 
 
 @dataclass
-class KillAgain:
+class RollingKill:
     """kill -9 of one node after another, each started at once and the next killed while it recovers."""
 
     name: ClassVar[str] = "kill-in-turn"
     about: ClassVar[str] = "kill -9 of one node after another, while the one before recovers"
-    needs: ClassVar[tuple[Need, ...]] = (Need.REPLICAS,)
+    needs: ClassVar[tuple[Requirement, ...]] = (Requirement.REPLICAS,)
     hold_s: float | None = 10.0
     expected_errors: ClassVar[tuple[str, ...]] = ()
     _task: asyncio.Task[None] | None = field(default=None, repr=False)
 
-    async def start(self, stage: Stage) -> None:
+    async def start(self, stage: FaultContext) -> None:
         """Begin to kill."""
         self._task = asyncio.create_task(self._kill(stage))
 
-    async def _kill(self, stage: Stage) -> None:
+    async def _kill(self, stage: FaultContext) -> None:
         while True:
             for node in stage.cluster.nodes.values():
                 stage.note(f"kill -9 {node.id}", node)
@@ -113,7 +113,7 @@ class KillAgain:
                 await blocking(node.spawn)
                 await asyncio.sleep(stage.chance.uniform(1.0, 2.5))
 
-    async def stop(self, stage: Stage) -> None:
+    async def stop(self, stage: FaultContext) -> None:
         """Stop killing, and bring all up."""
         if self._task is not None:
             self._task.cancel()
@@ -134,7 +134,7 @@ class Pause:
     who: Literal["leader", "follower"]
     hold_s: float | None = None
     expected_errors: ClassVar[tuple[str, ...]] = ()
-    needs: ClassVar[tuple[Need, ...]] = ()
+    needs: ClassVar[tuple[Requirement, ...]] = ()
     _node: Node | None = None
 
     @property
@@ -147,13 +147,13 @@ class Pause:
         """What it does."""
         return f"SIGSTOP of a {self.who}; read from it before SIGCONT"
 
-    async def start(self, stage: Stage) -> None:
+    async def start(self, stage: FaultContext) -> None:
         """Stop it."""
         self._node = node = await (stage.leader() if self.who == "leader" else stage.follower())
         stage.note(f"pause {node.id}", node)
         await blocking(node.pause)
 
-    async def stop(self, stage: Stage) -> None:
+    async def stop(self, stage: FaultContext) -> None:
         """Ask it something, and let it go on."""
         if self._node is not None:
             stage.probe(self._node)

@@ -1,4 +1,4 @@
-"""Requests made up from the specification (schemathesis), against a live node.
+"""Fuzzes a live node with requests generated from the specification (schemathesis).
 
 No answer may be a 5xx, or one that the specification does not allow.
 

@@ -1,4 +1,4 @@
-"""What is fuzzed below HTTP: every function that takes bytes from outside, or from a disk, and the promise it makes.
+"""Fuzz targets below HTTP: every function that parses external or on-disk bytes, with its invariant.
 
 A target takes any bytes and raises `AssertionError` (or anything that its function should not have raised).
 """

@@ -5,7 +5,7 @@ Real nodes and a model in plain Python get the same random writes, and must give
     model/         the expected behaviour; it imports only the standard library
     data.py        the collections, their indexes and the awkward values in them
     builder.py     random expressions; queries.py and searches.py make queries of them, writes.py writes
-    judge.py       whether an answer is one of those that the model allows
+    oracle.py      whether the model allows a result
     nodes.py       the cluster and its faults; client.py speaks to it
     session.py     carries out one read or write on both sides; run.py schedules them
     coverage.py    which fast paths the nodes took, as reported by probes/ inside them

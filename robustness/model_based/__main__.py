@@ -1,4 +1,4 @@
-"""Random writes and queries on real nodes, judged by a model in plain Python."""
+"""Runs random writes and queries on real nodes and checks them against a Python reference model."""
 
 from __future__ import annotations
 

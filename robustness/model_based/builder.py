@@ -11,12 +11,12 @@ from typing import Any, Final
 
 from robustness.model_based import data
 from robustness.model_based.data import Collection
-from robustness.model_based.judge import Expected, Rows
 from robustness.model_based.model import clauses, expressions
 from robustness.model_based.model.clauses import Clause, SortKey
 from robustness.model_based.model.database import Database
 from robustness.model_based.model.expressions import COMPARISONS, Expression, call, compare, field, literal, variable
 from robustness.model_based.model.values import distinct, order_key
+from robustness.model_based.oracle import Expectation, Rows
 
 AQL: Final = "/query/aql"
 _LIMITS: Final = (0, 1, 1, 3, 3, 10, 10, 17, 40, 256, 1100)
@@ -33,7 +33,7 @@ class Query:
 
     path: str
     body: Mapping[str, Any]
-    expected: Callable[[], Expected]
+    expected: Callable[[], Expectation]
     rows: Callable[[Any], list[Any]] = lambda answer: list(answer["results"])
     is_limited: bool = False
 
@@ -175,7 +175,7 @@ class Builder:
         """Return a text with the parameters that it uses; the server refuses others."""
         return {"query": text, "params": {name: self._params[name] for name in re.findall(r"@(p\d+)", text)}}
 
-    def aql(self, text: str, expected: Callable[[], Expected], *, is_limited: bool = False) -> Query:
+    def aql(self, text: str, expected: Callable[[], Expectation], *, is_limited: bool = False) -> Query:
         """Return a query in AQL."""
         return Query(AQL, self.body(text), expected, is_limited=is_limited)
 

@@ -1,4 +1,4 @@
-"""Plain HTTP to one node: no SDK stands between the server's answer and the judge, and nothing is retried unseen."""
+"""Plain HTTP client for one node, without an SDK or hidden retries."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import Any, Final, NamedTuple
 from urllib.parse import quote, urlsplit
 
 from robustness.model_based.data import NAMESPACE, Collection
-from robustness.model_based.judge import shown
+from robustness.model_based.oracle import shown
 
 COLLECTIONS: Final = f"/namespaces/{NAMESPACE}/collections"
 _TIMEOUT_S: Final = 120.0

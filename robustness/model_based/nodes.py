@@ -7,9 +7,9 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Final, Literal
 
-from robustness.ask import ask
 from robustness.cluster import Cluster, Node
 from robustness.model_based.coverage import Coverage
+from robustness.probe import ask
 from robustness.undo import Undo
 from tools import ports
 from tools.cluster import formation

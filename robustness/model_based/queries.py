@@ -9,7 +9,6 @@ from typing import Any, Final
 from robustness.model_based import data
 from robustness.model_based.builder import Builder, Query
 from robustness.model_based.data import ITEMS, LABELS, NOTES, Collection, Index
-from robustness.model_based.judge import Rows
 from robustness.model_based.model import clauses
 from robustness.model_based.model.clauses import Clause, SortKey, where
 from robustness.model_based.model.expressions import (
@@ -24,6 +23,7 @@ from robustness.model_based.model.expressions import (
     variable,
 )
 from robustness.model_based.model.values import AGGREGATES
+from robustness.model_based.oracle import Rows
 
 _BOUNDS: Final = ("<", "<=", ">", ">=")
 _SELECTIVE: Final = ("n", "group")

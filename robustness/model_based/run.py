@@ -1,4 +1,4 @@
-"""A run: rounds of queries, writes, changes of the catalogue and faults, in an order that the seed decides.
+"""A test run: rounds of queries, writes, catalog changes and faults, in an order set by the seed.
 
 Every step has a random generator of its own and does not look at answers, so a seed repeats the same requests. Timing
 decides only where a fault meets a write, and which paths need further queries at the end.

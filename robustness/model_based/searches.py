@@ -1,4 +1,4 @@
-"""Shapes of searches: in graphs, for vectors, for words and for places."""
+"""Generators of graph, vector, full-text and geo queries."""
 
 from __future__ import annotations
 
@@ -7,7 +7,6 @@ from typing import Any, Final
 
 from robustness.model_based import data
 from robustness.model_based.builder import Builder, Query
-from robustness.model_based.judge import Ranking, Rows
 from robustness.model_based.model import clauses, scores
 from robustness.model_based.model.clauses import Clause, where
 from robustness.model_based.model.expressions import (
@@ -25,6 +24,7 @@ from robustness.model_based.model.expressions import (
 )
 from robustness.model_based.model.graphs import Graph, Path
 from robustness.model_based.model.values import Document, is_true, order_key, type_name
+from robustness.model_based.oracle import Ranking, Rows
 
 _DIRECTIONS: Final = ("OUTBOUND", "INBOUND", "ANY")
 _FILTER_OPERATORS: Final = {"$eq": "==", "$ne": "!=", "$gt": ">", "$gte": ">=", "$lt": "<", "$lte": "<="}

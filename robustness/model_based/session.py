@@ -13,10 +13,10 @@ from robustness.model_based.builder import Query
 from robustness.model_based.client import COLLECTIONS, Request, Response, entity_path, send
 from robustness.model_based.coverage import Coverage
 from robustness.model_based.data import Collection, Index, vertex_ids
-from robustness.model_based.judge import Expected, Rows, shown
 from robustness.model_based.model.database import Database
 from robustness.model_based.model.values import Document, identity
 from robustness.model_based.nodes import Nodes
+from robustness.model_based.oracle import Expectation, Rows, shown
 from robustness.model_based.writes import Write
 from robustness.processes import wait_for
 
@@ -202,7 +202,7 @@ def _indexes(collection: Collection) -> str:
     return f"{COLLECTIONS}/{collection.name}/indexes"
 
 
-def _judge(request: Request, rows: Sequence[Any], expected: Expected) -> None:
+def _judge(request: Request, rows: Sequence[Any], expected: Expectation) -> None:
     objection = expected.objection(rows)
     if objection is not None:
         raise Mismatch(f"wrong answer: {objection}", request, rows, expected.example())

@@ -10,12 +10,12 @@ from typing import Any, Final
 from robustness.model_based.builder import AQL, Builder
 from robustness.model_based.client import Request, entity_path
 from robustness.model_based.data import Collection, is_uuid
-from robustness.model_based.judge import Rows
 from robustness.model_based.model import clauses
 from robustness.model_based.model.clauses import Clause
 from robustness.model_based.model.database import as_queried, content
 from robustness.model_based.model.expressions import Expression, field, object_of
 from robustness.model_based.model.values import Document, merged
+from robustness.model_based.oracle import Rows
 
 Change = tuple[str, Document | None]
 """A key and its new document; None deletes it."""

@@ -1,4 +1,4 @@
-"""A TCP proxy in front of a node's peer port: what the network between two machines does to a connection.
+"""A TCP proxy in front of a node's peer port that simulates network faults.
 
     rules.py     what may be done to a connection: delay, loss, bandwidth, a stall, a refusal
     server.py    the process that forwards

@@ -1,4 +1,4 @@
-"""How a proxy is started and told what to do."""
+"""Starts and controls a proxy process."""
 
 from __future__ import annotations
 

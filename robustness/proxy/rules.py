@@ -1,4 +1,4 @@
-"""What may be done to connections from one source."""
+"""Fault rules for the connections from one source address."""
 
 from __future__ import annotations
 

@@ -1,8 +1,8 @@
-"""Deterministic simulation: the real replication of several nodes in one process, on a seeded clock, network and disk.
+"""Deterministic simulation: the real replication code of several nodes on a seeded clock, network and disk.
 
-Its one job: to run a cluster through faults that a test of real processes meets once in a year, many thousand times,
-and to say exactly which promise broke. Invariant: a run is a function of its seed and of the code; nothing here reads
-the machine's clock, its random source or the order of a hash. Must not know: sockets, threads, asyncio, HTTP.
+It runs a cluster through rare fault sequences many thousands of times and reports which invariant was violated.
+Invariant: a run is a function of its seed and the code; nothing here depends on the machine's clock, its random source
+or hash order. It uses no sockets, threads, real event loop or HTTP.
 
     python -m robustness.simulation --seeds 2000 [--from K] [--jobs 2]      many seeds
     python -m robustness.simulation --from K --seeds 1 --trace              one seed, with everything that happened

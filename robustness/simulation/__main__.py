@@ -9,7 +9,7 @@ import sys
 import time
 from collections.abc import Sequence
 
-from robustness.simulation.run import Outcome, Tally, run, run_many
+from robustness.simulation.run import Outcome, RunStatistics, run, run_many
 
 
 def main(argv: Sequence[str] | None = None) -> int:
@@ -23,7 +23,7 @@ def main(argv: Sequence[str] | None = None) -> int:
     parser.add_argument("--trace", action="store_true", help="print everything that happened in each run")
     arguments = parser.parse_args(argv)
     started_s = time.monotonic()
-    tally, failed = Tally(), []
+    tally, failed = RunStatistics(), []
     if arguments.trace:
         outcomes = (run(arguments.first + at, whole_trace=True) for at in range(arguments.seeds))
     else:

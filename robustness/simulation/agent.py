@@ -1,4 +1,4 @@
-"""What a node does for the topology: follows it, takes in and lets go of replicas, and says how its groups are.
+"""A simulated node's topology agent: follows the topology, adds and removes replicas, reports group status.
 
 The rules are the server's: the store on group 0, the keeper and its fence, the duties. Here is only what
 `themis_server.node` does to connect them: a change goes to the leader of group 0, wherever that is.

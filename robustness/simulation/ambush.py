@@ -1,4 +1,4 @@
-"""The moment at which a quorum of one half of a joint phase lies: it has to be made, for it hardly comes by itself.
+"""A targeted fault that exposes quorums counted over only one half of a joint configuration.
 
 A leader is in a joint phase for one exchange with its followers, and few runs have such a leader cut off just then.
 Only who counts the new half alone is wrong, since every election in the phase, and every one after it, needs the old

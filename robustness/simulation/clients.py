@@ -1,8 +1,8 @@
-"""Clients: who writes and reads, retries, and remembers what was promised.
+"""Simulated clients: they write, read, retry, and record what was acknowledged.
 
-A client does one operation at a time, and an operation may take several attempts. A refusal says that nothing happened,
-so the client goes on at another node. An attempt without an answer may have happened: only an operation with an
-idempotency key is tried again, with the very same command, at whatever node comes next.
+A client runs one operation at a time, possibly in several attempts. A rejection means nothing happened, so the client
+tries another node. An attempt without a response may have been applied: only an operation with an idempotency key is
+retried, with the identical command, on the next node.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 from msgspec import structs
 
 from robustness.simulation.plan import MAX_LAG_MS
-from robustness.simulation.serving import COLLECTION, ReadAnswer
+from robustness.simulation.serving import COLLECTION, ReadResponse
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.shard.errors import Rejected
 from themis_server.statemachine.command import (
@@ -52,7 +52,7 @@ class Attempt:
     node: int
     outcome: str = "open"
     """open, then acknowledged, refused (nothing happened) or unknown."""
-    read: ReadAnswer | None = None
+    read: ReadResponse | None = None
 
     def __str__(self) -> str:
         return f"{self.operation}@n{self.node}"
@@ -223,7 +223,7 @@ class Client:
             return
         operation = attempt.operation
         self._world.note(0, "answer", attempt, result)
-        if isinstance(result, ReadAnswer):
+        if isinstance(result, ReadResponse):
             attempt.outcome, attempt.read = "acknowledged", result
             self._world.checks.read_answered(self._world.now_us, operation, attempt)
             self._leaders[operation.group] = attempt.node

@@ -1,4 +1,4 @@
-"""The disks of a node, whose machine may lose its power at any operation.
+"""Simulated disks of a node, which may lose power at any operation.
 
 RocksDB's promise, which this engine keeps and no more: after a power failure the store holds everything up to the last
 sync, and of the writes after it some prefix, in the order in which they were made; a write is there whole or not at

@@ -1,7 +1,7 @@
-"""What goes wrong, and when.
+"""Schedules the faults of a simulation run.
 
-Faults come at random intervals while the run lasts, each of a kind that the seed enabled, each for a while; several may
-be in force at once. At the end of the time of faults everything is mended, and the cluster must become whole again.
+Faults of the kinds that the seed enabled start at random intervals, last for a while and may overlap. When the fault
+phase ends all are healed, and the cluster must recover fully.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Indexes that come, are built and go while everything else happens.
+"""Creates, builds and drops indexes concurrently with the rest of the simulation.
 
 Each command is proposed once, by whoever leads just then. So builds stand still at any step, and go on under other
 leaders, from snapshots, or never.
@@ -30,7 +30,7 @@ _NAMESPACE: Final = "simulated"
 _CHOICES: Final = (Index(1, ("by",), stored=("a",)), Index(2, ("a", "b")), Index(3, ("b",), sparse=True))
 
 
-class Indexing:
+class IndexWorkload:
     """Asks for indexes of the one collection, and has them built step by step."""
 
     def __init__(self, world: World, random: Random) -> None:

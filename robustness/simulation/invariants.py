@@ -1,4 +1,4 @@
-"""What must hold after every step, and what must have held at the end.
+"""The invariants checked after every step and at the end of a run.
 
 The checks know more than any node: every entry that any replica ever applied (the chronicle of a group), every answer
 that a client got, and when. From the chronicle follows what each read may have returned: a read was served from the
@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING
 
 from robustness.simulation.indexing import wrong_entries
 from robustness.simulation.model import ShardModel
-from robustness.simulation.serving import COLLECTION, ReadAnswer
+from robustness.simulation.serving import COLLECTION, ReadResponse
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.shard.errors import Rejected
 from themis_server.statemachine.collection_stats import CollectionStats
@@ -48,7 +48,7 @@ def require(condition: bool, invariant: str, detail: object) -> None:
 
 
 @dataclass
-class Chronicle:
+class CommitHistory:
     """Everything that a group ever committed, as the first replica that applied it saw it."""
 
     group: int
@@ -99,7 +99,7 @@ class Checks:
 
     def __init__(self, groups: list[int], metadata_group: int) -> None:
         self.chronicles = {
-            group: Chronicle(group, None if group == metadata_group else ShardModel()) for group in groups
+            group: CommitHistory(group, None if group == metadata_group else ShardModel()) for group in groups
         }
         self._leaders: dict[tuple[int, int], int] = {}
         self._applied: dict[tuple[int, int], int] = {}
@@ -138,7 +138,7 @@ class Checks:
         if payload and chronicle.model is not None:
             self._entry_of_shard(chronicle, index, payload, results)
 
-    def _entry_of_shard(self, chronicle: Chronicle, index: int, payload: bytes, results: list[Result]) -> None:
+    def _entry_of_shard(self, chronicle: CommitHistory, index: int, payload: bytes, results: list[Result]) -> None:
         entry = decode_entry(payload)
         assert chronicle.model is not None
         expected = chronicle.model.apply(index, entry)
@@ -169,7 +169,7 @@ class Checks:
                         raise Violation("versions rise", f"{key}: {outcome.version} after {before}")
                     chronicle.versions[key] = outcome.version
 
-    def _owner_writes(self, chronicle: Chronicle, key: bytes) -> None:
+    def _owner_writes(self, chronicle: CommitHistory, key: bytes) -> None:
         """A shard has written a key: no other may have been told that it has it."""
         others = [
             f"g{other.group}"
@@ -287,7 +287,7 @@ class Checks:
             )
             chronicle.promise(at_us, read.index)
 
-    def _read_value(self, chronicle: Chronicle, what: object, key: bytes, read: ReadAnswer) -> None:
+    def _read_value(self, chronicle: CommitHistory, what: object, key: bytes, read: ReadResponse) -> None:
         assert chronicle.model is not None
         expected = chronicle.model.at((1, key), read.index)
         require(
@@ -305,7 +305,7 @@ class Checks:
                 lambda: f"{what}: entry {read.index}, entry {owed} was promised by {read.fresh_us / 1000:.3f} ms",
             )
 
-    def probed(self, node: int, group: int, key: bytes, kind: str, read: ReadAnswer) -> None:
+    def probed(self, node: int, group: int, key: bytes, kind: str, read: ReadResponse) -> None:
         """A node answered a read, just now and at once, in the middle of a sync."""
         chronicle = self.chronicles[group]
         what = f"{kind} read of k{key[-1]} at n{node} g{group} in a sync"

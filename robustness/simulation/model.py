@@ -1,4 +1,4 @@
-"""What the state machine of a shard should do, written a second time, as simply as it can be said.
+"""An independent, minimal reference model of a shard's state machine.
 
 It shares no code with `themis_server.statemachine` but the shape of commands and results: a fault there, planted or
 not, is a difference here. The entries of a shard go through it once, in log order, when the first replica applies them.
@@ -39,7 +39,7 @@ _Key = tuple[int, bytes]
 
 
 @dataclass(frozen=True, slots=True)
-class Held:
+class EntityState:
     """An entity as it is after some entry: its version, document and name."""
 
     version: int
@@ -48,7 +48,7 @@ class Held:
 
 
 @dataclass(frozen=True, slots=True)
-class _Remembered:
+class _IdempotencyRecord:
     fingerprint: bytes
     expires_ms: int
     outcomes: tuple[Outcome, ...]
@@ -58,7 +58,7 @@ class _Remembered:
 class ShardModel:
     """One shard: what each key holds, and held after each entry that changed it."""
 
-    entities: dict[_Key, Held] = field(default_factory=dict)
+    entities: dict[_Key, EntityState] = field(default_factory=dict)
     history: dict[_Key, list[tuple[int, int, Any]]] = field(default_factory=dict)
     """(index, version or 0, document or None) of every change of a key, in log order."""
     last_version: int = 0
@@ -66,7 +66,7 @@ class ShardModel:
     ownership: Ownership = field(default_factory=Ownership)
     written: dict[int, int] = field(default_factory=dict)
     """The version of the last write to each collection since newer rules began."""
-    _remembered: dict[bytes, _Remembered] = field(default_factory=dict)
+    _remembered: dict[bytes, _IdempotencyRecord] = field(default_factory=dict)
     _dropped: set[int] = field(default_factory=set)
 
     def apply(self, index: int, entry: Entry) -> list[Result]:
@@ -106,7 +106,7 @@ class ShardModel:
         if outcomes is None:
             outcomes = tuple([self._write(index, proposed, write) for write in command.writes])
         if command.digest:
-            self._remembered[command.digest] = _Remembered(command.fingerprint, command.expires_ms, outcomes)
+            self._remembered[command.digest] = _IdempotencyRecord(command.fingerprint, command.expires_ms, outcomes)
         return MutateResult(outcomes, False, self.last_version)
 
     def has(self, key: bytes) -> bool:
@@ -149,7 +149,7 @@ class ShardModel:
         if write.op == WriteOp.PATCH:
             assert held is not None
             document = {name: value for name, value in {**held.document, **document}.items() if value is not None}
-        self.entities[key] = Held(version, document, write.name or (held.name if held else ""))
+        self.entities[key] = EntityState(version, document, write.name or (held.name if held else ""))
         self._changed(index, key, version, document)
         return Outcome(Status.REPLACED if held else Status.CREATED, version)
 

@@ -1,4 +1,4 @@
-"""A key that goes to another shard, and later back, while some gateways look for it by an old token table.
+"""Migrates a key to another shard and back while some gateways still use an old token table.
 
 The steps are those by which ranges of keys are handed over:
 
@@ -66,7 +66,7 @@ class Step(NamedTuple):
     is_settled: bool = False
 
 
-class Moving:
+class KeyMigration:
     """Moves one key at a time. `owners` is what the newest token table says of keys that are not at home."""
 
     def __init__(self, world: World, random: Random, table: TokenTable) -> None:

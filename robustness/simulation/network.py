@@ -1,4 +1,4 @@
-"""The network between nodes, and between nodes and clients: late, lossy, and cut where it hurts.
+"""The simulated network between nodes and clients, with delays, loss and partitions.
 
 A link is a pair (from, to), so a partition may cut one direction alone. Real streams between nodes are TCP: within a
 stream nothing is reordered or doubled, but a stream breaks and is made anew, and then a message may be lost or arrive
@@ -16,14 +16,14 @@ import msgspec
 from themis_server.replication.envelope import decode, encode
 
 if TYPE_CHECKING:
-    from robustness.simulation.plan import Weather
+    from robustness.simulation.plan import NetworkConditions
     from robustness.simulation.world import World
 
 
 class Network:
     """Carries messages between nodes, when and if it pleases."""
 
-    def __init__(self, world: World, random: Random, weather: Weather) -> None:
+    def __init__(self, world: World, random: Random, weather: NetworkConditions) -> None:
         self._world = world
         self._random = random
         self.weather = weather

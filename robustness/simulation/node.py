@@ -9,7 +9,7 @@ import themis_native
 from robustness.simulation.clocks import NodeClock
 from robustness.simulation.disk import Power, PowerLoss, SimulatedDisk, StateDisk
 from robustness.simulation.invariants import Violation
-from robustness.simulation.model import Held
+from robustness.simulation.model import EntityState
 from robustness.simulation.process import Process
 from robustness.simulation.serving import COLLECTION, unpacked
 from themis_server import __version__
@@ -141,12 +141,13 @@ class SimulatedNode:
             self._world.after(self._world.network.latency_us(), attempt.client.answered, attempt, refused)
 
     # -- looking at the disks ------------------------------------------------------------------------------------
-    def entities(self, group: int) -> dict[tuple[int, bytes], Held]:
+    def entities(self, group: int) -> dict[tuple[int, bytes], EntityState]:
         """Return every entity of a shard here by (collection, uuid)."""
         prefix = keys.entity_prefix(group, COLLECTION)
         found = self.state.scan(*keys.entity_range(group, COLLECTION))
         return {
-            (COLLECTION, key[len(prefix) :]): Held(*unpacked(stored), values.name_of(stored)) for key, stored in found
+            (COLLECTION, key[len(prefix) :]): EntityState(*unpacked(stored), values.name_of(stored))
+            for key, stored in found
         }
 
     def tally(self, group: int) -> tuple[CollectionStats, list[int]]:

@@ -1,4 +1,4 @@
-"""Operators: nodes join, replicas move, nodes are removed; and in the end the cluster must be as they asked for.
+"""Simulated operators: add nodes, move replicas and remove nodes; the cluster must converge to the result.
 
 A change is made as the server makes one: by the keeper of some node, with compare-and-swap through group 0. The node
 may die meanwhile, and then nobody knows whether it was made; the next one goes on from whatever is there.

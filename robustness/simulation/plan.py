@@ -1,4 +1,4 @@
-"""What a seed decides before the run begins.
+"""The parameters of a run, drawn from its seed before it starts.
 
 Every seed draws a size, a speed of network and disk, and a part of the faults (swarm testing): runs in which everything
 goes wrong at once find less than runs in which a few things go wrong a lot.
@@ -64,7 +64,7 @@ MAX_LAG_MS = (0, 50, 200, 1000)
 
 
 @dataclass
-class Weather:
+class NetworkConditions:
     """How the network behaves at the moment. Times in microseconds, the rest probabilities."""
 
     latency_us: int
@@ -97,7 +97,7 @@ class Plan:
     client_timeout_us: int
     fault_gap_us: int
     """How long it is from one fault to the next, on average."""
-    weather: Weather
+    weather: NetworkConditions
     sync_us: int
     """How long a sync takes."""
     drift: float
@@ -146,7 +146,7 @@ def draw(seed: int) -> Plan:
         think_us=random.choice((30_000, 60_000, 120_000)),
         client_timeout_us=random.choice((300_000, 800_000, 2_000_000)),
         fault_gap_us=random.choice((150_000, 400_000, 900_000)),
-        weather=Weather(
+        weather=NetworkConditions(
             latency_us=random.choice((100, 500, 2_000)),
             jitter_us=random.choice((100, 1_000, 8_000)),
         ),

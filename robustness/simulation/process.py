@@ -1,4 +1,4 @@
-"""One life of a simulated node: what a server process is made of, without sockets and threads.
+"""One incarnation of a simulated node: a server process's components, without sockets or threads.
 
 It is put together as `themis_server.node` puts it together. The Raft thread is `_turn`: computed at once, though time
 passes in it where a disk works; what the driver sends after a sync leaves that much later, and what it completes is
@@ -15,8 +15,8 @@ from robustness.simulation.agent import Agent
 from robustness.simulation.disk import PowerLoss
 from robustness.simulation.loop import SimulatedLoop
 from robustness.simulation.plan import TICK_MS
-from robustness.simulation.rpc import Answer, Call, SimulatedCalls
-from robustness.simulation.serving import Serving
+from robustness.simulation.rpc import Call, Response, SimulatedCalls
+from robustness.simulation.serving import RequestHandler
 from robustness.simulation.transfers import make_transfers
 from themis_server.peer.hello import VERSION_MAX
 from themis_server.peer.identity import Identity
@@ -57,7 +57,7 @@ _NOTICED_S = 0.3
 _LEVELS = {"strong": Level.STRONG, "bounded": Level.BOUNDED, "eventual": Level.EVENTUAL}
 
 
-class Watched:
+class CheckedMachine:
     """A machine whose every step is shown to the checks."""
 
     def __init__(self, machine: Machine, show: Callable[[int, int, bytes, list[Result]], None]) -> None:
@@ -109,7 +109,7 @@ class Process:
         self.calls.handlers.update(self.transfers.handlers())
         self.driver: Driver
         self.agent: Agent
-        self.serving = Serving(self)
+        self.serving = RequestHandler(self)
 
     def start(self) -> None:
         """Start from what the disks hold. Raises `PowerLoss`, or what the server raises when it cannot."""
@@ -127,7 +127,7 @@ class Process:
             node.state,
             groups,
             node.clock,
-            Unobserved(),
+            NullObserver(),
             DriverLimits(
                 compact_entries=world.plan.compact_entries,
                 retain_bytes=world.plan.retain_bytes,
@@ -174,7 +174,7 @@ class Process:
             self.world.note(self.id, "apply", f"g{group} entry {index} term {term}", results)
             self.world.checks.entry_applied(self.id, group, index, term, payload, results)
 
-        return Watched(machine, show)
+        return CheckedMachine(machine, show)
 
     def _group(self, group: int, voters: list[int]) -> Group:
         recovered, tombstone = self._log.recover(group), self._log.tombstone(group)
@@ -332,7 +332,7 @@ class Process:
         if group is None:
             return []
         watched = group.machine
-        assert isinstance(watched, Watched)
+        assert isinstance(watched, CheckedMachine)
         assert isinstance(watched.machine, MetadataMachine)
         return watched.machine.collect_changes()
 
@@ -393,7 +393,7 @@ class Process:
                 self.world.note(self.id, "receive", f"from n{frm}", payload)
             self._work.add_envelope(frm, payload)
             self.wake()
-        elif isinstance(payload, Call | Answer):
+        elif isinstance(payload, Call | Response):
             self.loop.call_soon(self.calls.arrived, payload)
 
     def stream(self, peer: int, *, up: bool) -> None:
@@ -408,7 +408,7 @@ class Process:
         return Identity("simulated", f"n{self.id}", self.id, self.node.instance, self.agent.epoch, "0")
 
 
-class Unobserved:
+class NullObserver:
     """An observer of the driver that looks away."""
 
     def logged(self, entries: int, size_bytes: int, sync_s: float) -> None:

@@ -30,7 +30,7 @@ class Call(NamedTuple):
     payload: bytes
 
 
-class Answer(NamedTuple):
+class Response(NamedTuple):
     """The answer on its way back: a payload, or an error and its code."""
 
     number: int
@@ -79,7 +79,7 @@ class SimulatedCalls:
         finally:
             self._waiting.pop(number, None)
 
-    def arrived(self, message: Call | Answer) -> None:
+    def arrived(self, message: Call | Response) -> None:
         """Take a call, or the answer to one. On the loop."""
         if isinstance(message, Call):
             self._loop.create_task(self._serve(message))
@@ -96,10 +96,10 @@ class SimulatedCalls:
         caller = self.identify(call.caller)
         handler = self.handlers.get(call.method)
         if caller is None or handler is None:
-            self._send(call.caller, Answer(call.number, b"", ErrorCode.NODE_NOT_FOUND, "not admitted"))
+            self._send(call.caller, Response(call.number, b"", ErrorCode.NODE_NOT_FOUND, "not admitted"))
             return
         try:
-            answer = Answer(call.number, await handler(caller, call.payload))
+            answer = Response(call.number, await handler(caller, call.payload))
         except ThemisServerError as error:
-            answer = Answer(call.number, b"", error.code, error.detail, dict(error.fields))
+            answer = Response(call.number, b"", error.code, error.detail, dict(error.fields))
         self._send(call.caller, answer)

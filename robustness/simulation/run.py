@@ -1,4 +1,4 @@
-"""One seed, or many on several processes."""
+"""Runs one seed, or many across several processes."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ class Outcome:
 
 
 @dataclass
-class Tally:
+class RunStatistics:
     """What many runs came to."""
 
     seeds: int = 0

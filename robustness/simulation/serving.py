@@ -1,4 +1,4 @@
-"""What a process answers its clients: writes go to its replicas, reads come from them under the promise asked for.
+"""Serves client requests in a simulated process: writes, and reads at the requested consistency.
 
 The rules are those of `themis_server.shard`; here is only what the checks must know beside the answer.
 """
@@ -29,7 +29,7 @@ _LEVELS = {"strong": Level.STRONG, "bounded": Level.BOUNDED, "eventual": Level.E
 
 
 @dataclass(frozen=True, slots=True)
-class ReadAnswer:
+class ReadResponse:
     """The answer to a read."""
 
     index: int
@@ -49,7 +49,7 @@ class ReadAnswer:
         return f"entry {self.index}: {self.version} {self.document}"
 
 
-class Serving:
+class RequestHandler:
     """The requests of one process. Belongs to its main loop."""
 
     def __init__(self, process: Process) -> None:
@@ -97,13 +97,13 @@ class Serving:
         state = self._process.node.state
         return load_state(state, group).applied_index, state.get(keys.entity_prefix(group, COLLECTION) + key)
 
-    def _read_answer(self, index: int, stored: bytes | None, serve: ReadGrant, replica: Replica) -> ReadAnswer:
+    def _read_answer(self, index: int, stored: bytes | None, serve: ReadGrant, replica: Replica) -> ReadResponse:
         clock = self._process.node.clock
         fresh_us = None
         if serve.lag_ms is not None:
             fresh_us = clock.true_us(clock.monotonic_s() - serve.lag_ms / 1000)
         version, document = unpacked(stored)
-        return ReadAnswer(
+        return ReadResponse(
             index, serve.version, version, document, fresh_us, replica.view.removed, bool(replica.view.installs & 1)
         )
 
@@ -126,7 +126,7 @@ class Serving:
                 at_us = self._process.world.now_us + self._process.node.clock.inside_us
                 self._process.world.at(at_us, self._probed, group, key, kind, read)
 
-    def _probed(self, group: int, key: bytes, kind: str, read: ReadAnswer) -> None:
+    def _probed(self, group: int, key: bytes, kind: str, read: ReadResponse) -> None:
         if not self._process.dead:  # who was killed in the middle of the sync has answered only what came before
             self._process.world.checks.probed(self._process.id, group, key, kind, read)
 

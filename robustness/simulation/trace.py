@@ -1,4 +1,4 @@
-"""What happened in a run, kept as it is and made readable only when somebody asks.
+"""The event trace of a run, stored raw and formatted only on demand.
 
 A run notes thousands of events, and nearly always nobody reads them: so an event is a tuple, and only `lines` and
 `digest` turn it into text. The digest is what tells whether two runs of one seed were the same run.

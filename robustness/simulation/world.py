@@ -1,4 +1,4 @@
-"""The queue of events: what happens next in the simulated world.
+"""The event queue that drives the simulation.
 
 Everything that takes time is an event at a microsecond; events of one microsecond happen in the order in which they
 were made. So a run is a function of the seed.
@@ -17,9 +17,9 @@ from msgspec import structs
 from robustness.simulation.ambush import Ambush
 from robustness.simulation.clients import Client
 from robustness.simulation.faults import Faults
-from robustness.simulation.indexing import Indexing
+from robustness.simulation.indexing import IndexWorkload
 from robustness.simulation.invariants import Checks, Violation
-from robustness.simulation.moving import Moving, keys_of_shards
+from robustness.simulation.moving import KeyMigration, keys_of_shards
 from robustness.simulation.network import Network
 from robustness.simulation.node import SimulatedNode, entry
 from robustness.simulation.operators import Operator
@@ -58,8 +58,8 @@ class World:
         table = TokenTable.from_wire(self.genesis.tokens)
         self.keys = keys_of_shards(table, plan.shards, plan.keys)
         """The keys that clients write to, by the shard that has them at first."""
-        self.indexing = Indexing(self, self._random("indexing"))
-        self.moving = Moving(self, self._random("moving"), table)
+        self.indexing = IndexWorkload(self, self._random("indexing"))
+        self.moving = KeyMigration(self, self._random("moving"), table)
         self.upgraded = not plan.upgrade_us
         """Whether clients were told that all nodes know the newest release."""
         if plan.upgrade_us:

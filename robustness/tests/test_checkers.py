@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from robustness.checkers import Verdict, bank, load, logs, replicas, sessions, sets, staleness, versions, worst
 from robustness.checkers.bank import Bank, Transfer
-from robustness.checkers.load import Minimum, longest_gaps
-from robustness.checkers.replicas import Copy
-from robustness.checkers.sets import Listed
+from robustness.checkers.load import MinimumLoad, longest_gaps
+from robustness.checkers.replicas import ReplicaEntity
+from robustness.checkers.sets import ListedKey
 from robustness.history import Operation
 from robustness.tests.histories import (
     cas,
@@ -163,7 +163,7 @@ def test_inserts_that_are_all_there_pass() -> None:
         lost_insert(2, 0, "c", key="y"),
         lost_insert(2, 0, "d", key="z"),
     ]
-    assert sets.check(history, [Listed("x", 1, "a"), Listed("y", 2, "c")]).passed
+    assert sets.check(history, [ListedKey("x", 1, "a"), ListedKey("y", 2, "c")]).passed
 
 
 def test_a_lost_insert() -> None:
@@ -171,24 +171,24 @@ def test_a_lost_insert() -> None:
 
 
 def test_an_insert_listed_twice() -> None:
-    assert condemned(sets.check([insert(0, 0, 1, "a", 1)], [Listed("k", 1, "a")] * 2), "listed 2 times")
+    assert condemned(sets.check([insert(0, 0, 1, "a", 1)], [ListedKey("k", 1, "a")] * 2), "listed 2 times")
 
 
 def test_an_insert_carried_out_again() -> None:
-    assert condemned(sets.check([insert(0, 0, 1, "a", 1)], [Listed("k", 2, "a")]), "inserted again")
+    assert condemned(sets.check([insert(0, 0, 1, "a", 1)], [ListedKey("k", 2, "a")]), "inserted again")
 
 
 def test_two_winners_of_one_key() -> None:
     history = [insert(0, 0, 1, "a", 1), insert(1, 0, 1, "b", 2)]
-    assert condemned(sets.check(history, [Listed("k", 2, "b")]), "more than one was told so")
+    assert condemned(sets.check(history, [ListedKey("k", 2, "b")]), "more than one was told so")
 
 
 def test_a_refused_insert_that_is_there() -> None:
-    assert condemned(sets.check([failed_insert(0, 0, 1, "a", 7)], [Listed("k", 1, "a")]), "was refused")
+    assert condemned(sets.check([failed_insert(0, 0, 1, "a", 7)], [ListedKey("k", 1, "a")]), "was refused")
 
 
 def test_an_insert_of_nobody() -> None:
-    assert condemned(sets.check([], [Listed("k", 1, "a")]), "nobody inserted it")
+    assert condemned(sets.check([], [ListedKey("k", 1, "a")]), "nobody inserted it")
 
 
 # bank
@@ -239,7 +239,7 @@ def test_a_bank_that_is_gone() -> None:
 
 # replicas
 
-_COPIES = [Copy("u1", 1, b"{}"), Copy("u2", 2, b"{}")]
+_COPIES = [ReplicaEntity("u1", 1, b"{}"), ReplicaEntity("u2", 2, b"{}")]
 
 
 def test_equal_replicas_pass_in_any_order() -> None:
@@ -255,12 +255,12 @@ def test_a_replica_that_lacks_one() -> None:
 
 
 def test_a_replica_at_another_version() -> None:
-    other = [_COPIES[0], Copy("u2", 3, b"{}")]
+    other = [_COPIES[0], ReplicaEntity("u2", 3, b"{}")]
     assert condemned(replicas.check({"n1": _COPIES, "n2": other}), "u2 is at n1: 2, n2: 3")
 
 
 def test_a_replica_with_another_document() -> None:
-    other = [_COPIES[0], Copy("u2", 2, b"[]")]
+    other = [_COPIES[0], ReplicaEntity("u2", 2, b"[]")]
     assert condemned(replicas.check({"n1": _COPIES, "n2": other}), "2 different documents at version 2")
 
 
@@ -291,7 +291,7 @@ def test_too_few_reads_are_void() -> None:
 
 
 def test_a_lone_client_is_void() -> None:
-    assert load.check(_load(50, clients=1), 1.0, Minimum(clients=2)).result == "void"
+    assert load.check(_load(50, clients=1), 1.0, MinimumLoad(clients=2)).result == "void"
 
 
 def test_the_longest_gap_counts_both_ends() -> None:

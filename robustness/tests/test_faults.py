@@ -10,9 +10,9 @@ import pytest
 
 from robustness import chaos
 from robustness.cluster import Cluster
-from robustness.faults import Need, Stage
-from robustness.faults.catalogue import all_faults, missing
+from robustness.faults import FaultContext, Requirement
 from robustness.faults.partitions import Partition, partitions
+from robustness.faults.registry import all_faults, missing
 from robustness.network import CLIENTS, Network
 from robustness.undo import Undo
 from tools.cluster.state import ClusterState, NodeState
@@ -50,40 +50,40 @@ def _cluster(count: int, directory: Path, undo: Undo, *, hosts: bool = True, dis
 
 
 @pytest.fixture
-def stage(tmp_path: Path, undo: Undo, request: pytest.FixtureRequest) -> Stage:
+def stage(tmp_path: Path, undo: Undo, request: pytest.FixtureRequest) -> FaultContext:
     """A stage of as many nodes as the test asks for; node-1 leads."""
     cluster = _cluster(request.param, tmp_path, undo)
     cluster.busiest = lambda: cluster.nodes["node-1"]  # type: ignore[method-assign]
-    return Stage(cluster, undo, random.Random(1), cast("Network", _Wires()))
+    return FaultContext(cluster, undo, random.Random(1), cast("Network", _Wires()))
 
 
-def _reached(stage: Stage, node: str) -> set[str]:
+def _reached(stage: FaultContext, node: str) -> set[str]:
     """Return the nodes that a node can talk to, both ways."""
     cuts = cast("_Wires", stage.network).cuts
     return {other for other in stage.cluster.nodes if other != node and not {(node, other), (other, node)} & cuts}
 
 
-async def _cut(stage: Stage, name: str) -> set[tuple[str, str]]:
+async def _cut(stage: FaultContext, name: str) -> set[tuple[str, str]]:
     fault = {partition.name: partition for partition in partitions()}[name]
     await fault.start(stage)
     return cast("_Wires", stage.network).cuts
 
 
 @pytest.mark.parametrize("stage", [3, 5], indirect=True)
-async def test_the_leader_alone(stage: Stage) -> None:
+async def test_the_leader_alone(stage: FaultContext) -> None:
     await _cut(stage, "partition-minority")
     assert _reached(stage, "node-1") == set()
     assert len(_reached(stage, "node-2")) == len(stage.cluster.nodes) - 2
 
 
 @pytest.mark.parametrize("stage", [3, 5], indirect=True)
-async def test_the_leader_with_a_majority(stage: Stage) -> None:
+async def test_the_leader_with_a_majority(stage: FaultContext) -> None:
     await _cut(stage, "partition-majority")
     assert len(_reached(stage, "node-1")) + 1 == len(stage.cluster.nodes) // 2 + 1
 
 
 @pytest.mark.parametrize("stage", [3, 5], indirect=True)
-async def test_one_way(stage: Stage) -> None:
+async def test_one_way(stage: FaultContext) -> None:
     others = set(stage.cluster.nodes) - {"node-1"}
     assert await _cut(stage, "partition-deaf") == {(other, "node-1") for other in others}
     cast("_Wires", stage.network).heal()
@@ -91,7 +91,7 @@ async def test_one_way(stage: Stage) -> None:
 
 
 @pytest.mark.parametrize("stage", [3, 5], indirect=True)
-async def test_a_bridge_is_reached_by_all_and_sides_by_neither(stage: Stage) -> None:
+async def test_a_bridge_is_reached_by_all_and_sides_by_neither(stage: FaultContext) -> None:
     await _cut(stage, "partition-bridge")
     count = len(stage.cluster.nodes)
     bridges = [node for node in stage.cluster.nodes if len(_reached(stage, node)) == count - 1]
@@ -102,13 +102,13 @@ async def test_a_bridge_is_reached_by_all_and_sides_by_neither(stage: Stage) -> 
 
 
 @pytest.mark.parametrize("stage", [3], indirect=True)
-async def test_clients_alone_are_cut_off(stage: Stage) -> None:
+async def test_clients_alone_are_cut_off(stage: FaultContext) -> None:
     assert await _cut(stage, "partition-clients") == {(CLIENTS, "node-1")}
 
 
 @pytest.mark.parametrize("stage", [3], indirect=True)
 @pytest.mark.parametrize("fault", partitions(), ids=lambda fault: fault.name)
-async def test_partitions_heal(stage: Stage, fault: Partition) -> None:
+async def test_partitions_heal(stage: FaultContext, fault: Partition) -> None:
     await fault.start(stage)
     assert cast("_Wires", stage.network).cuts
     assert stage.victims
@@ -127,10 +127,10 @@ def test_every_fault_has_a_name_of_its_own_and_says_what_it_does() -> None:
 
 def test_what_is_missing_is_said(tmp_path: Path, undo: Undo) -> None:
     alone = _cluster(1, tmp_path, undo, disposable=False)
-    assert {Need.REPLICAS, Need.DISPOSABLE} <= set(missing(alone))
+    assert {Requirement.REPLICAS, Requirement.DISPOSABLE} <= set(missing(alone))
     shared = _cluster(3, tmp_path, undo, hosts=False)
-    assert "--hosts each" in missing(shared)[Need.NETWORK]
-    assert "--hosts each" in missing(shared)[Need.PROXIES]
+    assert "--hosts each" in missing(shared)[Requirement.NETWORK]
+    assert "--hosts each" in missing(shared)[Requirement.PROXIES]
 
 
 def test_faults_that_cannot_be_tried_are_named(tmp_path: Path, undo: Undo) -> None:

@@ -16,9 +16,9 @@ from robustness.model_based import model
 from robustness.model_based.builder import Builder
 from robustness.model_based.coverage import OTHER_RULES, PATHS, PLANTED_FAULTS, Coverage
 from robustness.model_based.families import FAMILIES
-from robustness.model_based.judge import Ranking, Rows
 from robustness.model_based.model.database import Database
 from robustness.model_based.model.values import merged, order_key
+from robustness.model_based.oracle import Ranking, Rows
 from themis_server.query.optimizer import enabled_rules
 
 

@@ -13,9 +13,9 @@ from typing import TypeVar
 import pytest
 
 from robustness import network
-from robustness.ask import ask
 from robustness.cluster import Cluster
-from robustness.network import CLIENTS, Network, NotPossible
+from robustness.network import CLIENTS, Network, NetworkUnavailable
+from robustness.probe import ask
 from robustness.processes import wait_for
 from robustness.undo import Action, Undo
 
@@ -128,7 +128,7 @@ def test_one_direction_alone(made: Network) -> None:
 
 
 def test_nodes_that_share_an_address_are_refused(undo: Undo) -> None:
-    with pytest.raises(NotPossible):
+    with pytest.raises(NetworkUnavailable):
         Network({"node-1": "127.0.0.1", "node-2": "127.0.0.1"}, undo)
 
 

@@ -18,7 +18,7 @@ import pytest
 from robustness import rounds
 from robustness.checkers import second_opinion
 from robustness.cluster import Cluster
-from robustness.faults import Need, Stage
+from robustness.faults import FaultContext, Requirement
 from robustness.history import Recorder, now
 from robustness.processes import start_time
 from robustness.tests.toy import HOST, PLANTS
@@ -47,14 +47,14 @@ class Nothing:
 
     name: ClassVar[str] = "nothing"
     about: ClassVar[str] = "nothing goes wrong"
-    needs: ClassVar[tuple[Need, ...]] = ()
+    needs: ClassVar[tuple[Requirement, ...]] = ()
     hold_s: float | None = 2.0
     expected_errors: ClassVar[tuple[str, ...]] = ()
 
-    async def start(self, stage: Stage) -> None:
+    async def start(self, stage: FaultContext) -> None:
         """Do nothing."""
 
-    async def stop(self, stage: Stage) -> None:
+    async def stop(self, stage: FaultContext) -> None:
         """Do nothing."""
 
 
@@ -92,8 +92,8 @@ async def _judged(plant: str, directory: Path, undo: Undo, monkeypatch: pytest.M
     monkeypatch.setattr(Cluster, "wait_settled", lambda self, timeout_s: None)
     monkeypatch.setattr(rounds, "_QUIET_TIMEOUT_S", 0.1)
     with _toy(plant, directory, undo) as cluster, Recorder(directory / "history.jsonl") as recorder:
-        stage = Stage(cluster, undo, random.Random(5))
-        pace = rounds.Pace(warm_s=0.2, recover_s=0.1, pause_s=0.004, operations=2500)
+        stage = FaultContext(cluster, undo, random.Random(5))
+        pace = rounds.RoundTiming(warm_s=0.2, recover_s=0.1, pause_s=0.004, operations=2500)
         return await rounds.run(Nothing(), stage, recorder, Timeline(now()), pace, "planted")
 
 
@@ -112,7 +112,7 @@ async def test_a_plant_is_found(plant: str, tmp_path: Path, undo: Undo, monkeypa
 async def test_the_second_opinion_is_the_same(tmp_path: Path, undo: Undo, monkeypatch: pytest.MonkeyPatch) -> None:
     try:
         second_opinion.program()
-    except second_opinion.NotAvailable as reason:
+    except second_opinion.PorcupineUnavailable as reason:
         pytest.skip(f"NOT TESTED: the second opinion: {reason}")
     for plant, expected in (("none", "pass"), ("stale read", "fail")):
         directory = tmp_path / plant

@@ -6,13 +6,13 @@ import json
 from pathlib import Path
 from xml.etree import ElementTree
 
+from robustness.chart import draw
 from robustness.checkers import Result, Verdict
-from robustness.picture import draw
 from robustness.report import Report, table, write
 from robustness.rounds import Round
 from robustness.tests.histories import lost_write, read, refused_write
 from robustness.tests.histories import write as written
-from robustness.timeline import Band, Sample, Timeline
+from robustness.timeline import FaultInterval, Sample, Timeline
 
 S = 1_000_000_000
 _SVG = "{http://www.w3.org/2000/svg}"
@@ -25,7 +25,7 @@ _HISTORY = [
 ]
 _TIMELINE = Timeline(
     0,
-    [Band("kill-leader", S, 3 * S, 4 * S, ["kill -9 node-1 <hard>"])],
+    [FaultInterval("kill-leader", S, 3 * S, 4 * S, ["kill -9 node-1 <hard>"])],
     [
         Sample(0, {"shard_001": "node-1", "shard_002": "node-2"}),
         Sample(2 * S, {"shard_001": None, "shard_002": "node-2"}),

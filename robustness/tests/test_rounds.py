@@ -9,8 +9,8 @@ import pytest
 
 from robustness import rounds
 from robustness.cluster import Cluster
-from robustness.faults import Fault, Need, Stage
-from robustness.faults.catalogue import all_faults, missing
+from robustness.faults import Fault, FaultContext, Requirement
+from robustness.faults.registry import all_faults, missing
 from robustness.history import Recorder, now, read
 from robustness.timeline import Timeline
 from robustness.undo import Undo
@@ -19,13 +19,15 @@ from tools.matrices import sample
 # A node that this very process has started is reaped by its process id; subprocess would rather be asked.
 pytestmark = pytest.mark.filterwarnings("ignore:subprocess .* is still running:ResourceWarning")
 
-_ALONE = [name for name, fault in all_faults().items() if not {Need.REPLICAS, Need.NETWORK} & set(fault.needs)]
+_ALONE = [
+    name for name, fault in all_faults().items() if not {Requirement.REPLICAS, Requirement.NETWORK} & set(fault.needs)
+]
 
 
 async def _run(cluster: Cluster, undo: Undo, fault: Fault, directory: Path) -> rounds.Round:
     cluster.wait_settled()
-    stage = Stage(cluster, undo, random.Random(1))
-    pace = rounds.Pace(warm_s=0.7, hold_s=1.0, recover_s=1.0, operations=250)
+    stage = FaultContext(cluster, undo, random.Random(1))
+    pace = rounds.RoundTiming(warm_s=0.7, hold_s=1.0, recover_s=1.0, operations=250)
     timeline = Timeline(now())
     with Recorder(directory / "history.jsonl") as recorder:
         found = await rounds.run(fault, stage, recorder, timeline, pace, "1-round")

@@ -16,7 +16,7 @@ from robustness.tests.registers import CLEAN, VIOLATIONS, disturbed, simulated
 def _built() -> None:
     try:
         second_opinion.program()
-    except second_opinion.NotAvailable as reason:
+    except second_opinion.PorcupineUnavailable as reason:
         pytest.skip(f"NOT TESTED: the second opinion: {reason}")
 
 

@@ -1,4 +1,4 @@
-"""A toy of a node: the entity API in memory, right by default, or wrong in one way that is asked for.
+"""A fake node: an in-memory entity API that is correct by default or has one selectable bug.
 
 `python -m robustness.tests.toy PORT PLANT`. It stands in for a cluster that breaks a promise, to see that the whole
 chain (workloads, history, checkers) notices, and not a checker on a history that was written by hand. It answers the

@@ -1,6 +1,6 @@
-"""What clients do while things break, and how each of their requests ended.
+"""Client workloads that run during faults and record each request's outcome.
 
-Invariant: a workload writes down every request that it sends, with the outcome that the answer proves, and nothing
-else; it judges nothing. A client has one request under way at a time. Keys are fresh in every round, so that a history
-stays short enough to be decided.
+Invariant: a workload records every request it sends, with only the outcome that the response establishes; it checks
+nothing. A client has one request in flight at a time. Each round uses fresh keys, so that histories stay short enough
+to check.
 """

@@ -1,4 +1,4 @@
-"""Two ways to ask a cluster: by hand, one header at a time, and through the SDK. Both tell what an answer proves.
+"""Two ways to call a cluster, raw HTTP and the SDK; both classify the outcome of each request.
 
 By hand a caller chooses the node, the consistency and the session, and sees who answered. The SDK routes and retries as
 users' programs do. Invariant: "refused" is said of a write only when no attempt of it can have been carried out.
@@ -36,7 +36,7 @@ Document = dict[str, Any]
 
 
 @dataclass(frozen=True)
-class Told:
+class CallResult:
     """What a caller knows after a call.
 
     `version` is the one made, found, or, after a failed condition, met instead (None: the key is absent). `document` is
@@ -79,11 +79,13 @@ ALWAYS: Final = Condition()
 class Caller(Protocol):
     """Carries out one request, retries included, and never raises for what a cluster may answer."""
 
-    async def get(self, urn: str, freshness: Freshness = STRONG) -> Told:
+    async def get(self, urn: str, freshness: Freshness = STRONG) -> CallResult:
         """Read an entity."""
         ...
 
-    async def put(self, urn: str, document: Document, condition: Condition = ALWAYS, *, session: bool = False) -> Told:
+    async def put(
+        self, urn: str, document: Document, condition: Condition = ALWAYS, *, session: bool = False
+    ) -> CallResult:
         """Write an entity."""
         ...
 
@@ -126,7 +128,7 @@ class RawCaller:
         self._transport = StreamTransport(pool_size=4, connect_timeout_s=min(1.0, attempt_timeout_s))
         self._session: dict[str, int] = {}
 
-    async def get(self, urn: str, freshness: Freshness = STRONG) -> Told:
+    async def get(self, urn: str, freshness: Freshness = STRONG) -> CallResult:
         """Read an entity."""
         query = []
         if freshness.consistency != "strong":
@@ -137,7 +139,9 @@ class RawCaller:
         target = f"/entity/{quote(urn, safe='')}" + ("?" + "&".join(query) if query else "")
         return await self._ask("GET", target, headers, b"", freshness.session)
 
-    async def put(self, urn: str, document: Document, condition: Condition = ALWAYS, *, session: bool = False) -> Told:
+    async def put(
+        self, urn: str, document: Document, condition: Condition = ALWAYS, *, session: bool = False
+    ) -> CallResult:
         """Write an entity."""
         headers = {"Content-Type": "application/json", "Idempotency-Key": f"chaos-{self._chance.getrandbits(96):024x}"}
         if condition.version is not None:
@@ -154,11 +158,13 @@ class RawCaller:
             return {}
         return {"Themis-Session": ",".join(f"{shard}:{version}" for shard, version in sorted(self._session.items()))}
 
-    async def _ask(self, method: str, target: str, headers: Mapping[str, str], body: bytes, session: bool) -> Told:
+    async def _ask(
+        self, method: str, target: str, headers: Mapping[str, str], body: bytes, session: bool
+    ) -> CallResult:
         deadline_s = time.monotonic() + self._timeout_s
         attempts = 0
         maybe_done = False
-        told = Told("refused", code="timeout")
+        told = CallResult("refused", code="timeout")
         while (left_s := deadline_s - time.monotonic()) > _SHORTEST_ATTEMPT_S:
             attempts += 1
             endpoint = self._endpoints[self._current]
@@ -167,7 +173,7 @@ class RawCaller:
             try:
                 response = await self._transport.asend(request, min(self._attempt_timeout_s, left_s))
             except TransportFailure as failure:
-                told = Told("refused", code=f"transport_{failure.kind}")
+                told = CallResult("refused", code=f"transport_{failure.kind}")
                 maybe_done |= failure.sent
                 if failure.kind != FailureKind.LOST or not failure.reused:
                     self._current = (self._current + 1) % len(self._endpoints)
@@ -201,7 +207,7 @@ class RawCaller:
         await self._transport.aclose()
 
 
-def _read_answer(method: str, response: Response) -> Told:
+def _read_answer(method: str, response: Response) -> CallResult:
     """Return what one answer says by itself; that a 5xx may hide a write is the business of whoever counts attempts."""
     headers = response.headers
     lag = headers.get("themis-lag-ms")
@@ -210,19 +216,19 @@ def _read_answer(method: str, response: Response) -> Told:
     if response.status in (200, 201):
         version = int(headers["etag"].strip('"'))
         document = msgspec.json.decode(response.body) if method == "GET" else None
-        return Told("ok", version, document, "", node, role, lag_ms)
+        return CallResult("ok", version, document, "", node, role, lag_ms)
     try:
         problem = msgspec.json.decode(response.body)
     except msgspec.DecodeError:
         problem = {}
     code = str(problem.get("code", f"status_{response.status}"))
     if method == "GET" and response.status == 404 and code in _ABSENT:
-        return Told("ok", None, None, "", node, role, lag_ms)
+        return CallResult("ok", None, None, "", node, role, lag_ms)
     if code == FAILED_CONDITION and "version" in problem:
-        return Told("refused", problem["version"], None, code, node, role, lag_ms)
+        return CallResult("refused", problem["version"], None, code, node, role, lag_ms)
     # A failed condition that does not say which version it met is a refusal, and no sighting of an absent key.
     code = _UNTOLD if code == FAILED_CONDITION else code
-    return Told("refused", None, None, code, node, role, lag_ms)
+    return CallResult("refused", None, None, code, node, role, lag_ms)
 
 
 class SdkCaller:
@@ -241,7 +247,7 @@ class SdkCaller:
             refresh_interval=2.0,
         )
 
-    async def get(self, urn: str, freshness: Freshness = STRONG) -> Told:
+    async def get(self, urn: str, freshness: Freshness = STRONG) -> CallResult:
         """Read an entity."""
         try:
             found = await self._client.get_entity_by_urn(
@@ -252,31 +258,33 @@ class SdkCaller:
         except ThemisError as error:
             return _of_error(error)
         if found is None:
-            return Told("ok")
-        return Told("ok", found.version, found.doc, role=found.role or "", lag_ms=found.lag_ms)
+            return CallResult("ok")
+        return CallResult("ok", found.version, found.doc, role=found.role or "", lag_ms=found.lag_ms)
 
-    async def put(self, urn: str, document: Document, condition: Condition = ALWAYS, *, session: bool = False) -> Told:
+    async def put(
+        self, urn: str, document: Document, condition: Condition = ALWAYS, *, session: bool = False
+    ) -> CallResult:
         """Write an entity."""
         absent: Literal["*"] | None = "*" if condition.absent else None
         try:
             done = await self._client.put_by_urn(urn, document, if_match=condition.version, if_none_match=absent)
         except ThemisError as error:
             return _of_error(error)
-        return Told("ok", done.version)
+        return CallResult("ok", done.version)
 
     async def close(self) -> None:
         """Close connections."""
         await self._client.aclose()
 
 
-def _of_error(error: ThemisError) -> Told:
+def _of_error(error: ThemisError) -> CallResult:
     attempts = getattr(error, "attempts", 1) or 1
     if isinstance(error, PreconditionFailed) and "version" in error.problem:
-        return Told("refused", error.problem["version"], code=FAILED_CONDITION, attempts=attempts)
+        return CallResult("refused", error.problem["version"], code=FAILED_CONDITION, attempts=attempts)
     unknown = isinstance(error, ApiError | TransportError | TimeoutError) and error.outcome_unknown
     code = error.code if isinstance(error, ApiError) else type(error).__name__
     code = _UNTOLD if code == FAILED_CONDITION else code
-    return Told("unknown" if unknown else "refused", code=code, attempts=attempts)
+    return CallResult("unknown" if unknown else "refused", code=code, attempts=attempts)
 
 
 def urn_of(collection: str, uuid: str) -> str:

@@ -1,4 +1,4 @@
-"""A client of a workload: it asks through a caller and writes down each operation."""
+"""A workload client: sends requests through a caller and records each operation."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from robustness.history import NEVER, Kind, Operation, Recorder, now
-from robustness.workloads.callers import ALWAYS, STRONG, Caller, Condition, Freshness, Told, urn_of
+from robustness.workloads.callers import ALWAYS, STRONG, Caller, CallResult, Condition, Freshness, urn_of
 from themis.placement import TokenTable
 
 VALUE = "value"
@@ -89,7 +89,7 @@ class Client:
         told = await self.caller.put(urn, {VALUE: value, **document}, condition, session=session)
         return self._note(kind, key, begun, told, argument=value, expected=expected, session=session)
 
-    def _note(self, kind: Kind, key: str, begun: int, told: Told, **more: Any) -> Operation:
+    def _note(self, kind: Kind, key: str, begun: int, told: CallResult, **more: Any) -> Operation:
         operation = Operation(
             client=self.number,
             kind=kind,

@@ -1,4 +1,4 @@
-"""The workloads: who does what, in which mixture, until told to stop.
+"""The workloads: operation mixes that run until stopped.
 
 Each is a coroutine of one client. They pause between requests, for the sake of the machine that runs cluster, clients
 and checkers all at once, and because a history must stay short; the pause is drawn, so that they do not march in step.
@@ -25,7 +25,7 @@ _TRANSFERS_MAX = 250
 
 
 @dataclass
-class Shared:
+class WorkloadContext:
     """What clients of a round share: when to stop, how fast to go, and what they found beside the history."""
 
     stop: asyncio.Event
@@ -38,7 +38,7 @@ class Shared:
         await asyncio.sleep(chance.uniform(0.5, 1.5) * self.pause_s)
 
 
-async def register(client: Client, ring: keys.KeyRing, chance: random.Random, shared: Shared) -> None:
+async def register(client: Client, ring: keys.KeyRing, chance: random.Random, shared: WorkloadContext) -> None:
     """Read, write, and compare-and-set a few keys that all clients use."""
     known: dict[str, int] = {}
     while not shared.stop.is_set():
@@ -55,7 +55,7 @@ async def register(client: Client, ring: keys.KeyRing, chance: random.Random, sh
         await shared.rest(chance)
 
 
-async def inserts(client: Client, fought_over: keys.KeyRing, chance: random.Random, shared: Shared) -> None:
+async def inserts(client: Client, fought_over: keys.KeyRing, chance: random.Random, shared: WorkloadContext) -> None:
     """Insert keys that must not exist: most of its own, some that other clients want too."""
     while not shared.stop.is_set():
         key = fought_over.draw() if chance.random() < 0.2 else keys.fresh(chance)
@@ -63,7 +63,7 @@ async def inserts(client: Client, fought_over: keys.KeyRing, chance: random.Rand
         await shared.rest(chance)
 
 
-async def bank(client: Client, ring: keys.KeyRing, chance: random.Random, shared: Shared) -> None:
+async def bank(client: Client, ring: keys.KeyRing, chance: random.Random, shared: WorkloadContext) -> None:
     """Move money between accounts of one bank, by compare-and-set on what was read."""
     opening = Bank((_OPENING,) * _ACCOUNTS, (_OPENING,) * _ACCOUNTS)
     while not shared.stop.is_set():
@@ -87,7 +87,7 @@ async def bank(client: Client, ring: keys.KeyRing, chance: random.Random, shared
         await shared.rest(chance)
 
 
-async def session(client: Client, ring: keys.KeyRing, chance: random.Random, shared: Shared) -> None:
+async def session(client: Client, ring: keys.KeyRing, chance: random.Random, shared: WorkloadContext) -> None:
     """Write, and read from any replica, carrying the session."""
     loose = Freshness("eventual", session=True)
     bounded = Freshness("bounded", 1000, session=True)
@@ -101,7 +101,7 @@ async def session(client: Client, ring: keys.KeyRing, chance: random.Random, sha
         await shared.rest(chance)
 
 
-async def bounded(client: Client, ring: keys.KeyRing, chance: random.Random, shared: Shared) -> None:
+async def bounded(client: Client, ring: keys.KeyRing, chance: random.Random, shared: WorkloadContext) -> None:
     """Read from any replica with a bound on its lag."""
     while not shared.stop.is_set():
         max_lag_ms = chance.choice((100, 300, 1000, 5000))

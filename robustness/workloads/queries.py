@@ -1,4 +1,4 @@
-"""Clients that read, compute and write in AQL, in every spelling, and the history of what they were told.
+"""AQL read-modify-write clients, covering every syntax, and the history of their results.
 
 Each query returns the revision that it has read beside the one that it has made. So it is a compare-and-swap of a
 register for the linearizability checker: a write that was computed from an outdated document has no place in any order,

@@ -1,4 +1,4 @@
-"""Mutants: faults planted in the replication on purpose, to see that the simulation catches them.
+"""Mutation testing: bugs injected into the replication code to verify that the simulation detects them.
 
 A simulator that has never caught a fault may be one that cannot. `faults.yaml` lists functions of the server, a piece
 of the source of each and what replaces it; `planting.py` puts a fault into the running process, and the tests demand

@@ -1,4 +1,4 @@
-"""Hunts planted faults: seed after seed, until an invariant breaks; several faults at once, each in a process."""
+"""Runs seeds against each mutant until an invariant fails; mutants run in parallel processes."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from robustness.simulation.run import Outcome, run
 
 
 @dataclass(frozen=True)
-class Catch:
+class Detection:
     """What came of a hunt."""
 
     mutant: Mutant
@@ -26,7 +26,7 @@ class Catch:
     """The same seed without the fault; None if nothing was caught."""
 
 
-def hunt(mutant: Mutant, first_seed: int = 1) -> Catch:
+def hunt(mutant: Mutant, first_seed: int = 1) -> Detection:
     """Run seeds with the fault planted until one fails, as many as the mutant allows, and that one without the fault.
 
     Passed over are the seeds in which nothing happens that the fault needs.
@@ -39,12 +39,12 @@ def hunt(mutant: Mutant, first_seed: int = 1) -> Catch:
         with planted(mutant):
             outcome = run(seed)
         if outcome.broken:
-            return Catch(mutant, count, outcome, run(seed))
-    return Catch(mutant, mutant.seeds, None, None)
+            return Detection(mutant, count, outcome, run(seed))
+    return Detection(mutant, mutant.seeds, None, None)
 
 
 @contextmanager
-def hunted(mutants: Iterable[Mutant], first_seed: int = 1) -> Iterator[dict[str, Future[Catch]]]:
+def hunted(mutants: Iterable[Mutant], first_seed: int = 1) -> Iterator[dict[str, Future[Detection]]]:
     """Hunt many mutants on all cores; yield what comes of each, by its name. Those that take longest begin first."""
     with ProcessPoolExecutor(os.cpu_count() or 1) as pool:
         hardest_first = sorted(mutants, key=lambda mutant: -mutant.seeds)

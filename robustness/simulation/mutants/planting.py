@@ -1,6 +1,6 @@
-"""Plants a fault in the running process: a function gets another body, and its own again afterwards.
+"""Injects a mutant into the running process by temporarily replacing a function's body.
 
-The code object is replaced, not the function, so whoever has imported the function by name runs the fault as well.
+The code object is replaced, not the function, so modules that imported the function by name run the mutant too.
 """
 
 from __future__ import annotations

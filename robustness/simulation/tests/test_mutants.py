@@ -7,7 +7,7 @@ from concurrent.futures import Future
 
 import pytest
 
-from robustness.simulation.mutants.hunting import Catch, hunted
+from robustness.simulation.mutants.hunting import Detection, hunted
 from robustness.simulation.mutants.planting import Change, Mutant, PlantingError, load, planted
 from themis_server.replication.log import Log
 from tools.matrices import sample
@@ -16,7 +16,7 @@ MUTANTS = load()
 
 
 @pytest.fixture(scope="module")
-def catches() -> Iterator[dict[str, Future[Catch]]]:
+def catches() -> Iterator[dict[str, Future[Detection]]]:
     """Hunt all of them at once."""
     with hunted(sample(MUTANTS)) as found:
         yield found
@@ -24,7 +24,7 @@ def catches() -> Iterator[dict[str, Future[Catch]]]:
 
 @pytest.mark.timeout(600)
 @pytest.mark.parametrize("mutant", sample(MUTANTS), ids=lambda mutant: mutant.name.replace(" ", "-"))
-def test_a_planted_fault_is_caught_and_nothing_else(mutant: Mutant, catches: dict[str, Future[Catch]]) -> None:
+def test_a_planted_fault_is_caught_and_nothing_else(mutant: Mutant, catches: dict[str, Future[Detection]]) -> None:
     catch = catches[mutant.name].result()
 
     assert catch.outcome is not None, f"{mutant.name}: {mutant.about} Nobody noticed in {catch.seeds} seeds."

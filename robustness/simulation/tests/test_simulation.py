@@ -11,7 +11,7 @@ import pytest
 
 from robustness.simulation.__main__ import main
 from robustness.simulation.mutants.planting import load, planted
-from robustness.simulation.run import Tally, run, run_many
+from robustness.simulation.run import RunStatistics, run, run_many
 
 ROOT = Path(__file__).parents[3]
 SEEDS = 40
@@ -20,20 +20,20 @@ pytestmark = pytest.mark.timeout(600)
 
 
 @pytest.fixture(scope="module")
-def tally() -> Tally:
+def tally() -> RunStatistics:
     """Run a few seeds; every one must hold."""
-    tally = Tally()
+    tally = RunStatistics()
     for outcome in run_many(1, SEEDS, 1):
         assert not outcome.broken, f"seed {outcome.seed}: {outcome.broken}: {outcome.detail}"
         tally.add(outcome)
     return tally
 
 
-def test_everything_holds(tally: Tally) -> None:
+def test_everything_holds(tally: RunStatistics) -> None:
     assert tally.seeds == SEEDS
 
 
-def test_the_seeds_are_worth_running(tally: Tally) -> None:
+def test_the_seeds_are_worth_running(tally: RunStatistics) -> None:
     # A change that keeps clients from being answered, or faults from happening, would make every seed hold.
     assert tally.acknowledged > 30 * SEEDS
     assert tally.reads > 25 * SEEDS

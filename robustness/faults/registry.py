@@ -1,4 +1,4 @@
-"""All faults by name, and which of them cannot be tried here."""
+"""Registry of all faults by name, and which of them are unavailable on this machine."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from robustness import network
 from robustness.cluster import Cluster
-from robustness.faults import Fault, Need, clocks, damage, disks, links, partitions, processes
+from robustness.faults import Fault, Requirement, clocks, damage, disks, links, partitions, processes
 
 
 def all_faults() -> dict[str, Fault]:
@@ -15,7 +15,7 @@ def all_faults() -> dict[str, Fault]:
         processes.Kill("leader"),
         processes.Kill("follower"),
         processes.KillAll(),
-        processes.KillAgain(),
+        processes.RollingKill(),
         processes.Restart(),
         processes.Pause("leader"),
         processes.Pause("follower"),
@@ -33,25 +33,25 @@ def all_faults() -> dict[str, Fault]:
     return {fault.name: fault for fault in faults}
 
 
-def missing(cluster: Cluster) -> Mapping[Need, str]:
+def missing(cluster: Cluster) -> Mapping[Requirement, str]:
     """Return what is not to be had here, and why: needs that are absent from it are met."""
-    lacking: dict[Need, str] = {}
+    lacking: dict[Requirement, str] = {}
     if len(cluster.nodes) < 3:
-        lacking[Need.REPLICAS] = f"{len(cluster.nodes)} of 3 nodes"
+        lacking[Requirement.REPLICAS] = f"{len(cluster.nodes)} of 3 nodes"
     reasons = network.missing()
     hosts = {node.host for node in cluster.nodes.values()}
     if len(hosts) < len(cluster.nodes):
         reasons = [*reasons, "an address for each node (cluster up --hosts each)"]
     if reasons:
-        lacking[Need.NETWORK] = ", ".join(reasons)
+        lacking[Requirement.NETWORK] = ", ".join(reasons)
     if len(hosts) < len(cluster.nodes):
-        lacking[Need.PROXIES] = "an address for each node (cluster up --hosts each)"
+        lacking[Requirement.PROXIES] = "an address for each node (cluster up --hosts each)"
     if not disks.strace_works():
-        lacking[Need.STRACE] = "strace (apt install strace), and the right to trace"
+        lacking[Requirement.STRACE] = "strace (apt install strace), and the right to trace"
     if clocks.library() is None:
-        lacking[Need.FAKETIME] = "libfaketime (apt install faketime)"
+        lacking[Requirement.FAKETIME] = "libfaketime (apt install faketime)"
     if not disks.mounting():
-        lacking[Need.MOUNT] = "root"
+        lacking[Requirement.MOUNT] = "root"
     if not cluster.disposable:
-        lacking[Need.DISPOSABLE] = "a cluster that this program has made itself"
+        lacking[Requirement.DISPOSABLE] = "a cluster that this program has made itself"
     return lacking

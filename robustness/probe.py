@@ -1,4 +1,4 @@
-"""One short question to a node, from outside of the load: is it ready, what does it see. Never raises for no answer."""
+"""Sends a single status request to a node, outside the workload. Does not raise if the node is unreachable."""
 
 from __future__ import annotations
 

@@ -1,8 +1,7 @@
-"""The timeline as a picture: operations per second, faults as bands, who led each shard. SVG, written by hand.
+"""Renders the timeline as an SVG chart: operations per second, fault intervals and shard leaders.
 
-Above: what was answered in each part of a second, in blue (conditions that did not hold in a paler one); above it in
-orange what was refused, in red what is unknown, never drawn too low to be seen. Below: a lane a shard, coloured by its
-leader.
+Top: completed operations per interval in blue (failed conditions in pale blue), with rejected ones in orange and
+unknown outcomes in red stacked above, always tall enough to be visible. Bottom: one lane per shard, colored by leader.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Which answers the model allows. Where AQL leaves the order open, every order is right."""
+"""The test oracle: which results the model allows. Where AQL leaves the order open, any order is valid."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ def shown(value: Any) -> str:
     return text if len(text) <= _SHOWN_MAX else f"{text[:_SHOWN_MAX]} ... ({len(text)} characters)"
 
 
-class Expected(Protocol):
+class Expectation(Protocol):
     """The answers that are right."""
 
     @property
