@@ -151,15 +151,15 @@ nav:
       - Data access: internals/data-access.md
       - Query execution: internals/queries.md
       - Replication: internals/replication.md
-      - Nodes as a cluster: internals/cluster.md
-      - Versions, on the wire and on disk: internals/versions.md
+      - Cluster management: internals/cluster.md
+      - Wire and disk compatibility: internals/versions.md
       - Scaling limits: internals/limits.md
       - The log and recovery: internals/log.md
       - Key layout: internals/keys.md
       - The state machine: internals/state-machine.md
       - The metadata store: internals/metadata.md
-      - The HTTP edge and its limits: internals/http-edge.md
-      - The console's code: internals/console.md
+      - The HTTP server: internals/http-edge.md
+      - The web console: internals/console.md
       - Testing: internals/testing.md
       - The simulator: internals/simulation.md
   - Decisions:
