@@ -164,43 +164,43 @@ nav:
       - The simulator: internals/simulation.md
   - Decisions:
       - adr/index.md
-      - 0001 Raft from raft-rs: adr/0001-raft-rs-through-pyo3.md
-      - 0002 Two databases: adr/0002-two-databases.md
+      - 0001 Raft is tikv/raft-rs behind a batched binding: adr/0001-raft-rs-through-pyo3.md
+      - "0002 Two databases: a synced log and an unsynced state": adr/0002-two-databases.md
       - 0003 Versions from a hybrid clock: adr/0003-versions-from-a-hybrid-clock.md
       - 0004 Values stored ready to serve: adr/0004-values-ready-to-serve.md
       - 0005 Keys in uuid order: adr/0005-keys-in-uuid-order.md
-      - 0006 One entry, many proposals: adr/0006-one-entry-many-proposals.md
-      - 0007 A thread for the driver: adr/0007-a-thread-for-the-driver.md
-      - 0008 Our own HTTP answer: adr/0008-our-own-http-answer.md
-      - 0009 A transport of the SDK's own: adr/0009-sdk-transport.md
+      - 0006 One log entry batches all waiting proposals: adr/0006-one-entry-many-proposals.md
+      - 0007 The Raft driver has its own thread: adr/0007-a-thread-for-the-driver.md
+      - 0008 The HTTP server has its own response class: adr/0008-our-own-http-answer.md
+      - 0009 themis-python has its own HTTP transport: adr/0009-sdk-transport.md
       - 0010 Our own code emitters: adr/0010-own-code-emitters.md
-      - 0011 Idempotency in the replicated state: adr/0011-idempotency-in-the-state.md
+      - 0011 Idempotency records are replicated state, one per batch chunk: adr/0011-idempotency-in-the-state.md
       - 0012 Metadata is Raft group 0: adr/0012-metadata-is-group-0.md
-      - 0013 A full disk is waited out: adr/0013-a-full-disk-is-waited-out.md
-      - 0014 Locks without addresses: adr/0014-locks-without-addresses.md
-      - 0015 Reserved attributes are refused: adr/0015-reserved-attributes.md
-      - 0016 Leaders outside the epoch: adr/0016-leaders-outside-the-epoch.md
-      - 0017 State machine below metadata: adr/0017-state-machine-below-metadata.md
-      - 0018 An entity cache after all: adr/0018-an-entity-cache-after-all.md
-      - 0019 An adapter is a process: adr/0019-an-adapter-is-a-process.md
-      - "0020 node:http instead of fetch": adr/0020-node-http-instead-of-fetch.md
-      - 0021 Integers in JavaScript: adr/0021-integers-in-javascript.md
-      - 0022 java.net.http held tight: adr/0022-java-http-client-held-tight.md
-      - 0023 Election time-outs by rank: adr/0023-election-timeouts.md
-      - 0024 Idle groups sleep: adr/0024-quiescence.md
-      - 0025 Snapshots are chunks of pairs: adr/0025-snapshots-as-chunks.md
-      - 0026 One way into a cluster: adr/0026-one-way-into-a-cluster.md
-      - 0027 Sessions are versions of shards: adr/0027-sessions-are-versions-of-shards.md
-      - 0028 Streams on raw sockets: adr/0028-streams-on-raw-sockets.md
-      - 0029 Rounds of leadership: adr/0029-rounds-of-leadership.md
-      - 0030 Commits ride with entries: adr/0030-commits-ride-with-entries.md
-      - 0031 Two releases in one cluster: adr/0031-two-releases-in-one-cluster.md
-      - 0032 A lost majority is made up for by decree: adr/0032-recovery-by-decree.md
-      - 0033 A connection answers its requests itself: adr/0033-requests-without-tasks.md
-      - 0034 What an entry does changes by an entry: adr/0034-rules-begin-by-an-entry.md
-      - 0035 Real nodes behind a proxy: adr/0035-real-nodes-behind-a-proxy.md
-      - 0036 Each query has a process, which reads the files of its node: adr/0036-a-process-for-each-query.md
+      - 0013 A disk reserve, and retries on a full disk: adr/0013-a-full-disk-is-waited-out.md
+      - 0014 Lock files hold hashes and no URLs: adr/0014-locks-without-addresses.md
+      - 0015 _key, _id and _rev are rejected in documents: adr/0015-reserved-attributes.md
+      - 0016 Shard leaders are not part of the epoch: adr/0016-leaders-outside-the-epoch.md
+      - 0017 The state machine is layered below the metadata: adr/0017-state-machine-below-metadata.md
+      - 0018 An entity cache in front of RocksDB: adr/0018-an-entity-cache-after-all.md
+      - 0019 Conformance adapters are processes that exchange JSON lines: adr/0019-an-adapter-is-a-process.md
+      - "0020 themis-js uses node:http, and fetch only in browsers": adr/0020-node-http-instead-of-fetch.md
+      - 0021 JavaScript rounds integers beyond 2^53 by default: adr/0021-integers-in-javascript.md
+      - 0022 themis-java uses java.net.http, without its implicit retries: adr/0022-java-http-client-held-tight.md
+      - 0023 Election timeouts by rank: adr/0023-election-timeouts.md
+      - 0024 Idle groups quiesce: adr/0024-quiescence.md
+      - 0025 Snapshots are streamed as key-value chunks and ingested as SST files: adr/0025-snapshots-as-chunks.md
+      - 0026 A cluster starts as one node that others join: adr/0026-one-way-into-a-cluster.md
+      - 0027 A session is the highest version seen in each shard: adr/0027-sessions-are-versions-of-shards.md
+      - 0028 Peer streams use raw sockets and ssl, not asyncio transports: adr/0028-streams-on-raw-sockets.md
+      - 0029 One ReadIndex round covers all groups of a node: adr/0029-rounds-of-leadership.md
+      - 0030 Piggybacked commits, and batched iterations under load: adr/0030-commits-ride-with-entries.md
+      - "0031 Mixed releases: messages are versioned per peer, stored formats per cluster": adr/0031-two-releases-in-one-cluster.md
+      - 0032 Quorum-loss recovery is offline and follows a plan: adr/0032-recovery-by-decree.md
+      - 0033 Requests are handled without a task each: adr/0033-requests-without-tasks.md
+      - 0034 A log entry activates each rules version: adr/0034-rules-begin-by-an-entry.md
+      - 0035 Newer operations are tested on real nodes, behind a proxy: adr/0035-real-nodes-behind-a-proxy.md
+      - 0036 Queries run in worker processes that read RocksDB's files: adr/0036-a-process-for-each-query.md
       - 0037 The server is one package: adr/0037-the-server-is-one-package.md
-      - 0038 Vectors are searched in groups: adr/0038-vectors-in-groups.md
-      - 0039 Files are read in a child process: adr/0039-files-are-read-by-the-sdk-in-a-child.md
-      - 0040 The console is committed as it is built: adr/0040-the-console-is-committed-built.md
+      - 0038 Vector search uses an IVF index: adr/0038-vectors-in-groups.md
+      - 0039 Imports use the SDK's reader, in a child process: adr/0039-files-are-read-by-the-sdk-in-a-child.md
+      - 0040 The built console is committed: adr/0040-the-console-is-committed-built.md
