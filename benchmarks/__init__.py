@@ -1,7 +1,7 @@
-"""How fast ThemisDB is, measured: `./themis bench`, or `python -m benchmarks`.
+"""ThemisDB's benchmarks: `./themis bench`, or `python -m benchmarks`.
 
-One job: run each scenario against a real server process, compare within the same run, and write figures with the facts
-of the machine into results/. Invariant: a figure that has a bar is a ratio or a rate per CPU-second of the *server's*
-processes, taken in several rounds that alternate with what it is compared to; the load generator's CPU is never
-counted. It must not know how the server works inside: it starts it, and speaks HTTP or the SDK, as a user would.
+Each scenario runs against a real server process, is compared within the same run, and writes its metrics and the
+machine's specifications to results/. Invariant: a metric with a target is a ratio, or a rate per CPU-second of the
+*server's* processes, measured in several rounds that alternate with its baseline; the load generator's CPU is never
+counted. The benchmarks use only the server's command line, HTTP and the SDK.
 """

@@ -1,4 +1,4 @@
-"""`python -m benchmarks [NAME...] [--quick] [--peers]`: run scenarios, write figures, exit 1 if a bar is missed."""
+"""`python -m benchmarks [NAME...] [--quick] [--peers]`: run scenarios; exit 1 if a target is missed."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a scenario is handed: how hard to try, where to put files, and how to say what goes on."""
+"""The context passed to a scenario: effort level, scratch directory and progress output."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Clusters under measurement: formed as `./themis cluster up` forms them, asked by clients that know who leads."""
+"""Benchmark clusters, formed as by `./themis cluster up`, with leader-aware request routing."""
 
 from __future__ import annotations
 
@@ -103,7 +103,9 @@ class Cluster:
                 return
             time.sleep(_POLL_S)
 
-    def spread(self, folder: Path, name: str, keys: Sequence[str], made: Mapping[int, bytes] | None = None) -> Spread:
+    def spread(
+        self, folder: Path, name: str, keys: Sequence[str], made: Mapping[int, bytes] | None = None
+    ) -> NodeRequests:
         """Write requests for keys into a file for each node: those of the keys it leads.
 
         Args:
@@ -119,9 +121,9 @@ class Cluster:
             file = requests.write_file(folder / f"{name}-{node_id}.requests", asked)
             node = addresses[node_id]
             targets.append(wrk.Target(node.client_host, node.client_port, file))
-        return Spread(targets)
+        return NodeRequests(targets)
 
-    def contender(self, spread: Spread, connections: int) -> rounds.Contender:
+    def contender(self, spread: NodeRequests, connections: int) -> rounds.Contender:
         """Make the contender that asks every node for what it leads, over so many connections in all."""
         return lambda duration_s, number: rounds.take(
             self.pids, lambda: wrk.run_spread(spread.targets, connections, duration_s, number), number
@@ -133,7 +135,7 @@ class Cluster:
 
 
 @dataclass(frozen=True, slots=True)
-class Spread:
+class NodeRequests:
     """Requests for each node of a cluster."""
 
     targets: list[wrk.Target] = field(default_factory=list)

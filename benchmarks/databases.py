@@ -1,4 +1,4 @@
-"""Databases that hold the flights: started side by side, and asked the same questions in turn."""
+"""Starts several databases loaded with the flights and runs the same queries on each in turn."""
 
 from __future__ import annotations
 
@@ -11,13 +11,13 @@ from typing import Any, Final, TypeAlias
 
 from benchmarks import process, rounds, servers
 from benchmarks.bench import Bench
-from benchmarks.figures import Bar, Figure, Series, paired_ratio
+from benchmarks.figures import Figure, Series, Threshold, paired_ratio
 from benchmarks.load import flights
-from benchmarks.load.questions import Question
+from benchmarks.load.questions import BenchmarkQuery
 from benchmarks.load.rows import Rows, fill
 from benchmarks.peers.database import Database
 from benchmarks.peers.mongodb import mongodb
-from benchmarks.peers.peer import PeerMissingError, Setting
+from benchmarks.peers.peer import PeerContext, PeerMissingError
 from benchmarks.peers.postgres import postgres
 from benchmarks.peers.themisdb import ThemisDb
 
@@ -25,7 +25,7 @@ _NEAR: Final = 1e-9
 
 
 @dataclass(frozen=True, slots=True)
-class Filled:
+class LoadedDatabases:
     """Databases that run, ThemisDB first, and why others do not."""
 
     running: list[Database]
@@ -47,10 +47,10 @@ Ask: TypeAlias = Callable[[float, int], Cost]
 
 
 @contextlib.contextmanager
-def filled(bench: Bench) -> Iterator[Filled]:
+def filled(bench: Bench) -> Iterator[LoadedDatabases]:
     """Run all databases that can be had, with the flights in them."""
     tables = flights.write(bench.scratch, bench.flights)
-    setting = Setting(bench.programs, bench.scratch, bench.flights)
+    setting = PeerContext(bench.programs, bench.scratch, bench.flights)
     missing: dict[str, str] = {}
     with contextlib.ExitStack() as stack:
         bench.say(f"storing {bench.flights:,} flights in ThemisDB")
@@ -69,14 +69,14 @@ def filled(bench: Bench) -> Iterator[Filled]:
                 bench.say(f"not measured: {error}")
         for database in running:
             process.wait_until_quiet(database.pid, timeout_s=60)
-        yield Filled(running, missing, tables)
+        yield LoadedDatabases(running, missing, tables)
 
 
 def compare(
     bench: Bench,
-    databases: Filled,
-    question: Question,
-    bars: dict[str, Bar],
+    databases: LoadedDatabases,
+    question: BenchmarkQuery,
+    bars: dict[str, Threshold],
     *,
     when: str = "first time",
     ours: Ask | None = None,
@@ -115,11 +115,11 @@ def compare(
     return figures
 
 
-def _figure(what: str, peer: str, ratio: float | None, bars: dict[str, Bar], **more: Any) -> Figure:
+def _figure(what: str, peer: str, ratio: float | None, bars: dict[str, Threshold], **more: Any) -> Figure:
     return Figure(f"{what}, of {peer}", ratio, "ratio of CPU time", bars.get(peer), **more)
 
 
-def check_same(question: Question, databases: Sequence[Database]) -> None:
+def check_same(question: BenchmarkQuery, databases: Sequence[Database]) -> None:
     """Make sure that all give the same rows: none is faster for another answer. Raises `ServerError`."""
     expected = databases[0].ask(question)
     if not expected:
@@ -143,7 +143,7 @@ def same(one: Any, other: Any) -> bool:
     return bool(one == other)
 
 
-def _asking(database: Database, question: Question) -> Ask:
+def _asking(database: Database, question: BenchmarkQuery) -> Ask:
     """Make the contender that asks a question until its time is over, once at least."""
 
     def measure(duration_s: float, _number: int) -> Cost:

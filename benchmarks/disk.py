@@ -1,4 +1,4 @@
-"""What the disk allows by itself: appends that are synced one by one."""
+"""Disk baseline: appends that are synced one at a time."""
 
 from __future__ import annotations
 

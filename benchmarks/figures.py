@@ -1,4 +1,4 @@
-"""What a measurement comes to: series of rounds, figures, and the bars they have to clear."""
+"""Benchmark results: series of rounds, metrics and their targets."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ class Series:
 
 
 @dataclass(frozen=True, slots=True)
-class Bar:
+class Threshold:
     """What a figure must reach (`at_least`) or must stay below."""
 
     limit: float
@@ -59,7 +59,7 @@ class Figure:
     name: str
     value: float | None
     unit: str
-    bar: Bar | None = None
+    bar: Threshold | None = None
     series: tuple[Series, ...] = ()
     note: str = ""
     grid: Grid | None = None

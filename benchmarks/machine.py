@@ -1,4 +1,4 @@
-"""The facts of a machine that figures depend on, and nothing that names it."""
+"""The machine specifications that affect results, without anything that identifies the machine."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a process and its descendants have used: CPU time and memory, read from /proc."""
+"""CPU time and memory of a process and its descendants, read from /proc."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Writing figures down: JSON with every round, and a table for people."""
+"""Writes results: JSON with every round, and a human-readable table."""
 
 from __future__ import annotations
 

@@ -10,7 +10,7 @@ from typing import TypeVar
 from benchmarks import process
 from benchmarks.figures import Series
 from benchmarks.load import wrk
-from benchmarks.servers import Running
+from benchmarks.servers import RunningServer
 
 R = TypeVar("R")
 
@@ -43,7 +43,7 @@ class Sample:
         return self.report.requests / self.cpu_s
 
 
-def sample(server: Running, load: wrk.Load, duration_s: float, seed: int) -> Sample:
+def sample(server: RunningServer, load: wrk.Load, duration_s: float, seed: int) -> Sample:
     """Put a load on a server once; raises as `take` does."""
     return take([server.pid], lambda: wrk.run(server.port, load, duration_s, seed), seed)
 
@@ -60,7 +60,7 @@ def take(pids: Sequence[int], run: Callable[[], wrk.Report], number: int) -> Sam
         before_s = process.cpu_s_of(pids)
         try:
             report = run()
-        except wrk.StandstillError as error:
+        except wrk.StallError as error:
             if attempt == _ATTEMPTS:
                 raise
             print(f"    {error} in round {number}; it is taken again", file=sys.stderr, flush=True)
@@ -95,7 +95,7 @@ def alternate(effort: Effort, contenders: Sequence[Callable[[float, int], R]]) -
 Contender = Callable[[float, int], Sample]
 
 
-def contender(server: Running, load: wrk.Load) -> Contender:
+def contender(server: RunningServer, load: wrk.Load) -> Contender:
     """Make the contender that puts `load` on `server`."""
     return lambda duration_s, number: sample(server, load, duration_s, number)
 

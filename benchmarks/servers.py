@@ -1,4 +1,4 @@
-"""Server processes under measurement: started on a free port, waited for, and stopped, whatever happens."""
+"""Benchmarked server processes: started on a free port, awaited, and always stopped."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ class ServerError(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class Running:
+class RunningServer:
     """A server that answers; `ready_after_s` is how long it took to."""
 
     process: subprocess.Popen[bytes]
@@ -70,7 +70,7 @@ def running(
     timeout_s: float = 60.0,
     cwd: Path = tree.ROOT,
     standard_input: str = "",
-) -> Iterator[Running]:
+) -> Iterator[RunningServer]:
     """Run a server that listens on `port` of the loopback interface.
 
     Args:
@@ -107,13 +107,13 @@ def running(
             if time.monotonic() - begun_s > timeout_s:
                 raise ServerError(f"{Path(command[0]).name} was not ready after {timeout_s:.0f} s:\n{_tail(log)}")
             time.sleep(_POLL_S)
-        yield Running(process, port, time.monotonic() - begun_s)
+        yield RunningServer(process, port, time.monotonic() - begun_s)
     finally:
         stop(process)
 
 
 @contextlib.contextmanager
-def themis(data: Path, **settings: str) -> Iterator[Running]:
+def themis(data: Path, **settings: str) -> Iterator[RunningServer]:
     """Run a ThemisDB node on a directory.
 
     Args:

@@ -1,4 +1,4 @@
-"""A client under measurement, in a process of its own: `python -m benchmarks.load.client KIND PORT SECONDS STORED`.
+"""A benchmarked client in its own process: `python -m benchmarks.load.client KIND PORT SECONDS STORED`.
 
 All kinds do the same: read documents, one after another on each of their lines, and decode them. CPU time is the whole
 process's, taken after the imports, the connections and a short warm-up.

@@ -1,4 +1,4 @@
-"""The data that is stored and asked for: documents of one size under random keys, the same in every run."""
+"""Deterministic benchmark data: fixed-size documents under random keys."""
 
 from __future__ import annotations
 

@@ -11,7 +11,7 @@ import msgspec
 
 from benchmarks.clusters import Cluster
 from benchmarks.load import documents, requests
-from benchmarks.load.paced import Account, Aim, Plan, Stream
+from benchmarks.load.paced import LoadReport, Plan, Stream, WeightedTarget
 from benchmarks.servers import ServerError
 from tools import tree
 
@@ -41,7 +41,7 @@ def streams(cluster: Cluster, folder: Path, keys: Sequence[str], shares: dict[st
                 file = requests.write_file(
                     folder / f"{kind}-{node.id}.requests", (_request(kind, keys[index], index) for index in own)
                 )
-                aims.append(Aim(node.client_host, node.client_port, str(file), len(own)))
+                aims.append(WeightedTarget(node.client_host, node.client_port, str(file), len(own)))
         made.append(Stream(kind, share, aims))
     return made
 
@@ -53,13 +53,13 @@ def _request(kind: str, key: str, index: int) -> bytes:
     return requests.get(path if kind == READ else f"{path}?consistency={kind}")
 
 
-def run(plan: Plan) -> Account:
+def run(plan: Plan) -> LoadReport:
     """Send a load; raises `ServerError` if the program fails."""
     with begun(plan) as load:
         return load.ended()
 
 
-class Begun:
+class RunningLoad:
     """A load that is being sent."""
 
     def __init__(self, process: subprocess.Popen[bytes], plan: Plan) -> None:
@@ -70,7 +70,7 @@ class Begun:
         process.stdin.close()
         process.stdin = None
 
-    def ended(self) -> Account:
+    def ended(self) -> LoadReport:
         """Wait until it is over; returns what became of it."""
         try:
             told, said = self._process.communicate(timeout=self._timeout_s)
@@ -79,7 +79,7 @@ class Begun:
         if self._process.returncode:
             raise ServerError(f"the load failed:\n{said.decode(errors='replace')[-2000:]}")
         try:
-            return msgspec.json.decode(told, type=Account)
+            return msgspec.json.decode(told, type=LoadReport)
         except msgspec.DecodeError as error:
             raise ServerError(
                 f"the load told {len(told):,} bytes that cannot be read ({error}), and said:\n"
@@ -88,11 +88,11 @@ class Begun:
 
 
 @contextlib.contextmanager
-def begun(plan: Plan) -> Iterator[Begun]:
+def begun(plan: Plan) -> Iterator[RunningLoad]:
     """Begin to send a load in a process of its own, which is ended with the block at the latest."""
     pipe = subprocess.PIPE
     with subprocess.Popen(_COMMAND, cwd=tree.ROOT, stdin=pipe, stdout=pipe, stderr=pipe) as process:
         try:
-            yield Begun(process, plan)
+            yield RunningLoad(process, plan)
         finally:
             process.kill()

@@ -1,10 +1,10 @@
-"""Requests at a fixed rate, whatever the servers do: `python -m benchmarks.load.paced`, a `Plan` as JSON on its input.
+"""Fixed-rate load generator: `python -m benchmarks.load.paced`, with a `Plan` as JSON on standard input.
 
-An open loop: request number i is due at i / rate, goes out by the first connection that is free, and its latency counts
-from when it was due. A server that stands still for a second is charged for every request of that second, which a
-closed loop would not have sent.
+It is an open loop: request i is due at i / rate, is sent on the first free connection, and its latency counts from its
+due time. A server that stalls for a second is charged for every request of that second, which a closed loop would not
+have sent.
 
-It is a process of its own, so that nothing else delays what is due; what it prints is an `Account` as JSON.
+It runs in its own process so that nothing else delays requests, and prints a `LoadReport` as JSON.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ _NAP_S = 0.001
 # Times are of time.monotonic(): that of uvloop stands still during a turn, and counts whole milliseconds.
 
 
-class Aim(msgspec.Struct, frozen=True):
+class WeightedTarget(msgspec.Struct, frozen=True):
     """A server and a file of requests for it; `weight` says how often it is drawn among the aims of its stream."""
 
     host: str
@@ -43,7 +43,7 @@ class Stream(msgspec.Struct, frozen=True):
 
     name: str
     share: float
-    aims: list[Aim]
+    aims: list[WeightedTarget]
 
 
 class Plan(msgspec.Struct, frozen=True):
@@ -57,7 +57,7 @@ class Plan(msgspec.Struct, frozen=True):
     """Sent as well, and not counted."""
 
 
-class Tally(msgspec.Struct, frozen=True):
+class StreamStatistics(msgspec.Struct, frozen=True):
     """What became of the requests of one stream; latencies and lags in milliseconds, ascending."""
 
     name: str
@@ -67,14 +67,14 @@ class Tally(msgspec.Struct, frozen=True):
     """What `Themis-Lag-Ms` said, where an answer had it."""
 
 
-class Account(msgspec.Struct, frozen=True):
+class LoadReport(msgspec.Struct, frozen=True):
     """What became of all requests."""
 
     requests: int
     """How many were due."""
     held_up_ms: float
     """How late this program itself was, 99 % of the time: beyond a few milliseconds the latencies are its own."""
-    streams: list[Tally]
+    streams: list[StreamStatistics]
 
     @property
     def failed(self) -> dict[str, int]:
@@ -89,7 +89,7 @@ class Account(msgspec.Struct, frozen=True):
         """The latency that this share of all answered requests stayed below; infinite if none was answered."""
         return quantile(sorted(latency for stream in self.streams for latency in stream.latencies_ms), share)
 
-    def stream(self, name: str) -> Tally:
+    def stream(self, name: str) -> StreamStatistics:
         """Return what became of one stream."""
         return next(stream for stream in self.streams if stream.name == name)
 
@@ -99,7 +99,7 @@ def quantile(ascending: list[float], share: float) -> float:
     return ascending[min(int(len(ascending) * share), len(ascending) - 1)] if ascending else float("inf")
 
 
-class _Books:
+class _StreamRecorder:
     """What became of the requests of one stream so far."""
 
     def __init__(self, stream: Stream) -> None:
@@ -111,16 +111,16 @@ class _Books:
     def fail(self, what: str) -> None:
         self.failed[what] = self.failed.get(what, 0) + 1
 
-    def closed(self) -> Tally:
-        return Tally(self.name, self.failed, sorted(self.latencies_ms), sorted(self.lags_ms))
+    def closed(self) -> StreamStatistics:
+        return StreamStatistics(self.name, self.failed, sorted(self.latencies_ms), sorted(self.lags_ms))
 
 
-class _Sent:
+class _ScheduledRequest:
     """A request that is due."""
 
     __slots__ = ("books", "counts", "due_s", "request")
 
-    def __init__(self, due_s: float, request: bytes, books: _Books, counts: bool) -> None:
+    def __init__(self, due_s: float, request: bytes, books: _StreamRecorder, counts: bool) -> None:
         self.due_s = due_s
         self.request = request
         self.books = books
@@ -135,14 +135,14 @@ class _Server:
         self._count = 0
         self._open_ones: set[_Connection] = set()
         self.free: list[_Connection] = []
-        self.waiting: deque[_Sent] = deque()
+        self.waiting: deque[_ScheduledRequest] = deque()
         self._openings: set[asyncio.Task[None]] = set()
 
     @property
     def busy(self) -> bool:
         return bool(self.waiting or self._openings) or self._count > len(self.free)
 
-    def send(self, sent: _Sent) -> None:
+    def send(self, sent: _ScheduledRequest) -> None:
         if self.free:
             self.free.pop().send(sent)
             return
@@ -195,7 +195,7 @@ class _Connection(asyncio.Protocol):
     def __init__(self, server: _Server) -> None:
         self._server = server
         self._transport: asyncio.Transport | None = None
-        self._sent: _Sent | None = None
+        self._sent: _ScheduledRequest | None = None
         self._received = b""
         self._wanted = 0
 
@@ -210,7 +210,7 @@ class _Connection(asyncio.Protocol):
         if self._transport is not None:
             self._transport.abort()
 
-    def send(self, sent: _Sent) -> None:
+    def send(self, sent: _ScheduledRequest) -> None:
         assert self._transport is not None
         self._sent, self._received, self._wanted = sent, b"", 0
         self._transport.write(sent.request)
@@ -227,7 +227,7 @@ class _Connection(asyncio.Protocol):
             self._settle(sent, received)
             self._server.rest(self)
 
-    def _settle(self, sent: _Sent, answer: bytes) -> None:
+    def _settle(self, sent: _ScheduledRequest, answer: bytes) -> None:
         if not sent.counts:
             return
         if answer[9:10] != b"2":
@@ -252,19 +252,19 @@ def _field(answer: bytes, name: bytes, end: int) -> bytes:
 class _Choice:
     """What a stream sends next, drawn at random."""
 
-    def __init__(self, stream: Stream, books: _Books, server: dict[tuple[str, int], _Server]) -> None:
+    def __init__(self, stream: Stream, books: _StreamRecorder, server: dict[tuple[str, int], _Server]) -> None:
         self.books = books
         self.weights = [aim.weight for aim in stream.aims]
         self.aims = [(server[aim.host, aim.port], read_file(Path(aim.requests))) for aim in stream.aims]
 
 
-async def send(plan: Plan) -> Account:
+async def send(plan: Plan) -> LoadReport:
     """Send what is planned, and wait a little for the last answers."""
     loop = asyncio.get_running_loop()
     source = random.Random(plan.seed)
     addresses = {(aim.host, aim.port) for stream in plan.streams for aim in stream.aims}
     servers = {address: _Server(*address, loop) for address in addresses}
-    choices = [_Choice(stream, _Books(stream), servers) for stream in plan.streams]
+    choices = [_Choice(stream, _StreamRecorder(stream), servers) for stream in plan.streams]
     shares = [stream.share for stream in plan.streams]
     held_up_ms = array("d")
     begun_s = time.monotonic() + _NAP_S
@@ -277,7 +277,7 @@ async def send(plan: Plan) -> Account:
         while number < total and (due_s := begun_s + number / plan.rate_per_s) <= now_s:
             (choice,) = source.choices(choices, shares)
             ((server, requests),) = source.choices(choice.aims, choice.weights)
-            server.send(_Sent(due_s, source.choice(requests), choice.books, number >= warm))
+            server.send(_ScheduledRequest(due_s, source.choice(requests), choice.books, number >= warm))
             number += 1
         await asyncio.sleep(max(_NAP_S, begun_s + number / plan.rate_per_s - time.monotonic()))
     end_s = time.monotonic() + _DRAIN_S
@@ -287,7 +287,7 @@ async def send(plan: Plan) -> Account:
         server.close()
     await asyncio.sleep(_NAP_S)
     tallies = [choice.books.closed() for choice in choices]
-    return Account(total - warm, quantile(sorted(held_up_ms), 0.99), tallies)
+    return LoadReport(total - warm, quantile(sorted(held_up_ms), 0.99), tallies)
 
 
 def read_file(path: Path) -> list[bytes]:

@@ -1,7 +1,7 @@
-"""Questions about the flights, as each database is asked them: AQL, SQL over jsonb, a pipeline of MongoDB.
+"""The flight queries for each database: AQL, SQL over jsonb and MongoDB pipelines.
 
-All give the same rows, and it is checked that they do. SQL gives each row as one JSON value; a pipeline as a document,
-without `_id`.
+All return the same rows, which is verified. SQL returns each row as one JSON value, a pipeline as a document without
+`_id`.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ from typing import Any
 
 
 @dataclass(frozen=True, slots=True)
-class Question:
+class BenchmarkQuery:
     """A question; `collection` is the one that the pipeline begins with, if it has one."""
 
     name: str
@@ -21,7 +21,7 @@ class Question:
     collection: str = "flights"
 
 
-GROUP = Question(
+GROUP = BenchmarkQuery(
     "filter + group",
     """
     FOR f IN flights
@@ -40,7 +40,7 @@ GROUP = Question(
         {"$project": {"_id": 0, "c": "$_id", "n": 1, "d": 1}},
     ],
 )
-TOP = Question(
+TOP = BenchmarkQuery(
     "the ten latest",
     "FOR f IN flights SORT f.arr_delay DESC LIMIT 10 RETURN {late: f.arr_delay}",
     """
@@ -49,13 +49,13 @@ TOP = Question(
     """,
     [{"$sort": {"arr_delay": -1}}, {"$limit": 10}, {"$project": {"_id": 0, "late": "$arr_delay"}}],
 )
-DISTINCT = Question(
+DISTINCT = BenchmarkQuery(
     "count of distinct values",
     "FOR f IN flights FILTER f.tailnum != null COLLECT AGGREGATE n = COUNT_DISTINCT(f.tailnum) RETURN {n}",
     "SELECT json_build_object('n', count(DISTINCT doc->>'tailnum')) FROM flights",
     [{"$match": {"tailnum": {"$ne": None}}}, {"$group": {"_id": "$tailnum"}}, {"$count": "n"}],
 )
-JOIN = Question(
+JOIN = BenchmarkQuery(
     "join of flights and planes",
     """
     FOR f IN flights

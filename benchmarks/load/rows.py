@@ -8,7 +8,7 @@ from itertools import islice
 from pathlib import Path
 
 from benchmarks import servers
-from benchmarks.load.filling import BATCH, check_batch
+from benchmarks.load.preload import BATCH, check_batch
 
 
 @dataclass(frozen=True, slots=True)

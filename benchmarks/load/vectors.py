@@ -1,4 +1,4 @@
-"""Vectors that lie in heaps, as those of texts do, and who is near whom among them."""
+"""Clustered vectors that resemble text embeddings, and their nearest neighbors."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ Floats = npt.NDArray[np.float32]
 
 
 @dataclass(frozen=True, slots=True)
-class Question:
+class SampleVector:
     """A vector, the language that is wanted, and the numbers of the nearest."""
 
     to: list[float]
@@ -44,7 +44,7 @@ class Vectors:
 
     vectors: Floats
     languages: npt.NDArray[np.int64]
-    questions: Sequence[Question]
+    questions: Sequence[SampleVector]
 
     def rows(self, folder: Path) -> Rows:
         """Write them as documents."""
@@ -83,7 +83,7 @@ def made(count: int) -> Vectors:
     for to, language in zip(some(_ASKED), random.integers(0, LANGUAGES, _ASKED).tolist(), strict=True):
         numbers = np.flatnonzero(languages == language)
         nearest = numbers[np.argsort(-(vectors[numbers] @ to))[:NEAREST]]
-        questions.append(Question(told(to), language, frozenset(nearest.tolist())))
+        questions.append(SampleVector(told(to), language, frozenset(nearest.tolist())))
     return Vectors(vectors, languages, questions)
 
 

@@ -24,7 +24,7 @@ class WrkError(Exception):
     """wrk is not there, failed, or saw requests fail."""
 
 
-class StandstillError(WrkError):
+class StallError(WrkError):
     """Not one request was answered in the time: the disk stood still, or the server does."""
 
 
@@ -80,7 +80,7 @@ def parse_report(output: str) -> Report:
     if failed:
         raise WrkError(f"of {report.requests} requests failed: {failed}")
     if not report.requests:
-        raise StandstillError("not one request was answered")
+        raise StallError("not one request was answered")
     return report
 
 
@@ -117,7 +117,7 @@ def run_spread(targets: Sequence[Target], connections: int, duration_s: float, s
     return parse_report(ended.stdout)
 
 
-class Running:
+class WrkProcess:
     """A load on a port of the loopback interface that goes on until it is ended, and can be watched meanwhile."""
 
     def __init__(self, port: int, load: Load) -> None:

@@ -1,5 +1,5 @@
-"""What ThemisDB is compared to, one file a peer: how it is found, started, filled and asked.
+"""The systems ThemisDB is compared with, one module each: how it is found, started, loaded and queried.
 
-Invariant: a peer listens on the loopback interface only, keeps its data in the scenario's scratch directory, and is
-stopped with it. One that is not installed is said to be missing, with how to install it, and nothing is made up.
+Invariant: a peer listens only on the loopback interface, keeps its data in the scenario's scratch directory and stops
+with the scenario. A peer that is not installed is reported as missing, with installation instructions.
 """

@@ -1,7 +1,6 @@
-"""ArcadeDB, asked over its HTTP API: a parametrised query by an indexed key, with a session's token.
+"""ArcadeDB over its HTTP API: a parameterized query by indexed key, with a session token.
 
-That is the quickest of its own ways: a password would be checked, and a query with the key in its text parsed, anew at
-every request.
+This is its fastest option: a password would be verified, and a query with an inline key parsed, on every request.
 """
 
 from __future__ import annotations
@@ -20,7 +19,7 @@ from typing import Any
 from benchmarks import rounds, servers
 from benchmarks.load import documents, requests
 from benchmarks.load.wrk import Load
-from benchmarks.peers.peer import Contender, Setting, install
+from benchmarks.peers.peer import Contender, PeerContext, install
 from tools import ports, tree
 
 _PACKAGE = "arcadedb-embedded==26.10.2.post1"
@@ -38,7 +37,7 @@ _START_TIMEOUT_S = 90.0
 class Server:
     """A server with an empty database `bench`, and a session's token."""
 
-    running: servers.Running
+    running: servers.RunningServer
     token: str
 
     def script(self, script: str) -> None:
@@ -53,7 +52,7 @@ class Server:
 
 
 @contextlib.contextmanager
-def arcadedb(setting: Setting) -> Iterator[Server]:
+def arcadedb(setting: PeerContext) -> Iterator[Server]:
     """Install it into a virtual environment of its own, once, and run it."""
     python = _installed(setting.programs)
     port, password = ports.single(), secrets.token_hex(16)
@@ -79,7 +78,7 @@ class ArcadeDb:
     name = "ArcadeDB 26.10, HTTP"
 
     @contextlib.contextmanager
-    def running(self, setting: Setting) -> Iterator[Contender]:
+    def running(self, setting: PeerContext) -> Iterator[Contender]:
         """Run it with the documents in it."""
         with arcadedb(setting) as found:
             server, port, token = found.running, found.running.port, found.token

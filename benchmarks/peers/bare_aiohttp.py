@@ -1,4 +1,4 @@
-"""The least an aiohttp server can do: answer every request with the same bytes.
+"""Baseline aiohttp server that returns the same bytes for every request.
 
 Run as a program it is the server: `python -m benchmarks.peers.bare_aiohttp PORT BODY_FILE`.
 """
@@ -19,7 +19,7 @@ from tools import ports, tree
 
 
 @contextlib.contextmanager
-def bare_aiohttp(body: bytes, scratch: Path) -> Iterator[servers.Running]:
+def bare_aiohttp(body: bytes, scratch: Path) -> Iterator[servers.RunningServer]:
     """Run it in a process of its own, with the interpreter and event loop that ThemisDB uses."""
     port = ports.single()
     file = scratch / "body.json"

@@ -1,4 +1,4 @@
-"""What comparing queries needs of a database, and the program that asks one which speaks no HTTP."""
+"""The interface of a database in query comparisons, and a subprocess client for non-HTTP databases."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from typing import Any, Final, Protocol
 
 import msgspec
 
-from benchmarks.load.questions import Question
+from benchmarks.load.questions import BenchmarkQuery
 from benchmarks.servers import ServerError
 
 END: Final = "-- end of the answer --"
@@ -30,7 +30,7 @@ class Database(Protocol):
         """The process whose tree answers."""
         ...
 
-    def ask(self, question: Question) -> list[Any]:
+    def ask(self, question: BenchmarkQuery) -> list[Any]:
         """Return all rows; raises `ServerError`."""
         ...
 

@@ -1,4 +1,4 @@
-"""etcd, asked through its JSON gateway: the way without gRPC, as ThemisDB is asked."""
+"""etcd through its JSON gateway, so that it is accessed over HTTP like ThemisDB."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ import msgspec
 from benchmarks import rounds, servers
 from benchmarks.load import documents, requests
 from benchmarks.load.wrk import Load
-from benchmarks.peers.peer import Contender, PeerMissingError, Setting, install
+from benchmarks.peers.peer import Contender, PeerContext, PeerMissingError, install
 from tools import ports
 
 _SOURCE = Path(__file__).with_name("etcd_source")
@@ -30,7 +30,7 @@ class Etcd:
     name = "etcd 3.6, JSON"
 
     @contextlib.contextmanager
-    def running(self, setting: Setting) -> Iterator[Contender]:
+    def running(self, setting: PeerContext) -> Iterator[Contender]:
         """Build it from its Go module, once, and run it."""
         program = built(setting.programs)
         port, peer_port = ports.single(), ports.single()

@@ -33,7 +33,7 @@ _encode = msgspec.json.encode
 class EtcdCluster:
     """Servers that run; `leader` is the client port of the one that leads."""
 
-    members: Sequence[servers.Running]
+    members: Sequence[servers.RunningServer]
     leader: int
 
     @property
@@ -91,11 +91,11 @@ def etcd_cluster(programs: Path, scratch: Path) -> Iterator[EtcdCluster]:
             # None is ready before a majority runs: what is waited for here is only that it listens.
             log = scratch / f"etcd-{n}.log"
             waiting.append(stack.enter_context(servers.running(command, peer, servers.listens, log=log)))
-        members = [servers.Running(run.process, port, 0.0) for run, (port, _) in zip(waiting, pairs, strict=True)]
+        members = [servers.RunningServer(run.process, port, 0.0) for run, (port, _) in zip(waiting, pairs, strict=True)]
         yield EtcdCluster(members, _leader(members))
 
 
-def _leader(members: Sequence[servers.Running]) -> int:
+def _leader(members: Sequence[servers.RunningServer]) -> int:
     """Wait until a member says that it leads; returns its port."""
     healthy = servers.answers("/health")
     deadline_s = time.monotonic() + _START_S

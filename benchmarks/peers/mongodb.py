@@ -1,4 +1,4 @@
-"""MongoDB with the flights, asked by pipelines through its own Python client."""
+"""MongoDB loaded with the flights, queried with pipelines through its Python client."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ from typing import Any
 import msgspec
 
 from benchmarks import servers
-from benchmarks.load.questions import Question
+from benchmarks.load.questions import BenchmarkQuery
 from benchmarks.load.rows import Rows
 from benchmarks.peers.conda import installed
 from benchmarks.peers.database import Client, client
-from benchmarks.peers.peer import Setting
+from benchmarks.peers.peer import PeerContext
 from tools import ports
 
 _PACKAGES = ("mongodb=8.3", "pymongo=4")
@@ -32,13 +32,13 @@ class MongoDb:
         self.pid = pid
         self._client = client
 
-    def ask(self, question: Question) -> list[Any]:
+    def ask(self, question: BenchmarkQuery) -> list[Any]:
         """Return what the question's pipeline gives."""
         return self._client.ask(_line(collection=question.collection, pipeline=question.pipeline))
 
 
 @contextlib.contextmanager
-def mongodb(setting: Setting, tables: list[Rows], index: tuple[str, str] = _INDEX) -> Iterator[MongoDb]:
+def mongodb(setting: PeerContext, tables: list[Rows], index: tuple[str, str] = _INDEX) -> Iterator[MongoDb]:
     """Install it from conda-forge, once, and run it with its default settings; raises `PeerMissingError`.
 
     `index` is a collection with one of its attributes.

@@ -1,7 +1,7 @@
-"""Asks MongoDB: `python mongodb_client.py PORT`, orders as lines of JSON on its input.
+"""Queries MongoDB: `python mongodb_client.py PORT`, with commands as JSON lines on standard input.
 
-Answers each with rows of JSON and a line that ends them (`database.END`). It runs under the interpreter that pymongo is
-installed for, so it imports nothing of this tree.
+Each response is JSON rows and a terminator line (`database.END`). It runs under the interpreter that has pymongo, so it
+imports nothing from this repository.
 """
 
 from __future__ import annotations

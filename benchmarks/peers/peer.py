@@ -1,4 +1,4 @@
-"""What the comparison needs to know of a peer."""
+"""The interface of a system that ThemisDB is compared with."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ class PeerMissingError(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class Setting:
+class PeerContext:
     """What every peer is given: where its program may be kept, where its data goes, and how much of it."""
 
     programs: Path
@@ -36,7 +36,7 @@ class Peer(Protocol):
         """What the table calls it."""
         ...
 
-    def running(self, setting: Setting) -> AbstractContextManager[Contender]:
+    def running(self, setting: PeerContext) -> AbstractContextManager[Contender]:
         """Install it if need be, start it, store the documents, and stop it at the end.
 
         Raises:

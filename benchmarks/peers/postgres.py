@@ -20,10 +20,10 @@ from typing import Any
 
 from benchmarks import process, servers
 from benchmarks.load import documents
-from benchmarks.load.questions import Question
+from benchmarks.load.questions import BenchmarkQuery
 from benchmarks.load.rows import Rows
 from benchmarks.peers.database import END, Client, client
-from benchmarks.peers.peer import Contender, PeerMissingError, Setting, install
+from benchmarks.peers.peer import Contender, PeerContext, PeerMissingError, install
 from tools import ports
 
 _CONNECTIONS = 16
@@ -38,7 +38,7 @@ class Postgres:
     name = "PostgreSQL jsonb, pgbench -M prepared"
 
     @contextlib.contextmanager
-    def running(self, setting: Setting) -> Iterator[Contender]:
+    def running(self, setting: PeerContext) -> Iterator[Contender]:
         """Run it with the documents in it."""
         with started(setting.scratch) as server:
             server.execute(_fill(setting.stored), "VACUUM ANALYZE people")
@@ -46,7 +46,7 @@ class Postgres:
             yield server.asking(text, setting.stored)
 
 
-class PostgresAsked:
+class PostgresDatabase:
     """A server that holds documents, asked through one connection."""
 
     def __init__(self, name: str, pid: int, client: Client) -> None:
@@ -54,13 +54,15 @@ class PostgresAsked:
         self.pid = pid
         self._client = client
 
-    def ask(self, question: Question) -> list[Any]:
+    def ask(self, question: BenchmarkQuery) -> list[Any]:
         """Return what the question's SQL gives."""
         return self._client.ask(f"{question.sql};\n\\echo {END}\n")
 
 
 @contextlib.contextmanager
-def postgres(setting: Setting, tables: Sequence[Rows], more: Sequence[str] = ()) -> Iterator[list[PostgresAsked]]:
+def postgres(
+    setting: PeerContext, tables: Sequence[Rows], more: Sequence[str] = ()
+) -> Iterator[list[PostgresDatabase]]:
     """Run it with documents in it, asked without parallel workers, and with them; raises `PeerMissingError`.
 
     Args:
@@ -73,11 +75,11 @@ def postgres(setting: Setting, tables: Sequence[Rows], more: Sequence[str] = ())
             server.take(rows)
         server.execute(*more, "VACUUM ANALYZE")
 
-        def asked(name: str, workers: int) -> PostgresAsked:
+        def asked(name: str, workers: int) -> PostgresDatabase:
             command = [_program("psql"), "-XAtq", "-v", "ON_ERROR_STOP=1", *server.connect]
             asking = stack.enter_context(client(command, setting.scratch / f"psql-{workers}.log"))
             asking.ask(f"SET max_parallel_workers_per_gather = {workers};\n\\echo {END}\n")
-            return PostgresAsked(name, server.pid, asking)
+            return PostgresDatabase(name, server.pid, asking)
 
         yield [asked("PostgreSQL", 0), asked("PostgreSQL with parallel workers", _WORKERS)]
 

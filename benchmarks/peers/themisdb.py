@@ -1,4 +1,4 @@
-"""ThemisDB as one of the databases that are asked the same questions."""
+"""ThemisDB as a participant in the query comparisons."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import Any
 import msgspec
 
 from benchmarks import servers
-from benchmarks.load.questions import Question
+from benchmarks.load.questions import BenchmarkQuery
 from tools.demo.entities import NAMESPACE
 
 _ROWS_MAX = 1_000
@@ -26,15 +26,15 @@ class ThemisDb:
         self._namespace = namespace
         self._asked = count()
 
-    def ask(self, question: Question) -> list[Any]:
+    def ask(self, question: BenchmarkQuery) -> list[Any]:
         """Return all rows, as if nobody had asked before: the text is a new one, and what is in memory is not used."""
         return self._rows(question, cache=False)
 
-    def ask_again(self, question: Question) -> list[Any]:
+    def ask_again(self, question: BenchmarkQuery) -> list[Any]:
         """Return all rows, as somebody is answered who asks much of the same attributes, though not this very text."""
         return self._rows(question, cache=True)
 
-    def _rows(self, question: Question, *, cache: bool) -> list[Any]:
+    def _rows(self, question: BenchmarkQuery, *, cache: bool) -> list[Any]:
         answer = self.query(f"{question.aql} // {next(self._asked)}", options={"cache": cache})
         if "cursor" in answer:
             raise servers.ServerError(f"{question.name}: more than {_ROWS_MAX} rows")

@@ -1,4 +1,4 @@
-"""Who else searches vectors: pgvector, asked through psql, and faiss without any server."""
+"""Vector search peers: pgvector through psql, and faiss in-process."""
 
 from __future__ import annotations
 
@@ -9,10 +9,10 @@ from typing import Final
 import msgspec
 import numpy as np
 
-from benchmarks.load.vectors import DIMENSION, NEAREST, Question, Vectors
+from benchmarks.load.vectors import DIMENSION, NEAREST, SampleVector, Vectors
 from benchmarks.peers.conda import installed
 from benchmarks.peers.database import END, Client, client
-from benchmarks.peers.peer import Setting
+from benchmarks.peers.peer import PeerContext
 from benchmarks.peers.postgres import started
 
 _PGVECTOR: Final = ("pgvector=0.8", "postgresql")
@@ -30,7 +30,7 @@ class PgVector:
         """Set how many are looked at, at least: with more of them, more of the nearest are found."""
         self._client.ask(f"SET hnsw.ef_search = {candidates};\n\\echo {END}\n")
 
-    def ask(self, question: Question) -> Sequence[int]:
+    def ask(self, question: SampleVector) -> Sequence[int]:
         """Return the numbers of the nearest."""
         order = f"embedding <=> '{msgspec.json.encode(question.to).decode()}'"
         text = f"SELECT number FROM articles WHERE language = {question.language} ORDER BY {order} LIMIT {NEAREST}"
@@ -38,7 +38,7 @@ class PgVector:
 
 
 @contextlib.contextmanager
-def pgvector(setting: Setting, vectors: Vectors) -> Iterator[PgVector]:
+def pgvector(setting: PeerContext, vectors: Vectors) -> Iterator[PgVector]:
     """Install it from conda-forge, once, and run it with vectors in it; raises `PeerMissingError`."""
     programs = installed(setting.programs, "pgvector", _PGVECTOR)
     lines = setting.scratch / "articles.tsv"
@@ -67,7 +67,7 @@ class Faiss:
         self.probes = 1
         """How many lists are looked into."""
 
-    def ask(self, questions: Sequence[Question]) -> tuple[list[list[int]], float]:
+    def ask(self, questions: Sequence[SampleVector]) -> tuple[list[list[int]], float]:
         """Return the numbers of the nearest for each question, and the CPU seconds of all searches."""
         order = {
             "to": [question.to for question in questions],
@@ -80,7 +80,7 @@ class Faiss:
 
 
 @contextlib.contextmanager
-def faiss(setting: Setting, vectors: Vectors) -> Iterator[Faiss]:
+def faiss(setting: PeerContext, vectors: Vectors) -> Iterator[Faiss]:
     """Install it from conda-forge, once, and have it take vectors; raises `PeerMissingError`."""
     programs = installed(setting.programs, "faiss", _FAISS)
     files = [setting.scratch / name for name in ("vectors.npy", "languages.npy")]

@@ -1,4 +1,4 @@
-"""VictoriaMetrics, a compiled database for nothing but time series."""
+"""VictoriaMetrics, a dedicated time series database."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ class Victoria:
 
     name = "VictoriaMetrics"
 
-    def __init__(self, server: servers.Running) -> None:
+    def __init__(self, server: servers.RunningServer) -> None:
         self._server = server
 
     def take(self, series: Iterable[Mapping[str, Any]], field: str) -> None:

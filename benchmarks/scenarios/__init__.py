@@ -1,4 +1,4 @@
-"""What is measured, one file a scenario: a function from a `Bench` to its figures.
+"""The benchmark scenarios, one per module: each is a function from a `Bench` to its metrics.
 
-Invariant: a scenario leaves nothing behind, no process and no file, and says the same about the same server.
+Invariant: a scenario is repeatable and leaves no process or file behind.
 """

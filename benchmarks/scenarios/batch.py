@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from benchmarks import rounds, servers
 from benchmarks.bench import Bench
-from benchmarks.figures import Bar, Figure
+from benchmarks.figures import Figure, Threshold
 from benchmarks.load import documents, requests
-from benchmarks.load.filling import BATCH, check_batch, check_reads, fill
+from benchmarks.load.preload import BATCH, check_batch, check_reads, fill
 from benchmarks.load.wrk import Load
 
-GET_BAR = Bar(150_000)
-PUT_BAR = Bar(40_000)
+GET_BAR = Threshold(150_000)
+PUT_BAR = Threshold(40_000)
 _GET_ITEMS = 100
 _GET_BODIES = 1_000
 _GET_CONNECTIONS = 16

@@ -1,4 +1,4 @@
-"""Kill -9 of a node that leads, under load, again and again: how long until what it led takes writes once more."""
+"""Failover time: repeatedly kills a leader under load and times until its shards accept writes again."""
 
 from __future__ import annotations
 
@@ -12,17 +12,17 @@ from dataclasses import dataclass, field
 
 from benchmarks import clusters, rounds
 from benchmarks.bench import Bench
-from benchmarks.figures import Bar, Figure, Series
+from benchmarks.figures import Figure, Series, Threshold
 from benchmarks.load import documents, mixed, requests
-from benchmarks.load.filling import fill
 from benchmarks.load.paced import Plan, quantile
+from benchmarks.load.preload import fill
 from benchmarks.servers import ServerError
 from themis import AsyncThemisClient, ThemisError
 from tools.cluster import formation
 from tools.cluster import process as nodes
 from tools.cluster.state import NodeState
 
-BAR = Bar(1.5, at_least=False)
+BAR = Threshold(1.5, at_least=False)
 _KILLS = 30
 _KILLS_QUICK = 3
 _RATE_PER_S = 500.0
@@ -36,7 +36,7 @@ _DOCUMENT = {"name": "after the kill"}
 
 
 @dataclass(slots=True)
-class _Taken:
+class _FailoverTimes:
     """Seconds from a kill to the first write, for every shard of every kill; and what went wrong meanwhile."""
 
     plain_s: list[float] = field(default_factory=list)
@@ -51,7 +51,7 @@ def run(bench: Bench) -> list[Figure]:
     """Kill each node in turn while requests come in, wait for the writes, start it again, wait until all is whole."""
     kills = _KILLS_QUICK if bench.effort is rounds.QUICK else _KILLS
     keys = documents.uuids(min(bench.stored, 20_000))
-    taken = _Taken()
+    taken = _FailoverTimes()
     with clusters.running(bench.scratch / "cluster") as cluster:
         fill(cluster.port, keys)
         victims = itertools.cycle(cluster.nodes)
@@ -77,7 +77,7 @@ def _figures(name: str, taken_s: Sequence[float], note: str) -> list[Figure]:
 
 
 def _kill_one(
-    bench: Bench, cluster: clusters.Cluster, victim: NodeState, keys: Sequence[str], number: int, taken: _Taken
+    bench: Bench, cluster: clusters.Cluster, victim: NodeState, keys: Sequence[str], number: int, taken: _FailoverTimes
 ) -> None:
     """Kill a node under load, take the times, and bring the cluster back to where it was."""
     leaders = cluster.leaders()
@@ -99,7 +99,9 @@ def _kill_one(
     cluster.wait_balanced()
 
 
-async def _watch(cluster: clusters.Cluster, victim: NodeState, asked: Mapping[str, str], taken: _Taken) -> list[float]:
+async def _watch(
+    cluster: clusters.Cluster, victim: NodeState, asked: Mapping[str, str], taken: _FailoverTimes
+) -> list[float]:
     """Let callers of the SDK write all the time, kill the node, write at the others; returns the seconds it took."""
     others = [node for node in cluster.nodes if node is not victim]
     killed = asyncio.Event()
@@ -126,7 +128,7 @@ async def _watch(cluster: clusters.Cluster, victim: NodeState, asked: Mapping[st
     return [done_s - at_s for done_s in plain]
 
 
-async def _call(client: AsyncThemisClient, key: str, killed: asyncio.Event, taken: _Taken) -> float:
+async def _call(client: AsyncThemisClient, key: str, killed: asyncio.Event, taken: _FailoverTimes) -> float:
     """Write with the SDK over and over; returns when the first call was done that began after the kill."""
     while True:
         counts = killed.is_set()

@@ -7,14 +7,14 @@ from collections.abc import Iterator, Sequence
 
 from benchmarks import clusters, rounds, servers
 from benchmarks.bench import Bench
-from benchmarks.figures import Bar, Figure, paired_ratio
+from benchmarks.figures import Figure, Threshold, paired_ratio
 from benchmarks.load import documents, requests, wrk
-from benchmarks.load.filling import check_reads, fill
+from benchmarks.load.preload import check_reads, fill
 from benchmarks.rounds import Sample
 
-LEASE_BAR = Bar(0.8)
-READ_INDEX_BAR = Bar(0.6)
-BATCH_BAR = Bar(100_000)
+LEASE_BAR = Threshold(0.8)
+READ_INDEX_BAR = Threshold(0.6)
+BATCH_BAR = Threshold(100_000)
 CONNECTIONS = 64
 _ASKED = 10_000
 _BATCH = 100
@@ -67,7 +67,7 @@ def run(bench: Bench) -> list[Figure]:
     ]
 
 
-def _compare(how: str, bar: Bar, ours: Sequence[Sample], theirs: Sequence[Sample]) -> Figure:
+def _compare(how: str, bar: Threshold, ours: Sequence[Sample], theirs: Sequence[Sample]) -> Figure:
     mine, other = rounds.per_cpu_s(f"3 nodes, {how}", ours), rounds.per_cpu_s("one node alone", theirs)
     return Figure(
         f"strong GET 200 B at the leaders of 3 nodes, {how}, c={CONNECTIONS}, of one node alone",
@@ -105,7 +105,7 @@ def _batches(index: Sequence[Sample], lease: Sequence[Sample], whole: Sequence[S
     ]
 
 
-def _parts(bench: Bench, cluster: clusters.Cluster, name: str, keys: Sequence[str]) -> clusters.Spread:
+def _parts(bench: Bench, cluster: clusters.Cluster, name: str, keys: Sequence[str]) -> clusters.NodeRequests:
     """Write batches of keys that one node leads, for each node."""
     source = random.Random(0)
     addresses = {node.id: node for node in cluster.nodes}
@@ -115,14 +115,14 @@ def _parts(bench: Bench, cluster: clusters.Cluster, name: str, keys: Sequence[st
         bodies = documents.batch_get_bodies(led, _PART, _BODIES, source)
         file = requests.write_file(bench.scratch / f"{name}-{node_id}.requests", _posts(bodies))
         targets.append(wrk.Target(node.client_host, node.client_port, file))
-    return clusters.Spread(targets)
+    return clusters.NodeRequests(targets)
 
 
-def _whole(bench: Bench, cluster: clusters.Cluster, keys: Sequence[str]) -> clusters.Spread:
+def _whole(bench: Bench, cluster: clusters.Cluster, keys: Sequence[str]) -> clusters.NodeRequests:
     """Write batches of any keys, to be sent to every node."""
     bodies = documents.batch_get_bodies(keys, _BATCH, _BODIES)
     file = requests.write_file(bench.scratch / "batch-whole.requests", _posts(bodies))
-    return clusters.Spread([wrk.Target(node.client_host, node.client_port, file) for node in cluster.nodes])
+    return clusters.NodeRequests([wrk.Target(node.client_host, node.client_port, file) for node in cluster.nodes])
 
 
 def _posts(bodies: Iterator[bytes]) -> Iterator[bytes]:

@@ -1,4 +1,4 @@
-"""How far followers are behind under the mixed load: what they prove, what a reader sees, what is not applied yet."""
+"""Follower lag under the mixed load: the guaranteed bound, observed staleness and unapplied entries."""
 
 from __future__ import annotations
 
@@ -11,16 +11,16 @@ from collections.abc import Callable, Iterator, Sequence
 
 from benchmarks import clusters, rounds
 from benchmarks.bench import Bench
-from benchmarks.figures import Bar, Figure, Series
+from benchmarks.figures import Figure, Series, Threshold
 from benchmarks.load import documents, mixed, requests
-from benchmarks.load.filling import fill
 from benchmarks.load.paced import Plan, quantile
+from benchmarks.load.preload import fill
 from benchmarks.scenarios.cluster_mixed import checked
 from benchmarks.servers import ServerError
 from tools.cluster import process as nodes
 from tools.cluster.state import NodeState
 
-BAR = Bar(100, at_least=False)
+BAR = Threshold(100, at_least=False)
 _RATE_PER_S = 2_000.0
 _RATE_QUICK_PER_S = 500.0
 _SHARES = {mixed.READ: 0.8, mixed.WRITE: 0.1, mixed.EVENTUAL: 0.05, mixed.BOUNDED: 0.05}
@@ -66,7 +66,7 @@ def run(bench: Bench) -> list[Figure]:
     ]
 
 
-def _figure(name: str, taken: list[float], unit: str, bar: Bar | None) -> Figure:
+def _figure(name: str, taken: list[float], unit: str, bar: Threshold | None) -> Figure:
     series = Series(name, unit, tuple(taken))
     return Figure(name, series.median, unit, bar, (series,))
 

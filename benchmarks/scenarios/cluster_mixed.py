@@ -9,13 +9,13 @@ from pathlib import Path
 
 from benchmarks import clusters, process, rounds
 from benchmarks.bench import Bench
-from benchmarks.figures import Bar, Figure, Grid, Series, number, paired_ratio
+from benchmarks.figures import Figure, Grid, Series, Threshold, number, paired_ratio
 from benchmarks.load import documents, mixed
-from benchmarks.load.filling import fill
-from benchmarks.load.paced import Account, Plan, Stream
+from benchmarks.load.paced import LoadReport, Plan, Stream
+from benchmarks.load.preload import fill
 from benchmarks.servers import ServerError
 
-GROWTH_BAR = Bar(1.1, at_least=False)
+GROWTH_BAR = Threshold(1.1, at_least=False)
 P99_MS = 20.0
 SIZES = (1, 3, 5)
 _SIZES_QUICK = (1, 3)
@@ -115,7 +115,7 @@ def _climb(bench: Bench, size: _Size, quick: bool, ladder: int) -> float:
     return highest
 
 
-def checked(account: Account) -> Account:
+def checked(account: LoadReport) -> LoadReport:
     """Make sure that every request was answered well; raises `ServerError`."""
     if account.failed:
         raise ServerError(f"of {account.requests:,} requests failed: {account.failed}")

@@ -7,13 +7,13 @@ from collections.abc import Sequence
 
 from benchmarks import clusters, rounds
 from benchmarks.bench import Bench
-from benchmarks.figures import Bar, Figure, paired_ratio
+from benchmarks.figures import Figure, Threshold, paired_ratio
 from benchmarks.load import documents, requests
 from benchmarks.peers.etcd_cluster import GRPC_CONNECTIONS, etcd_cluster
 from benchmarks.peers.peer import PeerMissingError
 from benchmarks.rounds import Sample
 
-BAR = Bar(1.5)
+BAR = Threshold(1.5)
 CONNECTIONS = 64
 _KEYS = 20_000
 _UNIT = "ratio per CPU-s"
@@ -51,7 +51,7 @@ def run(bench: Bench) -> list[Figure]:
     return [_figure(names[name], mine, name, other, note) for name, other in zip(theirs, others, strict=True)]
 
 
-def puts(bench: Bench, cluster: clusters.Cluster, keys: Sequence[str]) -> clusters.Spread:
+def puts(bench: Bench, cluster: clusters.Cluster, keys: Sequence[str]) -> clusters.NodeRequests:
     """Write a PUT of every key into the file of the node that leads it."""
     made = {
         index: requests.send("PUT", requests.entity_path(key), documents.document(index))

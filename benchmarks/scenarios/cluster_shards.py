@@ -1,4 +1,4 @@
-"""Many shards on three nodes that have nothing to do: CPU, memory, and how long it takes to start."""
+"""Many idle shards on three nodes: CPU, memory and startup time."""
 
 from __future__ import annotations
 
@@ -6,10 +6,10 @@ import time
 
 from benchmarks import clusters, process, rounds
 from benchmarks.bench import Bench
-from benchmarks.figures import Bar, Figure, Series
+from benchmarks.figures import Figure, Series, Threshold
 from tools.cluster import formation
 
-IDLE_BAR = Bar(3, at_least=False)
+IDLE_BAR = Threshold(3, at_least=False)
 _BARRED = 64
 _MANY = 200
 _IDLE_S = 20.0
@@ -37,7 +37,7 @@ def run(bench: Bench) -> list[Figure]:
     return figures
 
 
-def _idle(cluster: clusters.Cluster, shards: int, bar: Bar | None, idle_s: float) -> list[Figure]:
+def _idle(cluster: clusters.Cluster, shards: int, bar: Threshold | None, idle_s: float) -> list[Figure]:
     """Look at what every node uses that has nothing to do."""
     pids = cluster.pids
     before_s, begun_s = [process.cpu_s(pid) for pid in pids], time.monotonic()

@@ -1,4 +1,4 @@
-"""A large shard moves to another node: how long its snapshot takes, and what the others' requests notice."""
+"""Moving a large shard to another node: snapshot transfer time and the impact on other requests."""
 
 from __future__ import annotations
 
@@ -13,8 +13,8 @@ from benchmarks import clusters, process, rounds, servers
 from benchmarks.bench import Bench
 from benchmarks.figures import Figure, Series
 from benchmarks.load import documents, mixed
-from benchmarks.load.filling import check_batch, fill
-from benchmarks.load.paced import Account, Plan
+from benchmarks.load.paced import LoadReport, Plan
+from benchmarks.load.preload import check_batch, fill
 from benchmarks.scenarios.cluster_mixed import checked
 from benchmarks.servers import ServerError
 from tools.cluster import process as nodes
@@ -52,7 +52,7 @@ def run(bench: Bench) -> list[Figure]:
         _wait_quiet(cluster)
         streams = mixed.streams(cluster, bench.scratch, others, _SHARES)
 
-        def load(seed: int) -> Account:
+        def load(seed: int) -> LoadReport:
             return checked(mixed.run(Plan(_RATE_PER_S, _ROUND_S, seed, streams)))
 
         bench.say(f"90/10 at {_RATE_PER_S:,.0f} requests/s of the other shards, before and while it moves")
@@ -62,7 +62,7 @@ def run(bench: Bench) -> list[Figure]:
         status, body = nodes.ask(cluster.nodes[0], "POST", path, {"source": source, "target": target})
         if status != 200:
             raise ServerError(f"the replica was not moved: {status} {body[:300]!r}")
-        during: list[Account] = []
+        during: list[LoadReport] = []
         while not _moved(cluster, shard, source, target):
             if time.monotonic() - begun_s > _TIMEOUT_S:
                 raise ServerError(f"{shard} had not moved after {_TIMEOUT_S:.0f} s")
@@ -71,7 +71,7 @@ def run(bench: Bench) -> list[Figure]:
     return _figures(len(own) * _DOCUMENT_BYTES, took_s, before, during)
 
 
-def _figures(size: int, took_s: float, before: Sequence[Account], during: Sequence[Account]) -> list[Figure]:
+def _figures(size: int, took_s: float, before: Sequence[LoadReport], during: Sequence[LoadReport]) -> list[Figure]:
     calm = Series("before", "ms", tuple(account.latency_ms(0.99) for account in before))
     moving = Series("while it moves", "ms", tuple(account.latency_ms(0.99) for account in during))
     return [

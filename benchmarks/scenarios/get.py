@@ -1,17 +1,17 @@
-"""GET of a small document by 16 connections, against an aiohttp handler that does nothing else than answer."""
+"""GET of a small document over 16 connections, compared with a bare aiohttp handler."""
 
 from __future__ import annotations
 
 from benchmarks import rounds, servers
 from benchmarks.bench import Bench
-from benchmarks.figures import Bar, Figure, paired_ratio
+from benchmarks.figures import Figure, Threshold, paired_ratio
 from benchmarks.load import documents, requests
-from benchmarks.load.filling import fill
+from benchmarks.load.preload import fill
 from benchmarks.load.wrk import Load
 from benchmarks.peers.bare_aiohttp import bare_aiohttp
 from benchmarks.rounds import Effort
 
-BAR = Bar(0.60)
+BAR = Threshold(0.60)
 _CONNECTIONS = 16
 _ASKED = 10_000
 
@@ -31,7 +31,7 @@ def run(bench: Bench) -> list[Figure]:
         return [compare(bench.effort, node, bare, load)]
 
 
-def compare(effort: Effort, server: servers.Running, bare: servers.Running, load: Load) -> Figure:
+def compare(effort: Effort, server: servers.RunningServer, bare: servers.RunningServer, load: Load) -> Figure:
     """Measure two servers in turn with one load, and hold the first against `BAR`."""
     ours, theirs = rounds.alternate(effort, [rounds.contender(server, load), rounds.contender(bare, load)])
     mine, other = rounds.per_cpu_s("ThemisDB", ours), rounds.per_cpu_s("bare aiohttp", theirs)

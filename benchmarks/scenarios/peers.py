@@ -6,16 +6,20 @@ import contextlib
 
 from benchmarks import rounds, servers
 from benchmarks.bench import Bench
-from benchmarks.figures import Bar, Figure, Series, paired_ratio
+from benchmarks.figures import Figure, Series, Threshold, paired_ratio
 from benchmarks.load import documents, requests
-from benchmarks.load.filling import fill
+from benchmarks.load.preload import fill
 from benchmarks.load.wrk import Load
 from benchmarks.peers.arcadedb import ArcadeDb
 from benchmarks.peers.etcd import Etcd
-from benchmarks.peers.peer import Contender, Peer, PeerMissingError, Setting
+from benchmarks.peers.peer import Contender, Peer, PeerContext, PeerMissingError
 from benchmarks.peers.postgres import Postgres
 
-_PEERS: tuple[tuple[Peer, Bar | None], ...] = ((Etcd(), Bar(3)), (ArcadeDb(), Bar(4)), (Postgres(), None))
+_PEERS: tuple[tuple[Peer, Threshold | None], ...] = (
+    (Etcd(), Threshold(3)),
+    (ArcadeDb(), Threshold(4)),
+    (Postgres(), None),
+)
 _CONNECTIONS = 16
 _ASKED = 10_000
 _UNIT = "ratio per CPU-s"
@@ -26,7 +30,7 @@ def run(bench: Bench) -> list[Figure]:
     keys = documents.uuids(bench.stored)
     asked = [requests.get(requests.entity_path(key)) for key in keys[:: max(1, len(keys) // _ASKED)]]
     load = Load(requests.write_file(bench.scratch / "get.requests", asked), _CONNECTIONS)
-    setting = Setting(bench.programs, bench.scratch, bench.stored)
+    setting = PeerContext(bench.programs, bench.scratch, bench.stored)
     missing: dict[str, str] = {}
     with contextlib.ExitStack() as stack:
         node = stack.enter_context(servers.themis(bench.scratch / "node"))

@@ -1,4 +1,4 @@
-"""Points of time series: written as agents send them, and in blocks; then a day of them is asked for by windows."""
+"""Time series: ingesting points as agents send them and in blocks, then windowed queries over one day."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ import msgspec
 
 from benchmarks import process, rounds, servers
 from benchmarks.bench import Bench
-from benchmarks.figures import Bar, Figure, Series, paired_ratio
+from benchmarks.figures import Figure, Series, Threshold, paired_ratio
 from benchmarks.load import requests
 from benchmarks.load.wrk import Load
 from benchmarks.peers.peer import Contender, PeerMissingError
@@ -25,9 +25,9 @@ from themis_server.storage.tuning import Role
 from themis_server.timeseries.blocks import point_count
 from themis_server.timeseries.rows import MULTI_SERIES
 
-WRITTEN: Final = Bar(150_000)
-ASKED: Final = Bar(100, at_least=False)
-PACKED: Final = Bar(2.6, at_least=False)
+WRITTEN: Final = Threshold(150_000)
+ASKED: Final = Threshold(100, at_least=False)
+PACKED: Final = Threshold(2.6, at_least=False)
 _CONNECTIONS: Final = 4
 _NAMESPACE: Final = "metrics"
 _MINUTE_MS: Final = 60_000
@@ -121,7 +121,7 @@ def _ask(port: int, path: str, body: bytes) -> bytes:
     return answer
 
 
-def _windows(bench: Bench, node: servers.Running, hosts: int) -> list[Figure]:
+def _windows(bench: Bench, node: servers.RunningServer, hosts: int) -> list[Figure]:
     """Ask for averages of five minutes of all series, here and of a peer."""
     asked = {"namespace": _NAMESPACE, "collection": "day", "every": f"{_WINDOW}m", "aggregates": ["avg"]}
 

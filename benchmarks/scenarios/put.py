@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from benchmarks import disk, rounds, servers
 from benchmarks.bench import Bench
-from benchmarks.figures import Bar, Figure, Series, paired_ratio
+from benchmarks.figures import Figure, Series, Threshold, paired_ratio
 from benchmarks.load import documents, requests
 from benchmarks.load.wrk import Load
 
-MANY_BAR = Bar(0.50)
-ONE_BAR = Bar(0.50)
+MANY_BAR = Threshold(0.50)
+ONE_BAR = Threshold(0.50)
 _MANY = 64
 _KEYS = 100_000
 

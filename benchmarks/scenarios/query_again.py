@@ -1,6 +1,6 @@
-"""The same attributes of all flights looked at again, after one flight of a hundred was written anew.
+"""Repeated scan of the same attributes of all flights, after 1% of the flights were rewritten.
 
-What is written is what was there, so that all databases give the same rows; it is not part of what is measured.
+The rewrites store identical content, so all databases return the same rows; they are not measured.
 """
 
 from __future__ import annotations
@@ -10,12 +10,12 @@ from random import Random
 
 from benchmarks import databases, process
 from benchmarks.bench import Bench
-from benchmarks.figures import Bar, Figure
+from benchmarks.figures import Figure, Threshold
 from benchmarks.load.questions import GROUP
 from benchmarks.load.rows import store
 from benchmarks.peers.themisdb import ThemisDb
 
-BAR = Bar(0.1, at_least=False)
+BAR = Threshold(0.1, at_least=False)
 _SHARE = 100
 _ASKED_MAX = 8
 

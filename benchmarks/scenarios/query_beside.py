@@ -9,17 +9,17 @@ from typing import NamedTuple
 
 from benchmarks import rounds, servers
 from benchmarks.bench import Bench
-from benchmarks.figures import Bar, Figure, Series, paired_ratio
+from benchmarks.figures import Figure, Series, Threshold, paired_ratio
 from benchmarks.load import flights, mixed, requests
-from benchmarks.load.paced import Aim, Plan, Stream
+from benchmarks.load.paced import Plan, Stream, WeightedTarget
 from benchmarks.load.questions import GROUP
 from benchmarks.load.rows import fill
 from benchmarks.peers.themisdb import ThemisDb
 from benchmarks.scenarios.cluster_mixed import checked
 from tools.demo.entities import PLANES
 
-RATIO_BAR = Bar(2, at_least=False)
-P99_BAR = Bar(5, at_least=False)
+RATIO_BAR = Threshold(2, at_least=False)
+P99_BAR = Threshold(5, at_least=False)
 _RATE_PER_S = 1_000.0
 _WARM_UP_S = 0.5
 
@@ -41,7 +41,7 @@ def run(bench: Bench) -> list[Figure]:
     with servers.themis(bench.scratch / "node") as node:
         bench.say(f"storing {bench.flights:,} flights")
         fill(node.port, tables)
-        stream = Stream("read", 1, [Aim(servers.HOST, node.port, str(file))])
+        stream = Stream("read", 1, [WeightedTarget(servers.HOST, node.port, str(file))])
 
         def gotten(duration_s: float, seed: int) -> Round:
             account = checked(mixed.run(Plan(_RATE_PER_S, duration_s, seed, [stream], _WARM_UP_S)))

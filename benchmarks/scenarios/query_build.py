@@ -1,4 +1,4 @@
-"""An index over a million documents: how long its build takes, and what it takes from other work at full load."""
+"""Index build over a million documents: its duration and its impact on other work at full load."""
 
 from __future__ import annotations
 
@@ -11,17 +11,17 @@ import msgspec
 
 from benchmarks import process, servers
 from benchmarks.bench import Bench
-from benchmarks.figures import Bar, Figure, Series, paired_ratio
+from benchmarks.figures import Figure, Series, Threshold, paired_ratio
 from benchmarks.load import requests, wrk
-from benchmarks.load.filling import BATCH
 from benchmarks.load.orders import Index, order_rows, urns
+from benchmarks.load.preload import BATCH
 from benchmarks.load.rows import store
 from benchmarks.load.wrk import Load
 from tools.demo.entities import uuid5
 
 _TIMES_STORED: Final = 10
-_MILLION_S: Final = Bar(120, at_least=False)
-_LEFT: Final = Bar(0.9)
+_MILLION_S: Final = Threshold(120, at_least=False)
+_LEFT: Final = Threshold(0.9)
 _READERS: Final = 16
 _WRITERS: Final = 64
 _AREAS: Final = 20_000
@@ -85,7 +85,7 @@ def _left_for(bench: Bench, name: str, load: Load, index: Index) -> Figure:
     """Under a load that never ends, begin a build and give it up, again and again."""
     alone: list[float] = []
     beside: list[float] = []
-    with wrk.Running(index.port, load) as running:
+    with wrk.WrkProcess(index.port, load) as running:
         for _ in range(_MORE_ROUNDS * bench.effort.rounds):
             time.sleep(_DROPPED_S)
             alone.append(running.bytes_per_s(_WINDOW_S))
@@ -111,7 +111,7 @@ def _whole(beside: str, load: Load | None, index: Index, count: int) -> Figure:
     if load is None:
         took_s = index.build()
     else:
-        with wrk.Running(index.port, load) as running:
+        with wrk.WrkProcess(index.port, load) as running:
             took_s = index.build()
             report = running.end()
         note = f"{report.requests_per_s:,.0f} requests a second meanwhile, p99 {report.p99_us / 1000:.1f} ms"

@@ -17,14 +17,14 @@ import msgspec
 from benchmarks import process, rounds, servers
 from benchmarks.bench import Bench
 from benchmarks.databases import Cost
-from benchmarks.figures import Bar, Figure, Series, paired_ratio
+from benchmarks.figures import Figure, Series, Threshold, paired_ratio
 from benchmarks.load.rows import Rows, fill
 from benchmarks.peers.arcadedb import Server, arcadedb
-from benchmarks.peers.peer import PeerMissingError, Setting
+from benchmarks.peers.peer import PeerContext, PeerMissingError
 from benchmarks.peers.themisdb import ThemisDb
 from tools.demo.entities import uuid5
 
-BAR = Bar(1 / 3, at_least=False)
+BAR = Threshold(1 / 3, at_least=False)
 _FRIENDS_EACH: Final = 20
 _SHAPE: Final = 2.5
 _SCRIPT: Final = 2_000
@@ -55,7 +55,7 @@ def run(bench: Bench) -> list[Figure]:
         ours = ThemisDb(node.pid, node.port, _NAMESPACE)
         bench.say("storing them in ArcadeDB")
         try:
-            theirs = stack.enter_context(arcadedb(Setting(bench.programs, bench.scratch, bench.stored)))
+            theirs = stack.enter_context(arcadedb(PeerContext(bench.programs, bench.scratch, bench.stored)))
         except PeerMissingError as error:
             return [Figure(f"{_WHAT}, of ArcadeDB", None, "ratio of time", BAR, note=str(error).splitlines()[0])]
         _fill_theirs(theirs, people, friends)

@@ -15,16 +15,16 @@ import msgspec
 
 from benchmarks import process, servers
 from benchmarks.bench import Bench
-from benchmarks.figures import Bar, Figure, Series
+from benchmarks.figures import Figure, Series, Threshold
 from benchmarks.load.rows import store
 from themis.names import uuid_of_name
 
-FIRST_BAR: Final = Bar(5, at_least=False)
-BY_INDEX_BAR: Final = Bar(200, at_least=False)
-AGAIN_BAR: Final = Bar(20, at_least=False)
-COUNT_BAR: Final = Bar(10, at_least=False)
-MEMORY_BAR: Final = Bar(256, at_least=False)
-TOO_LARGE_BAR: Final = Bar(31, at_least=False)
+FIRST_BAR: Final = Threshold(5, at_least=False)
+BY_INDEX_BAR: Final = Threshold(200, at_least=False)
+AGAIN_BAR: Final = Threshold(20, at_least=False)
+COUNT_BAR: Final = Threshold(10, at_least=False)
+MEMORY_BAR: Final = Threshold(256, at_least=False)
+TOO_LARGE_BAR: Final = Threshold(31, at_least=False)
 """A second more than a query may take."""
 _EDGES_EACH: Final = 10
 """So many times as many edges as other scenarios have entities."""
@@ -53,7 +53,7 @@ _NO_INDEX: Final = {"optimizer": {"rules": ["-follow-by-index"]}}
 _turns = count()
 
 
-class _Answer(NamedTuple):
+class _QueryResult(NamedTuple):
     """Rows, or the code of an error, and what they took."""
 
     found: list[Any] | str
@@ -108,18 +108,18 @@ def _fill(port: int, edges: int) -> None:
     store(port, f"urn:themis:graph:{_NAMESPACE}:follows:", rows)
 
 
-def _ask(port: int, text: str, **options: Any) -> _Answer:
+def _ask(port: int, text: str, **options: Any) -> _QueryResult:
     """Send a text that is new, so that its answer is not remembered."""
     body = msgspec.json.encode({"namespace": _NAMESPACE, "query": f"{text} // {next(_turns)}", "options": options})
     began_s = time.monotonic()
     status, raw = servers.ask(port, "POST", "/query/aql", body)
     took_s, answer = time.monotonic() - began_s, msgspec.json.decode(raw)
     if status != http.client.OK:
-        return _Answer(answer["code"], took_s, 0)
-    return _Answer(answer["results"], took_s, answer["extra"]["stats"].get("memory_bytes_max", 0))
+        return _QueryResult(answer["code"], took_s, 0)
+    return _QueryResult(answer["results"], took_s, answer["extra"]["stats"].get("memory_bytes_max", 0))
 
 
-def _have_kept(bench: Bench, node: servers.Running, text: str) -> None:
+def _have_kept(bench: Bench, node: servers.RunningServer, text: str) -> None:
     """Ask twice, after which the node makes columns of what a search reads of edges, and wait for them."""
     folder = bench.scratch / "node" / "columns"
     before = set(folder.glob("*"))
@@ -133,18 +133,18 @@ def _have_kept(bench: Bench, node: servers.Running, text: str) -> None:
     process.wait_until_quiet(node.pid)
 
 
-def _again(bench: Bench, port: int, text: str) -> list[_Answer]:
+def _again(bench: Bench, port: int, text: str) -> list[_QueryResult]:
     _ask(port, text, **_NO_INDEX)  # the worker puts the edges in order, once for each direction
     return [_ask(port, text, **_NO_INDEX) for _ in range(bench.effort.rounds)]
 
 
-def _check(what: str, answers: Sequence[_Answer], expected: object) -> None:
+def _check(what: str, answers: Sequence[_QueryResult], expected: object) -> None:
     for answer in answers:
         if answer.found != expected:
             raise servers.ServerError(f"{what}: {answer.found!r:.200} instead of {expected!r:.200}")
 
 
-def _slowest(name: str, unit: str, bar: Bar, answers: dict[str, list[_Answer]]) -> Figure:
+def _slowest(name: str, unit: str, bar: Threshold, answers: dict[str, list[_QueryResult]]) -> Figure:
     factor = _MS if unit == "ms" else 1
     series = [Series(search, unit, tuple([one.took_s * factor for one in some])) for search, some in answers.items()]
     slowest = max(series, key=lambda one: one.median)

@@ -1,4 +1,4 @@
-"""Ten documents by an index, beside other databases; and what indexes add to each write."""
+"""Index lookup of ten documents, compared with other databases, and the write overhead of indexes."""
 
 from __future__ import annotations
 
@@ -13,15 +13,15 @@ import msgspec
 
 from benchmarks import process, rounds, servers
 from benchmarks.bench import Bench
-from benchmarks.figures import Bar, Figure, Series, paired_ratio
+from benchmarks.figures import Figure, Series, Threshold, paired_ratio
 from benchmarks.load import requests
-from benchmarks.load.filling import BATCH
 from benchmarks.load.orders import NAMESPACE, SAME, Index, order_rows, urns
-from benchmarks.load.questions import Question
+from benchmarks.load.preload import BATCH
+from benchmarks.load.questions import BenchmarkQuery
 from benchmarks.load.rows import Rows, fill, store
 from benchmarks.load.wrk import Load
 from benchmarks.peers.mongodb import MongoDb, mongodb
-from benchmarks.peers.peer import Contender, PeerMissingError, Setting
+from benchmarks.peers.peer import Contender, PeerContext, PeerMissingError
 from benchmarks.peers.postgres import started
 from benchmarks.peers.themisdb import ThemisDb
 
@@ -31,7 +31,7 @@ _SQL: Final = "SELECT doc FROM orders WHERE (doc->>'customer')::int = :i"
 _WHAT: Final = f"{SAME} documents by an index, c={_CONNECTIONS}"
 _OURS: Final = "ThemisDB"
 _UNCACHED: Final = "ThemisDB without its entity cache"
-_BARS: Final = {"PostgreSQL, pgbench -M prepared": Bar(0.4), "MongoDB": Bar(2)}
+_BARS: Final = {"PostgreSQL, pgbench -M prepared": Threshold(0.4), "MongoDB": Threshold(2)}
 _FIELDS: Final = ("customer", "total", "day", "weight")
 _WRITTEN: Final = 10
 """So many batches are written in a round."""
@@ -66,14 +66,14 @@ def _written(bench: Bench, collection: str, numbers: Sequence[int]) -> Rows:
 # Looking up
 
 
-def _looked_up(bench: Bench, node: servers.Running, orders: Rows, customers: int) -> list[Figure]:
+def _looked_up(bench: Bench, node: servers.RunningServer, orders: Rows, customers: int) -> list[Figure]:
     def asked(customer: int) -> bytes:
         params, options = {"customer": customer}, {"cache": False}
         body = {"namespace": NAMESPACE, "query": _AQL, "params": params, "options": options}
         return requests.send("POST", "/query/aql", msgspec.json.encode(body))
 
     load = Load(requests.write_file(bench.scratch / "aql.requests", map(asked, range(customers))), _CONNECTIONS)
-    setting = Setting(bench.programs, bench.scratch, bench.stored)
+    setting = PeerContext(bench.programs, bench.scratch, bench.stored)
     contenders = {_OURS: _themis(node, load, customers)}
     figures = []
     with contextlib.ExitStack() as stack:
@@ -103,7 +103,7 @@ def _looked_up(bench: Bench, node: servers.Running, orders: Rows, customers: int
     return figures
 
 
-def _themis(node: servers.Running, load: Load, customers: int) -> Contender:
+def _themis(node: servers.RunningServer, load: Load, customers: int) -> Contender:
     """Ask for each customer once: the others, too, have all that is asked for in their memory."""
     database = ThemisDb(node.pid, node.port, NAMESPACE)
     for customer in range(customers):
@@ -114,21 +114,21 @@ def _themis(node: servers.Running, load: Load, customers: int) -> Contender:
     return lambda duration_s, number: sample(duration_s, number).requests_per_cpu_s
 
 
-def _postgres(stack: contextlib.ExitStack, setting: Setting, orders: Rows, customers: int) -> Contender:
+def _postgres(stack: contextlib.ExitStack, setting: PeerContext, orders: Rows, customers: int) -> Contender:
     server = stack.enter_context(started(setting.scratch))
     server.take(orders)
     server.execute("CREATE INDEX ON orders (((doc->>'customer')::int))", "VACUUM ANALYZE orders")
     return server.asking(_SQL, customers)
 
 
-def _mongodb(stack: contextlib.ExitStack, setting: Setting, orders: Rows, customers: int) -> Contender:
+def _mongodb(stack: contextlib.ExitStack, setting: PeerContext, orders: Rows, customers: int) -> Contender:
     server: MongoDb = stack.enter_context(mongodb(setting, [orders], ("orders", "customer")))
 
     def measure(duration_s: float, number: int) -> float:
         before_s, begun_s, times = process.cpu_s(server.pid), time.monotonic(), 0
         while time.monotonic() - begun_s < duration_s:
             customer = (number * 7919 + times * 31) % customers
-            server.ask(Question("", "", "", [{"$match": {"customer": customer}}], "orders"))
+            server.ask(BenchmarkQuery("", "", "", [{"$match": {"customer": customer}}], "orders"))
             times += 1
         process.wait_until_quiet(server.pid)
         return times / (process.cpu_s(server.pid) - before_s)
@@ -139,7 +139,7 @@ def _mongodb(stack: contextlib.ExitStack, setting: Setting, orders: Rows, custom
 # Writing
 
 
-def _writes(bench: Bench, node: servers.Running) -> list[Figure]:
+def _writes(bench: Bench, node: servers.RunningServer) -> list[Figure]:
     """Write the same documents anew, with other values each time, into collections with ever more indexes."""
     counts = (0, 1, len(_FIELDS))
     numbers = range(_WRITTEN * BATCH)
@@ -172,14 +172,14 @@ def _writes(bench: Bench, node: servers.Running) -> list[Figure]:
             "what the first index adds to a write",
             _added(one, none),
             "CPU-us",
-            Bar(18, at_least=False),
+            Threshold(18, at_least=False),
             (none, one),
         ),
         Figure(
             "what each further index adds",
             _added(many, one) / (len(_FIELDS) - 1),
             "CPU-us",
-            Bar(9, at_least=False),
+            Threshold(9, at_least=False),
             (one, many),
         ),
     ]

@@ -1,6 +1,6 @@
-"""Looking one document up by its key, in AQL and by GET: the text is the same each time, so its plan is known.
+"""Key lookup in AQL and by GET. The query text is constant, so its plan is cached.
 
-Answers are not taken from memory: who asks for many keys would hardly ever find one there.
+The result cache is not used: lookups of many different keys would rarely hit it.
 """
 
 from __future__ import annotations
@@ -9,14 +9,14 @@ import msgspec
 
 from benchmarks import rounds, servers
 from benchmarks.bench import Bench
-from benchmarks.figures import Bar, Figure, paired_ratio
+from benchmarks.figures import Figure, Threshold, paired_ratio
 from benchmarks.load import flights, requests
 from benchmarks.load.rows import fill
 from benchmarks.load.wrk import Load
 from benchmarks.peers.themisdb import ThemisDb
 from tools.demo.entities import NAMESPACE, PLANES
 
-BAR = Bar(0.6)
+BAR = Threshold(0.6)
 _CONNECTIONS = 16
 _TEXT = "FOR p IN planes FILTER p._key == @key RETURN p"
 

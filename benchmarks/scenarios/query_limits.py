@@ -1,4 +1,4 @@
-"""Queries that run away: how soon after its limit one is gone, and whether others notice."""
+"""Runaway queries: how soon after its limit one is stopped, and the impact on other requests."""
 
 from __future__ import annotations
 
@@ -13,15 +13,15 @@ import msgspec
 
 from benchmarks import process, servers
 from benchmarks.bench import Bench
-from benchmarks.figures import Bar, Figure, Series
+from benchmarks.figures import Figure, Series, Threshold
 from benchmarks.load import flights, mixed, requests
-from benchmarks.load.paced import Account, Aim, Plan, Stream
+from benchmarks.load.paced import LoadReport, Plan, Stream, WeightedTarget
 from benchmarks.load.rows import fill
 from benchmarks.peers.themisdb import ThemisDb
 from benchmarks.scenarios.cluster_mixed import checked
 from tools.demo.entities import PLANES
 
-GONE_BAR = Bar(1, at_least=False)
+GONE_BAR = Threshold(1, at_least=False)
 _MEMORY_BYTES: Final = 128 << 20
 _FULL: Final = 0.9
 """A query counts as at its limit of memory when it has this share of it."""
@@ -37,10 +37,10 @@ _STUCK: Final = 'RETURN REGEX_TEST(CONCAT(REPEAT("a", 60), "!"), "^(a|aa)+$")'
 _ENDLESS: Final = "FOR i IN 1..1000000000000 FILTER i < 0 RETURN i"
 
 
-class _Asked:
+class _BackgroundQuery:
     """A query that was sent in a thread of its own."""
 
-    def __init__(self, node: servers.Running, text: str, **more: Any) -> None:
+    def __init__(self, node: servers.RunningServer, text: str, **more: Any) -> None:
         self.answer: tuple[int, dict[str, Any]] | None = None
         self.answered_s = 0.0
         self._body = msgspec.json.encode({"query": text, **more})
@@ -74,7 +74,7 @@ def run(bench: Bench) -> list[Figure]:
     with servers.themis(bench.scratch / "node") as node:
         fill(node.port, [planes])
         ThemisDb(node.pid, node.port).query("RETURN 1")  # what workers are forked from has started when it is answered
-        stream = Stream("read", 1, [Aim(servers.HOST, node.port, str(file))])
+        stream = Stream("read", 1, [WeightedTarget(servers.HOST, node.port, str(file))])
         figures = []
         for name, overrun in (
             ("a query that eats memory: gone after its limit", _hungry),
@@ -94,9 +94,9 @@ def run(bench: Bench) -> list[Figure]:
 
 
 @contextlib.contextmanager
-def _reading(stream: Stream) -> Iterator[list[Account]]:
+def _reading(stream: Stream) -> Iterator[list[LoadReport]]:
     """Read documents all the time; what became of the requests is in the list afterwards."""
-    over, accounts = threading.Event(), list[Account]()
+    over, accounts = threading.Event(), list[LoadReport]()
 
     def read() -> None:
         while not over.is_set():
@@ -114,31 +114,31 @@ def _reading(stream: Stream) -> Iterator[list[Account]]:
 # Each returns how many seconds after its limit a query was gone: answered, and its process ended.
 
 
-def _hungry(node: servers.Running) -> float:
+def _hungry(node: servers.RunningServer) -> float:
     before = process.pss_bytes(node.pid)
-    asked = _Asked(node, _HUNGRY, options={"memory_limit": _MEMORY_BYTES})
+    asked = _BackgroundQuery(node, _HUNGRY, options={"memory_limit": _MEMORY_BYTES})
     workers = _working(node)
     _wait("it takes memory", lambda: process.pss_bytes(node.pid) - before > _FULL * _MEMORY_BYTES or asked.is_over)
     limit_s = time.monotonic()
     return max(asked.failed_with("query_limit"), _gone(node, workers)) - limit_s
 
 
-def _stuck(node: servers.Running) -> float:
+def _stuck(node: servers.RunningServer) -> float:
     begun_s = time.monotonic()
-    asked = _Asked(node, _STUCK, options={"max_runtime_ms": int(_RUNTIME_S * 1000)})
+    asked = _BackgroundQuery(node, _STUCK, options={"max_runtime_ms": int(_RUNTIME_S * 1000)})
     workers = _working(node)
     return max(asked.failed_with("query_limit"), _gone(node, workers)) - begun_s - _RUNTIME_S
 
 
-def _stopped(node: servers.Running) -> float:
-    asked = _Asked(node, _ENDLESS, query_id="runaway")
+def _stopped(node: servers.RunningServer) -> float:
+    asked = _BackgroundQuery(node, _ENDLESS, query_id="runaway")
     workers = _working(node)
     begun_s = time.monotonic()
     servers.ask(node.port, "DELETE", "/query/running/runaway")
     return max(asked.failed_with("query_stopped"), _gone(node, workers)) - begun_s
 
 
-def _left(node: servers.Running) -> float:
+def _left(node: servers.RunningServer) -> float:
     connection = http.client.HTTPConnection(servers.HOST, node.port)
     json = {"Content-Type": "application/json"}
     connection.request("POST", "/query/aql", msgspec.json.encode({"query": _ENDLESS}), json)
@@ -148,7 +148,7 @@ def _left(node: servers.Running) -> float:
     return _gone(node, workers) - begun_s
 
 
-def _working(node: servers.Running) -> set[int]:
+def _working(node: servers.RunningServer) -> set[int]:
     """Wait until processes of queries work; return their ids."""
     before = process.descendants_s(node.pid)
     found: set[int] = set()
@@ -163,7 +163,7 @@ def _working(node: servers.Running) -> set[int]:
     return found
 
 
-def _gone(node: servers.Running, workers: set[int]) -> float:
+def _gone(node: servers.RunningServer, workers: set[int]) -> float:
     """Wait until processes have ended; return when."""
     _wait("a query is gone", lambda: workers.isdisjoint(process.descendants_s(node.pid)))
     return time.monotonic()

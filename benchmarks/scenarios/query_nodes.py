@@ -1,4 +1,4 @@
-"""A question about all flights over three nodes, which each work on the shards that they lead, and over one."""
+"""A query over all flights on three nodes, each scanning the shards it leads, compared with one node."""
 
 from __future__ import annotations
 
@@ -7,14 +7,14 @@ from collections.abc import Callable
 
 from benchmarks import clusters, databases, rounds
 from benchmarks.bench import Bench
-from benchmarks.figures import Bar, Figure, Series, paired_ratio
+from benchmarks.figures import Figure, Series, Threshold, paired_ratio
 from benchmarks.load import flights
 from benchmarks.load.questions import GROUP
 from benchmarks.load.rows import fill
 from benchmarks.peers.themisdb import ThemisDb
 
-CPU_BAR = Bar(1.3, at_least=False)
-TIME_BAR = Bar(1, at_least=False)
+CPU_BAR = Threshold(1.3, at_least=False)
+TIME_BAR = Threshold(1, at_least=False)
 _NODES = 3
 
 

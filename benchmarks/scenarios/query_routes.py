@@ -1,4 +1,4 @@
-"""Two hops over the routes of the demo's flights: what a question to a small graph takes from end to end."""
+"""A two-hop traversal of the demo's routes: end-to-end latency on a small graph."""
 
 from __future__ import annotations
 
@@ -9,11 +9,11 @@ from typing import Final
 
 from benchmarks import rounds, servers
 from benchmarks.bench import Bench
-from benchmarks.figures import Bar, Figure, Series
+from benchmarks.figures import Figure, Series, Threshold
 from themis import ThemisClient
 from tools.demo import dataset
 
-BAR: Final = Bar(10, at_least=False)
+BAR: Final = Threshold(10, at_least=False)
 _MS: Final = 1000
 _AQL: Final = "FOR a IN 1..2 ANY 'airports/JFK' routes RETURN [a.name, @turn]"
 """Its rows differ each time, so no answer comes from memory."""

@@ -1,13 +1,13 @@
-"""Questions that take a look at every flight, asked for the first time: grouping, a top ten, distinct values."""
+"""First-time full scans of the flights: grouping, top ten and distinct values."""
 
 from __future__ import annotations
 
 from benchmarks import databases
 from benchmarks.bench import Bench
-from benchmarks.figures import Bar, Figure
+from benchmarks.figures import Figure, Threshold
 from benchmarks.load.questions import DISTINCT, GROUP, TOP
 
-GROUP_BAR = Bar(2, at_least=False)
+GROUP_BAR = Threshold(2, at_least=False)
 
 
 def run(bench: Bench) -> list[Figure]:

@@ -11,25 +11,25 @@ import msgspec
 
 from benchmarks import process, rounds, servers
 from benchmarks.bench import Bench
-from benchmarks.figures import Bar, Figure, Series
+from benchmarks.figures import Figure, Series, Threshold
 from benchmarks.load import flights
 from benchmarks.load.rows import fill
 from tools.demo.entities import NAMESPACE
 
-FIRST_BAR = Bar(10, at_least=False)
-MEMORY_BAR = Bar(50, at_least=False)
+FIRST_BAR = Threshold(10, at_least=False)
+MEMORY_BAR = Threshold(50, at_least=False)
 _TIMES = 10
 _LOOK_EVERY = 10
 """After so many answers memory is looked at."""
 _BODY = msgspec.json.encode({"namespace": NAMESPACE, "query": "FOR f IN flights RETURN f"})
 
 
-class _Answer(msgspec.Struct):
+class _Response(msgspec.Struct):
     results: list[msgspec.Raw]
     cursor: str = ""
 
 
-class All(NamedTuple):
+class FetchCost(NamedTuple):
     """What it took to fetch all rows."""
 
     wall_s: float
@@ -68,34 +68,34 @@ def run(bench: Bench) -> list[Figure]:
     ]
 
 
-def _ask(node: servers.Running, method: str, path: str, body: bytes | None) -> bytes:
+def _ask(node: servers.RunningServer, method: str, path: str, body: bytes | None) -> bytes:
     status, answer = servers.ask(node.port, method, path, body)
     if status != http.client.OK:
         raise servers.ServerError(f"a query was answered {status}: {answer[:300]!r}")
     return answer
 
 
-def _first_ms(node: servers.Running) -> float:
+def _first_ms(node: servers.RunningServer) -> float:
     """Return how long the first rows take, of several tries the middle one."""
     took_ms = []
     for _ in range(_TIMES):
         begun_s = time.perf_counter()
         answer = _ask(node, "POST", "/query/aql", _BODY)
         took_ms.append((time.perf_counter() - begun_s) * 1000)
-        cursor = msgspec.json.decode(answer, type=_Answer).cursor
+        cursor = msgspec.json.decode(answer, type=_Response).cursor
         _ask(node, "DELETE", f"/query/cursor/{cursor}", None)
     return statistics.median(took_ms)
 
 
-def _all(node: servers.Running, expected: int) -> All:
+def _all(node: servers.RunningServer, expected: int) -> FetchCost:
     begun_s, before_s, most = time.monotonic(), process.cpu_s(node.pid), 0
-    answer = msgspec.json.decode(_ask(node, "POST", "/query/aql", _BODY), type=_Answer)
+    answer = msgspec.json.decode(_ask(node, "POST", "/query/aql", _BODY), type=_Response)
     count, answers = len(answer.results), 1
     while answer.cursor:
-        answer = msgspec.json.decode(_ask(node, "POST", f"/query/cursor/{answer.cursor}", b"{}"), type=_Answer)
+        answer = msgspec.json.decode(_ask(node, "POST", f"/query/cursor/{answer.cursor}", b"{}"), type=_Response)
         count, answers = count + len(answer.results), answers + 1
         if answers % _LOOK_EVERY == 0:
             most = max(most, process.pss_bytes(node.pid))
     if count != expected:
         raise servers.ServerError(f"{count:,} rows came, not {expected:,}")
-    return All(time.monotonic() - begun_s, process.cpu_s(node.pid) - before_s, most)
+    return FetchCost(time.monotonic() - begun_s, process.cpu_s(node.pid) - before_s, most)

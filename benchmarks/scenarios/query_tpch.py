@@ -1,6 +1,6 @@
-"""The 22 questions of TPC-H, one after the other: no TPC-H results, for neither its rules nor its sizes are kept.
+"""The 22 TPC-H queries in sequence. These are not TPC-H results: neither its rules nor its sizes are followed.
 
-Both databases are asked again and again, with their default settings; ThemisDB also as if nobody had asked before.
+Both databases run the queries repeatedly with default settings; ThemisDB is also measured as on a first run.
 """
 
 from __future__ import annotations
@@ -14,17 +14,17 @@ from typing import Any
 
 from benchmarks import databases, process, rounds, servers
 from benchmarks.bench import Bench
-from benchmarks.figures import Bar, Figure, Grid, Series, number, paired_ratio
-from benchmarks.load.questions import Question
+from benchmarks.figures import Figure, Grid, Series, Threshold, number, paired_ratio
+from benchmarks.load.questions import BenchmarkQuery
 from benchmarks.load.rows import fill
 from benchmarks.peers.database import Database
-from benchmarks.peers.peer import PeerMissingError, Setting
+from benchmarks.peers.peer import PeerContext, PeerMissingError
 from benchmarks.peers.postgres import postgres
 from benchmarks.peers.themisdb import ThemisDb
 from benchmarks.tpch import data, relational
-from benchmarks.tpch.asking import questions
+from benchmarks.tpch.loader import questions
 
-BAR = Bar(2, at_least=False)
+BAR = Threshold(2, at_least=False)
 _MS_PER_S = 1000
 _OURS = "ThemisDB"
 _THEIRS = "PostgreSQL"
@@ -49,14 +49,14 @@ def run(bench: Bench) -> list[Figure]:
         node = stack.enter_context(servers.themis(bench.scratch / "node"))
         fill(node.port, tables)
         ours = ThemisDb(node.pid, node.port, data.NAMESPACE)
-        setting = Setting(bench.programs, bench.scratch, bench.stored)
+        setting = PeerContext(bench.programs, bench.scratch, bench.stored)
         try:
             theirs = stack.enter_context(postgres(setting, tables, list(relational.commands())))
         except PeerMissingError as error:
             return [Figure("22 questions, of PostgreSQL", None, "ratio of CPU time", BAR, note=str(error))]
         for question in asked:
             databases.check_same(question, [ours, theirs[0]])
-        contenders: dict[str, tuple[Database, Callable[[Question], list[Any]]]] = {
+        contenders: dict[str, tuple[Database, Callable[[BenchmarkQuery], list[Any]]]] = {
             _OURS: (ours, ours.ask_again),
             _THEIRS: (theirs[0], theirs[0].ask),
             _FIRST: (ours, ours.ask),
@@ -67,7 +67,7 @@ def run(bench: Bench) -> list[Figure]:
 
 
 def _asking(
-    database: Database, ask: Callable[[Question], list[Any]], asked: Sequence[Question]
+    database: Database, ask: Callable[[BenchmarkQuery], list[Any]], asked: Sequence[BenchmarkQuery]
 ) -> Callable[[float, int], Pass]:
     """Make the contender that is asked each question once."""
 
@@ -83,7 +83,7 @@ def _asking(
     return measure
 
 
-def _figures(asked: Sequence[Question], taken: dict[str, list[Pass]]) -> list[Figure]:
+def _figures(asked: Sequence[BenchmarkQuery], taken: dict[str, list[Pass]]) -> list[Figure]:
     cpu = {name: Series(name, "CPU-s", tuple([one.cpu_s for one in passes])) for name, passes in taken.items()}
     wall = {name: Series(name, "s", tuple([sum(one.wall_s) for one in passes])) for name, passes in taken.items()}
     figures = []
@@ -96,7 +96,7 @@ def _figures(asked: Sequence[Question], taken: dict[str, list[Pass]]) -> list[Fi
     return figures
 
 
-def _grid(asked: Sequence[Question], taken: dict[str, list[Pass]]) -> Grid:
+def _grid(asked: Sequence[BenchmarkQuery], taken: dict[str, list[Pass]]) -> Grid:
     rows = []
     for at, question in enumerate(asked):
         medians = [statistics.median([one.wall_s[at] for one in passes]) * _MS_PER_S for passes in taken.values()]

@@ -1,4 +1,4 @@
-"""The nearest vectors that a filter leaves, beside pgvector, and beside faiss without any server."""
+"""Filtered nearest-neighbor search, compared with pgvector and in-process faiss."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ import numpy as np
 from benchmarks import process, rounds, servers
 from benchmarks.bench import Bench
 from benchmarks.databases import Ask, Cost
-from benchmarks.figures import Bar, Figure, Series, paired_ratio
+from benchmarks.figures import Figure, Series, Threshold, paired_ratio
 from benchmarks.load import vectors
 from benchmarks.load.rows import fill
-from benchmarks.load.vectors import DIMENSION, LANGUAGES, NAMESPACE, NEAREST, Question, Vectors
-from benchmarks.peers.peer import PeerMissingError, Setting
+from benchmarks.load.vectors import DIMENSION, LANGUAGES, NAMESPACE, NEAREST, SampleVector, Vectors
+from benchmarks.peers.peer import PeerContext, PeerMissingError
 from benchmarks.peers.vectors import PgVector, faiss, pgvector
 from themis_server.indexes.vector.ranking import Page
 from themis_server.indexes.vector.vector_file import VectorReader
@@ -30,9 +30,9 @@ from themis_server.worker.neighbor_search import NeighborSearch
 RECALL: Final = 0.95
 _OURS, _ALONE, _FAISS = "ThemisDB", "ThemisDB's search in process", "faiss in process"
 _COMPARED: Final = (
-    (_OURS, "pgvector", "", Bar(1, at_least=False)),
-    (_OURS, _FAISS, "", Bar(2, at_least=False)),
-    (_ALONE, _FAISS, ", the search alone", Bar(2, at_least=False)),
+    (_OURS, "pgvector", "", Threshold(1, at_least=False)),
+    (_OURS, _FAISS, "", Threshold(2, at_least=False)),
+    (_ALONE, _FAISS, ", the search alone", Threshold(2, at_least=False)),
 )
 _CANDIDATES: Final = (40, 60, 100, 200, 400, 1000)
 _PROBES: Final = (1, 2, 4, 8, 16, 32, 64, 128)
@@ -40,10 +40,10 @@ _MS: Final = 1000
 _HEADERS: Final = {"Content-Type": "application/json"}
 
 
-class _Ours:
+class _ThemisSearch:
     """A node, asked over one connection."""
 
-    def __init__(self, node: servers.Running) -> None:
+    def __init__(self, node: servers.RunningServer) -> None:
         self.pid = node.pid
         self._connection = http.client.HTTPConnection(servers.HOST, node.port, timeout=60)
 
@@ -51,7 +51,7 @@ class _Ours:
         """Have the next question make a new connection: a node closes one that rests for long."""
         self._connection.close()
 
-    def ask(self, question: Question) -> list[int]:
+    def ask(self, question: SampleVector) -> list[int]:
         body = {
             "namespace": NAMESPACE,
             "collection": "articles",
@@ -72,14 +72,14 @@ def run(bench: Bench) -> list[Figure]:
     """Ask all in turn, each as it finds enough."""
     made = vectors.made(bench.stored)
     what = f"the {NEAREST} nearest of {bench.stored:,} vectors, with a filter"
-    setting = Setting(bench.programs, bench.scratch, bench.stored)
+    setting = PeerContext(bench.programs, bench.scratch, bench.stored)
     found: dict[str, tuple[Ask, float]] = {}
     missing: dict[str, str] = {}
     with contextlib.ExitStack() as stack:
         bench.say(f"storing {bench.stored:,} vectors in ThemisDB")
         node = stack.enter_context(servers.themis(bench.scratch / "node"))
         fill(node.port, [made.rows(bench.scratch)])
-        ours = _Ours(node)
+        ours = _ThemisSearch(node)
         for question in made.questions:  # the first ones have files made
             ours.ask(question)
         found[_OURS] = (_asking(ours, made.questions), _recall(map(ours.ask, made.questions), made.questions))
@@ -116,7 +116,7 @@ def run(bench: Bench) -> list[Figure]:
     return figures
 
 
-def _recall(found: Iterable[Iterable[int]], questions: Iterable[Question]) -> float:
+def _recall(found: Iterable[Iterable[int]], questions: Iterable[SampleVector]) -> float:
     """Return which part of the nearest was found."""
     parts = [
         len(question.nearest.intersection(some)) / NEAREST for some, question in zip(found, questions, strict=True)
@@ -124,7 +124,7 @@ def _recall(found: Iterable[Iterable[int]], questions: Iterable[Question]) -> fl
     return sum(parts) / len(parts)
 
 
-def _asking(database: _Ours | PgVector, questions: Iterable[Question]) -> Ask:
+def _asking(database: _ThemisSearch | PgVector, questions: Iterable[SampleVector]) -> Ask:
     def measure(duration_s: float, _number: int) -> Cost:
         before_s, begun_s = process.cpu_s(database.pid), time.monotonic()
         times, passed_s = 0, 0.0
@@ -139,7 +139,7 @@ def _asking(database: _Ours | PgVector, questions: Iterable[Question]) -> Ask:
     return measure
 
 
-def _pgvector(stack: contextlib.ExitStack, setting: Setting, made: Vectors) -> tuple[Ask, float]:
+def _pgvector(stack: contextlib.ExitStack, setting: PeerContext, made: Vectors) -> tuple[Ask, float]:
     server, questions = stack.enter_context(pgvector(setting, made)), made.questions
 
     def recall(candidates: int) -> float:
@@ -149,7 +149,7 @@ def _pgvector(stack: contextlib.ExitStack, setting: Setting, made: Vectors) -> t
     return _asking(server, questions), _enough(recall, _CANDIDATES)
 
 
-def _faiss(stack: contextlib.ExitStack, setting: Setting, made: Vectors) -> tuple[Ask, float]:
+def _faiss(stack: contextlib.ExitStack, setting: PeerContext, made: Vectors) -> tuple[Ask, float]:
     index, asked = stack.enter_context(faiss(setting, made)), made.questions
 
     def recall(probes: int) -> float:
@@ -166,7 +166,7 @@ def _faiss(stack: contextlib.ExitStack, setting: Setting, made: Vectors) -> tupl
     return measure, _enough(recall, _PROBES)
 
 
-def _alone(_stack: contextlib.ExitStack, setting: Setting, made: Vectors) -> tuple[Ask, float]:
+def _alone(_stack: contextlib.ExitStack, setting: PeerContext, made: Vectors) -> tuple[Ask, float]:
     """Do what faiss does: with the filter ready, and without a request or documents."""
     matrix, asked = made.matrix(setting.scratch / "matrix"), made.questions
     languages = made.languages[matrix.lists.order].astype(np.uint16)
@@ -176,7 +176,7 @@ def _alone(_stack: contextlib.ExitStack, setting: Setting, made: Vectors) -> tup
         for passes in np.eye(LANGUAGES, dtype=np.bool_)
     ]
 
-    def ask(question: Question) -> Page:
+    def ask(question: SampleVector) -> Page:
         return next(
             searches[question.language].ranked(VectorQuery("embedding", question.to, "cosine", NEAREST, RECALL))
         )

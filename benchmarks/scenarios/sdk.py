@@ -9,13 +9,13 @@ from collections.abc import Callable
 
 from benchmarks import rounds, servers
 from benchmarks.bench import Bench
-from benchmarks.figures import Bar, Figure, Series, paired_ratio
+from benchmarks.figures import Figure, Series, Threshold, paired_ratio
 from benchmarks.load import documents
-from benchmarks.load.filling import fill
+from benchmarks.load.preload import fill
 from tools import tree
 
-ASYNC_BAR = Bar(5)
-SYNC_BAR = Bar(2)
+ASYNC_BAR = Threshold(5)
+SYNC_BAR = Threshold(2)
 _STORED = 2_000
 _GRACE_S = 60.0
 
@@ -36,7 +36,7 @@ def run(bench: Bench) -> list[Figure]:
     ]
 
 
-def _figure(name: str, bar: Bar, ours: list[float], theirs: list[float]) -> Figure:
+def _figure(name: str, bar: Threshold, ours: list[float], theirs: list[float]) -> Figure:
     first, _, second = name.partition(", of ")
     return Figure(
         name,

@@ -17,13 +17,13 @@ from pathlib import Path
 
 from benchmarks import rounds, servers
 from benchmarks.bench import Bench
-from benchmarks.figures import Bar, Figure, Series, paired_ratio
+from benchmarks.figures import Figure, Series, Threshold, paired_ratio
 from benchmarks.load import documents
-from benchmarks.load.filling import fill
+from benchmarks.load.preload import fill
 from tools import sdks, tree
 from tools.steps import BootstrapError
 
-BAR = Bar(0.8)
+BAR = Threshold(0.8)
 _STORED = 2_000
 _ITEMS = 100
 # Both platforms compile while they run: a first round of two seconds would measure that.

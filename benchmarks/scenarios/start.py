@@ -1,4 +1,4 @@
-"""Starting, with nothing and after a crash with the demo's data; what a node uses that has nothing to do; loading."""
+"""Startup time (empty, and after a crash with the demo's data), idle resource use and load time."""
 
 from __future__ import annotations
 
@@ -7,16 +7,16 @@ import time
 
 from benchmarks import process, servers
 from benchmarks.bench import Bench
-from benchmarks.figures import Bar, Figure, Series
+from benchmarks.figures import Figure, Series, Threshold
 from themis import AsyncThemisClient
 from tools.demo import load
 from tools.demo.entities import NAMESPACE, TABLES, EdgeEndpoints, airport_codes
 
-EMPTY_BAR = Bar(2, at_least=False)
-CRASHED_BAR = Bar(10, at_least=False)
-MEMORY_BAR = Bar(150, at_least=False)
-IDLE_BAR = Bar(1, at_least=False)
-LOAD_BAR = Bar(20_000)
+EMPTY_BAR = Threshold(2, at_least=False)
+CRASHED_BAR = Threshold(10, at_least=False)
+MEMORY_BAR = Threshold(150, at_least=False)
+IDLE_BAR = Threshold(1, at_least=False)
+LOAD_BAR = Threshold(20_000)
 _IDLE_S = 10.0
 _TIMES = 5
 
@@ -64,11 +64,11 @@ def run(bench: Bench) -> list[Figure]:
     ]
 
 
-def _figure(name: str, value: float, unit: str, bar: Bar, rounds: list[float]) -> Figure:
+def _figure(name: str, value: float, unit: str, bar: Threshold, rounds: list[float]) -> Figure:
     return Figure(name, value, unit, bar, (Series(name, unit, tuple(rounds)),), "the slowest counts")
 
 
-def _idle(node: servers.Running) -> tuple[float, float]:
+def _idle(node: servers.RunningServer) -> tuple[float, float]:
     """Let a node idle; returns its memory in MiB and the share of a core it used in percent."""
     before_s, begun_s = process.cpu_s(node.pid), time.monotonic()
     time.sleep(_IDLE_S)

@@ -11,8 +11,8 @@ from benchmarks import clusters, process, rounds
 from benchmarks.__main__ import _CLUSTER, _GROUPS
 from benchmarks.clusters import Leaders
 from benchmarks.load import documents
-from benchmarks.load.filling import fill
 from benchmarks.load.paced import read_file
+from benchmarks.load.preload import fill
 from benchmarks.load.wrk import Report
 from benchmarks.rounds import Effort, Sample
 from benchmarks.scenarios import cluster_mixed, cluster_put

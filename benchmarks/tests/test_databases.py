@@ -11,7 +11,7 @@ import pytest
 
 from benchmarks import databases
 from benchmarks.load import flights
-from benchmarks.load.questions import GROUP, Question
+from benchmarks.load.questions import GROUP, BenchmarkQuery
 from benchmarks.peers.database import END, client
 from benchmarks.servers import ServerError
 from themis.urn import Urn
@@ -27,7 +27,7 @@ class Known:
         self.pid = 0
         self.rows = rows
 
-    def ask(self, question: Question) -> list[Any]:
+    def ask(self, question: BenchmarkQuery) -> list[Any]:
         """Return the rows."""
         return self.rows
 

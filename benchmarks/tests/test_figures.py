@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from benchmarks.figures import Bar, Figure, Series, number, paired_ratio
+from benchmarks.figures import Figure, Series, Threshold, number, paired_ratio
 
 
 def test_a_bar_that_must_be_reached_is_cleared_by_reaching_it() -> None:
-    bar = Bar(0.6)
+    bar = Threshold(0.6)
 
     assert bar.cleared_by(0.6)
     assert not bar.cleared_by(0.599)
@@ -16,7 +16,7 @@ def test_a_bar_that_must_be_reached_is_cleared_by_reaching_it() -> None:
 
 
 def test_a_bar_to_stay_below_is_not_cleared_by_reaching_it() -> None:
-    bar = Bar(2, at_least=False)
+    bar = Threshold(2, at_least=False)
 
     assert bar.cleared_by(1.99)
     assert not bar.cleared_by(2)
@@ -25,9 +25,14 @@ def test_a_bar_to_stay_below_is_not_cleared_by_reaching_it() -> None:
 
 @pytest.mark.parametrize(
     ("value", "bar", "verdict"),
-    [(0.7, Bar(0.6), "met"), (0.5, Bar(0.6), "missed"), (0.5, None, "no bar"), (None, Bar(0.6), "not measured")],
+    [
+        (0.7, Threshold(0.6), "met"),
+        (0.5, Threshold(0.6), "missed"),
+        (0.5, None, "no bar"),
+        (None, Threshold(0.6), "not measured"),
+    ],
 )
-def test_the_verdict(value: float | None, bar: Bar | None, verdict: str) -> None:
+def test_the_verdict(value: float | None, bar: Threshold | None, verdict: str) -> None:
     assert Figure("name", value, "unit", bar).verdict == verdict
 
 

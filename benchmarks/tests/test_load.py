@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from benchmarks.load import documents, mixed, requests
-from benchmarks.load.filling import check_batch
 from benchmarks.load.paced import Plan
+from benchmarks.load.preload import check_batch
 from benchmarks.peers.postgres import parse_transactions
 from benchmarks.servers import ServerError
 from themis.urn import Urn

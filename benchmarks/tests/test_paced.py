@@ -11,7 +11,7 @@ import pytest
 
 from benchmarks import servers
 from benchmarks.load import mixed, paced, requests
-from benchmarks.load.paced import Aim, Plan, Stream, quantile
+from benchmarks.load.paced import Plan, Stream, WeightedTarget, quantile
 from tools import ports
 
 _OK = b"HTTP/1.1 200 OK\r\nThemis-Lag-Ms: 7\r\nContent-Length: 2\r\n\r\n{}"
@@ -53,7 +53,7 @@ async def always(answer: bytes) -> bytes:
 
 def plan(tmp_path: Path, port: int, rate: float = 200.0, duration_s: float = 0.5) -> Plan:
     file = requests.write_file(tmp_path / "get.requests", [requests.get("/a"), requests.get("/b")])
-    return Plan(rate, duration_s, 1, [Stream("read", 1.0, [Aim(servers.HOST, port, str(file))])])
+    return Plan(rate, duration_s, 1, [Stream("read", 1.0, [WeightedTarget(servers.HOST, port, str(file))])])
 
 
 async def test_every_request_that_is_due_is_sent_and_its_answer_read(tmp_path: Path) -> None:
@@ -140,7 +140,7 @@ async def test_the_load_runs_in_a_process_of_its_own(tmp_path: Path) -> None:
 
 
 async def test_a_load_that_fails_says_why(tmp_path: Path) -> None:
-    broken = Plan(10, 0.1, 1, [Stream("read", 1.0, [Aim(servers.HOST, 1, str(tmp_path / "missing"))])])
+    broken = Plan(10, 0.1, 1, [Stream("read", 1.0, [WeightedTarget(servers.HOST, 1, str(tmp_path / "missing"))])])
 
     with pytest.raises(servers.ServerError, match="missing"):
         await asyncio.to_thread(mixed.run, broken)

@@ -14,7 +14,7 @@ import pytest
 
 from benchmarks import rounds, servers
 from benchmarks.load import requests
-from benchmarks.load.wrk import Load, Running, StandstillError, WrkError
+from benchmarks.load.wrk import Load, StallError, WrkError, WrkProcess
 from benchmarks.peers.bare_aiohttp import bare_aiohttp
 from benchmarks.rounds import Effort
 from benchmarks.scenarios import get
@@ -35,7 +35,7 @@ def load(tmp_path: Path) -> Load:
 
 
 @contextlib.contextmanager
-def slow(scratch: Path, burn_us: int, ready: Callable[[int], bool] = _answers) -> Iterator[servers.Running]:
+def slow(scratch: Path, burn_us: int, ready: Callable[[int], bool] = _answers) -> Iterator[servers.RunningServer]:
     port = ports.single()
     command = [sys.executable, "-m", "benchmarks.tests.slow_server", str(port), str(burn_us)]
     with servers.running(command, port, ready, log=scratch / "slow.log") as server:
@@ -59,7 +59,7 @@ def test_the_same_server_twice_clears_the_bar(tmp_path: Path, load: Load) -> Non
 
 
 def test_a_running_load_tells_the_rate_of_each_moment(tmp_path: Path, load: Load) -> None:
-    with slow(tmp_path, burn_us=1000) as server, Running(server.port, load) as running:
+    with slow(tmp_path, burn_us=1000) as server, WrkProcess(server.port, load) as running:
         wait_for(lambda: running.bytes_per_s(0.1) > 10_000, "answers")
         answered = running.bytes_per_s(1)
         os.kill(server.pid, signal.SIGSTOP)
@@ -74,14 +74,14 @@ def test_a_running_load_tells_the_rate_of_each_moment(tmp_path: Path, load: Load
 
 def test_a_running_load_that_is_refused_is_not_measured(tmp_path: Path) -> None:
     load = Load(requests.write_file(tmp_path / "load", [requests.get("/nothing")]), 16)
-    with servers.themis(tmp_path / "node") as node, Running(node.port, load) as running:
+    with servers.themis(tmp_path / "node") as node, WrkProcess(node.port, load) as running:
         wait_for(lambda: running.bytes_per_s(0.1) > 100_000, "answers")
         with pytest.raises(WrkError, match="status"):
             running.end()
 
 
 def test_a_server_that_answers_nothing_is_not_measured(tmp_path: Path, load: Load) -> None:
-    with slow(tmp_path, burn_us=3_000_000, ready=servers.listens) as server, pytest.raises(StandstillError):
+    with slow(tmp_path, burn_us=3_000_000, ready=servers.listens) as server, pytest.raises(StallError):
         rounds.sample(server, load, 1, 1)
 
 

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from benchmarks import machine, report
-from benchmarks.figures import Bar, Figure, Series
+from benchmarks.figures import Figure, Series, Threshold
 from benchmarks.machine import Machine
 from benchmarks.report import Outcome, Record
 from benchmarks.rounds import Effort
@@ -21,7 +21,7 @@ _AT = datetime.datetime(2026, 11, 23, 4, 5, tzinfo=datetime.UTC)
 
 def outcome(scenario: str, value: float | None, failure: str = "") -> Outcome:
     series = (Series("ThemisDB", "requests/CPU-s", (90.0, 100.0, 120.0)),)
-    figure = Figure(f"{scenario}, of bare", value, "ratio", Bar(0.6), series, "a note")
+    figure = Figure(f"{scenario}, of bare", value, "ratio", Threshold(0.6), series, "a note")
     return Outcome(scenario, _AT, 12.3, Effort(3, 1, 1), (figure,), failure)
 
 

@@ -8,8 +8,8 @@ from typing import Any
 import pytest
 
 from benchmarks import databases
-from benchmarks.load.questions import Question
-from benchmarks.tpch import asking, data, reference
+from benchmarks.load.questions import BenchmarkQuery
+from benchmarks.tpch import data, loader, reference
 from server.tests.unit.query.helpers import ClusterStore, run_query
 from server.tests.unit.query.memory_store import MemoryStore
 from tools.demo.tests.aql_page import examples
@@ -22,7 +22,7 @@ class Tpch:
 
     def __init__(self, folder: Path) -> None:
         data.generate(folder)
-        self.expected = {question.name: rows for question, rows in reference.answers(folder, asking.questions())}
+        self.expected = {question.name: rows for question, rows in reference.answers(folder, loader.questions())}
         self.store, self.spread = MemoryStore(data.NAMESPACE), ClusterStore(_PLACES)
         for table in data.TABLES:
             self.store.create(table, [{"_key": str(at), **row} for at, row in enumerate(data.documents(folder, table))])
@@ -34,8 +34,8 @@ def tpch(tmp_path_factory: pytest.TempPathFactory) -> Tpch:
     return Tpch(tmp_path_factory.mktemp("tpch"))
 
 
-@pytest.mark.parametrize("question", asking.questions(), ids=lambda question: question.name)
-def test_answers_are_those_of_sql(question: Question, tpch: Tpch) -> None:
+@pytest.mark.parametrize("question", loader.questions(), ids=lambda question: question.name)
+def test_answers_are_those_of_sql(question: BenchmarkQuery, tpch: Tpch) -> None:
     expected = tpch.expected[question.name]
 
     # Numbers may differ by a billionth: decimals here, floats there.
@@ -49,7 +49,7 @@ def assert_same(found: list[Any], expected: list[Any]) -> None:
 
 
 def test_there_is_sql_beside_each_question() -> None:
-    assert [question.name for question in asking.questions()] == [f"question {number}" for number in range(1, 23)]
+    assert [question.name for question in loader.questions()] == [f"question {number}" for number in range(1, 23)]
 
 
 def test_the_page_about_sql_shows_what_comes_out(tpch: Tpch) -> None:

@@ -1,11 +1,11 @@
-"""The 22 questions of TPC-H in AQL, each beside the same in SQL, and the data that they are asked about.
+"""The 22 TPC-H queries in AQL and SQL, and their data.
 
-Questions and data follow the specification of TPC Benchmark H (tpc.org/tpch). What is measured with them here are **no
-TPC-H results**: neither the rules of that benchmark nor its sizes are kept.
+Queries and data follow the specification of TPC Benchmark H (tpc.org/tpch). The measurements here are **not TPC-H
+results**: neither the rules of that benchmark nor its sizes are followed.
 
-    questions/  a question a file, as AQL and as SQL
-    asking      reads them
+    questions/  one query per file, in AQL and SQL
+    loader      reads them
     data        makes the data: as CSV, and as documents
     relational  documents in PostgreSQL as tables with columns
-    reference   what DuckDB answers
+    reference   DuckDB's results
 """

@@ -1,4 +1,4 @@
-"""What DuckDB answers: another program, over real columns and exact decimals."""
+"""Reference results from DuckDB, an independent engine with typed columns and exact decimals."""
 
 from __future__ import annotations
 
@@ -10,13 +10,13 @@ from typing import Any
 
 import duckdb
 
-from benchmarks.load.questions import Question
+from benchmarks.load.questions import BenchmarkQuery
 from benchmarks.tpch.data import TABLES
 
 Row = dict[str, Any]
 
 
-def answers(folder: Path, questions: Sequence[Question]) -> Iterator[tuple[Question, list[Row]]]:
+def answers(folder: Path, questions: Sequence[BenchmarkQuery]) -> Iterator[tuple[BenchmarkQuery, list[Row]]]:
     """Yield each question with its rows, as documents would have them; `folder` has the CSV files."""
     with duckdb.connect() as connection:
         for table, columns in TABLES.items():

@@ -1,4 +1,4 @@
-"""Filling a server with the benchmarks' documents."""
+"""Preloads a server with the benchmark documents."""
 
 from __future__ import annotations
 
@@ -20,11 +20,11 @@ class _Item(msgspec.Struct):
     error: dict[str, Any] | None = None
 
 
-class _Answer(msgspec.Struct):
+class _Response(msgspec.Struct):
     items: list[_Item]
 
 
-_decode = msgspec.json.Decoder(_Answer).decode
+_decode = msgspec.json.Decoder(_Response).decode
 
 
 def fill(port: int, keys: Sequence[str]) -> None:
@@ -45,7 +45,7 @@ def check_reads(port: int, keys: Sequence[str], items: int) -> None:
             raise ServerError("batch_get answered an item without a document")
 
 
-def check_batch(status: int, body: bytes) -> _Answer:
+def check_batch(status: int, body: bytes) -> _Response:
     """Read a batch's answer; raises `ServerError` if any item of it failed."""
     if status != 200:
         raise ServerError(f"a batch was answered {status}: {body[:300]!r}")
