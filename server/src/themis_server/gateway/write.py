@@ -25,7 +25,16 @@ from themis_server.gateway.shards import Shards
 from themis_server.gateway.validation import Validation, revision_of, validate_put
 from themis_server.metadata.catalog import Collection
 from themis_server.query.errors import Number
-from themis_server.statemachine.command import KeyReused, Mutate, MutateResult, Outcome, Status, Write, WriteOp
+from themis_server.statemachine.command import (
+    SUCCEEDED,
+    KeyReused,
+    Mutate,
+    MutateResult,
+    Outcome,
+    Status,
+    Write,
+    WriteOp,
+)
 
 T = TypeVar("T")
 
@@ -169,7 +178,7 @@ class WritePath:
             rejections = {at: error for at in positions if (error := _rejection(results[at])) is not None}
             pending = list(rejections)
             rejection = next(iter(rejections.values()), None)
-            if rejection is None or len(pending) == len(mutations):
+            if rejection is None or all([at in rejections or _was_skipped(result) for at, result in results.items()]):
                 return None, rejection
             # Under a new token table the chunks of a key would differ from those that shards have recorded.
             regroups = options.idempotency_key is not None and rejection.code == ErrorCode.STALE_EPOCH
@@ -301,6 +310,10 @@ def is_rejection(error: ThemisServerError) -> bool:
 
 def _rejection(result: Applied | ThemisServerError) -> ThemisServerError | None:
     return result if isinstance(result, ThemisServerError) and is_rejection(result) else None
+
+
+def _was_skipped(result: Applied | ThemisServerError) -> bool:
+    return isinstance(result, Applied) and result.outcome.status not in SUCCEEDED
 
 
 def _too_large_for_atomic(shard_id: str, bytes_max: int) -> ThemisServerError:

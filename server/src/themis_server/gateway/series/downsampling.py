@@ -7,10 +7,12 @@ their window are allowed, and a window that retention has cut into replaces noth
 from __future__ import annotations
 
 import asyncio
+import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, Final
 
+import msgspec
 import numpy as np
 import orjson
 from numpy.typing import NDArray
@@ -45,6 +47,7 @@ class Downsampler:
 
     async def run(self, context: RequestContext, request: SeriesRequest, into: str) -> int:
         """Return how many points were written; raises `ThemisServerError`."""
+        context = msgspec.structs.replace(context, deadline_s=math.inf)  # reading may outlast the request timeout
         if into == request.collection:
             raise _invalid("into must name another collection than the source", "/into")
         if grown := [name for name in request.aggregates if name in COUNTER_FUNCTIONS]:
