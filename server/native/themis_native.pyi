@@ -53,12 +53,12 @@ __all__ = [
     "Matrix",
     "Measure",
     "Poisoned",
+    "PreFilter",
     "Progress",
     "ProposalDropped",
     "RaftError",
     "Ranking",
     "Ready",
-    "Sieve",
     "Snapshot",
     "Status",
     "StepError",
@@ -621,7 +621,7 @@ class Ranking:
         """Remove the vectors whose scores are NaN, unless the error bound is infinite."""
 
 @final
-class Sieve:
+class PreFilter:
     """The pre-filter of a vector search: excludes vectors by the attribute values of their entities."""
 
     def __new__(
@@ -630,7 +630,7 @@ class Sieve:
         tests: Sequence[tuple[npt.NDArray[np.uint16], bytes]],
         untested: Iterable[int],
         gone: Iterable[int],
-    ) -> Sieve:
+    ) -> PreFilter:
         """Create a pre-filter.
 
         Args:
@@ -654,7 +654,7 @@ class Matrix:
         ranking: Ranking,
         measure: Measure,
         spans: Sequence[tuple[int, int]] | None = None,
-        sieve: Sieve | None = None,
+        prefilter: PreFilter | None = None,
         *,
         first: int = 0,
         count_max: int = ...,
@@ -665,7 +665,7 @@ class Matrix:
             ranking: Receives the scores.
             measure: The query vector and the metric.
             spans: The position ranges to score; None for all.
-            sieve: The pre-filter.
+            prefilter: The pre-filter.
             first: The offset added to a position to give the vector's number.
             count_max: If more vectors qualify, none is added and None is returned.
         """

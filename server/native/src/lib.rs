@@ -23,7 +23,7 @@ fn themis_native(module: &Bound<'_, PyModule>) -> PyResult<()> {
     module.add_class::<vector::Matrix>()?;
     module.add_class::<vector::Measure>()?;
     module.add_class::<vector::Ranking>()?;
-    module.add_class::<vector::Sieve>()?;
+    module.add_class::<vector::PreFilter>()?;
     module.add_function(wrap_pyfunction!(json::read_samples, module)?)?;
     raft::register(module)
 }

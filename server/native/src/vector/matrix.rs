@@ -5,7 +5,7 @@ use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 
 use super::measure::Metric;
-use super::{numbers_in, reserve, with_room, Measure, Ranking, Sieve};
+use super::{numbers_in, reserve, with_room, Measure, PreFilter, Ranking};
 use crate::objects;
 
 /// The error of rounding and of each addition, relative to the greatest possible sum.
@@ -30,13 +30,13 @@ impl Matrix {
     }
 
     /// Add vectors to a ranking; return how many, or None if there are too many.
-    #[pyo3(signature = (ranking, measure, spans = None, sieve = None, *, first = 0, count_max = usize::MAX))]
+    #[pyo3(signature = (ranking, measure, spans = None, prefilter = None, *, first = 0, count_max = usize::MAX))]
     fn rank(
         &self,
         mut ranking: PyRefMut<'_, Ranking>,
         measure: &Measure,
         spans: Option<Vec<(usize, usize)>>,
-        sieve: Option<&Sieve>,
+        prefilter: Option<&PreFilter>,
         first: usize,
         count_max: usize,
     ) -> PyResult<Option<Py<PyAny>>> {
@@ -45,15 +45,15 @@ impl Matrix {
         let (count, dimension) = (lengths.len(), measure.to.len());
         let spans = spans.unwrap_or_else(|| vec![(0, count)]);
         if count.checked_mul(dimension) != Some(vectors.len())
-            || sieve.is_some_and(|sieve| sieve.count != count)
+            || prefilter.is_some_and(|prefilter| prefilter.count != count)
             || spans.iter().any(|&(_, end)| end > count)
             || u32::try_from(first.saturating_add(count)).is_err()
         {
             return Err(PyValueError::new_err(
-                "the vector, sieve or spans are not for this matrix",
+                "the vector, prefilter or spans are not for this matrix",
             ));
         }
-        let Some(places) = candidates(py, &spans, sieve, count_max)? else {
+        let Some(places) = candidates(py, &spans, prefilter, count_max)? else {
             return Ok(None);
         };
         let mut to = with_room(dimension)?;
@@ -80,10 +80,10 @@ impl Matrix {
 fn candidates(
     py: Python<'_>,
     spans: &[(usize, usize)],
-    sieve: Option<&Sieve>,
+    prefilter: Option<&PreFilter>,
     count_max: usize,
 ) -> PyResult<Option<Vec<usize>>> {
-    let holds = sieve.map(|sieve| sieve.predicate(py)).transpose()?;
+    let holds = prefilter.map(|prefilter| prefilter.predicate(py)).transpose()?;
     let mut places = Vec::new();
     for &(start, end) in spans {
         for place in (start..end).filter(|&place| holds.as_ref().is_none_or(|holds| holds(place))) {

@@ -16,7 +16,7 @@ use pyo3::prelude::*;
 use crate::objects::reserve;
 pub use matrix::Matrix;
 pub use measure::Measure;
-pub use prefilter::Sieve;
+pub use prefilter::PreFilter;
 pub use ranking::Ranking;
 
 fn with_room<T>(count: usize) -> PyResult<Vec<T>> {

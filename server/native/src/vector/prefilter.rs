@@ -18,7 +18,7 @@ enum Since {
 
 /// Excludes vectors by the attribute values of their entities.
 #[pyclass(frozen, module = "themis_native")]
-pub struct Sieve {
+pub struct PreFilter {
     pub count: usize,
     /// For each predicate: the dictionary code of each vector's value, and whether each code passes.
     tests: Vec<(PyBuffer<u16>, PyBackedBytes)>,
@@ -27,7 +27,7 @@ pub struct Sieve {
 }
 
 #[pymethods]
-impl Sieve {
+impl PreFilter {
     #[new]
     fn new(
         count: usize,
@@ -49,7 +49,7 @@ impl Sieve {
                 *known.ok_or_else(|| PyValueError::new_err("there is no such vector"))? = now;
             }
         }
-        Ok(Sieve { count, tests, since })
+        Ok(PreFilter { count, tests, since })
     }
 
     /// Estimate the selectivity.
@@ -64,7 +64,7 @@ impl Sieve {
     }
 }
 
-impl Sieve {
+impl PreFilter {
     /// Return a predicate for whether the vector at a position below `count` passes.
     pub fn predicate<'a>(&'a self, py: Python<'a>) -> PyResult<impl Fn(usize) -> bool + 'a> {
         let tests = self.tests.iter();

@@ -8,7 +8,7 @@ from itertools import chain
 from typing import Final
 
 from themis_server.indexes.vector.ivf import lists_to_probe
-from themis_server.indexes.vector.ranking import Matrix, Measure, Page, Ranking, Sieve, nulls, pages
+from themis_server.indexes.vector.ranking import Matrix, Measure, Page, PreFilter, Ranking, nulls, pages
 from themis_server.indexes.vector.vector_file import VectorFile, VectorReader
 from themis_server.query.store import VectorQuery
 from themis_server.storage.pages import KeyReader, Pair, entities_at, values_at
@@ -54,7 +54,7 @@ class NeighborSearch:
         self._view = view
         self._collection = collection
         self._numbers_left = numbers_max
-        self._prefilter = Sieve(
+        self._prefilter = PreFilter(
             len(vectors.uuids), *(passing or PreFilterSpec()), vectors.positions_of(collection, changed)
         )
         written = sorted(changed)

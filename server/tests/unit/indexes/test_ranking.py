@@ -13,7 +13,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from themis_server.indexes.vector.ranking import Matrix, Measure, Ranking, Sieve, nulls, pages
+from themis_server.indexes.vector.ranking import Matrix, Measure, PreFilter, Ranking, nulls, pages
 
 _SCORES = st.lists(st.sampled_from([0.0, 0.5, 0.501, 1.0, 2.0, float("nan")]) | st.floats(-2, 2, width=32), max_size=80)
 _NUMBERS = st.floats(-1e6, 1e6) | st.integers(-1000, 1000)
@@ -108,14 +108,14 @@ def test_rounding_never_brings_a_vector_onto_too_late_a_page(metric: str, dimens
     assert all(min(exact[page]) > max(exact[following]) for page, following in pairwise(parted))
 
 
-def test_a_sieve_leaves_what_passes_is_unknown_or_was_written_since() -> None:
+def test_a_prefilter_passes_matching_unknown_and_modified_vectors() -> None:
     matrix, measure, ranking = matrix_of([[at] for at in range(8)]), Measure("product", [1]), Ranking(8)
-    sieve = Sieve(8, [(np.array([0, 1, 0, 1, 9, 0, 1, 1], np.uint16), b"\0\1")], untested=[2, 5], gone=[3, 5])
+    prefilter = PreFilter(8, [(np.array([0, 1, 0, 1, 9, 0, 1, 1], np.uint16), b"\0\1")], untested=[2, 5], gone=[3, 5])
 
-    assert matrix.rank(ranking, measure, [(0, 3), (3, 7)], sieve, count_max=3) is None
-    assert matrix.rank(ranking, measure, [(0, 3), (3, 7)], sieve, first=100, count_max=4) == 4
+    assert matrix.rank(ranking, measure, [(0, 3), (3, 7)], prefilter, count_max=3) is None
+    assert matrix.rank(ranking, measure, [(0, 3), (3, 7)], prefilter, first=100, count_max=4) == 4
     assert [sorted(page) for page in pages(ranking)] == [[101, 102, 104, 106]]
-    assert sieve.part(8) == 5 / 8
+    assert prefilter.part(8) == 5 / 8
 
 
 @pytest.mark.parametrize(
@@ -123,11 +123,11 @@ def test_a_sieve_leaves_what_passes_is_unknown_or_was_written_since() -> None:
     [
         lambda: Measure("taxi", [1]),
         lambda: Measure("cosine", [True]),
-        lambda: Sieve(2, [(np.zeros(3, np.uint16), b"")], [], []),
-        lambda: Sieve(2, [], [2], []),
+        lambda: PreFilter(2, [(np.zeros(3, np.uint16), b"")], [], []),
+        lambda: PreFilter(2, [], [2], []),
         lambda: matrix_of([[1, 2]]).rank(Ranking(1), Measure("cosine", [1])),
         lambda: matrix_of([[1]]).rank(Ranking(1), Measure("cosine", [1]), [(0, 2)]),
-        lambda: matrix_of([[1]]).rank(Ranking(1), Measure("cosine", [1]), None, Sieve(2, [], [], [])),
+        lambda: matrix_of([[1]]).rank(Ranking(1), Measure("cosine", [1]), None, PreFilter(2, [], [], [])),
         lambda: Ranking(1).add(np.zeros(4)[::2], 0),
     ],
 )

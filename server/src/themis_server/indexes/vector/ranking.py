@@ -7,9 +7,9 @@ from collections.abc import Iterator
 import numpy as np
 import numpy.typing as npt
 
-from themis_native import Matrix, Measure, Ranking, Sieve
+from themis_native import Matrix, Measure, PreFilter, Ranking
 
-__all__ = ["Matrix", "Measure", "Page", "Ranking", "Sieve", "nulls", "pages"]
+__all__ = ["Matrix", "Measure", "Page", "PreFilter", "Ranking", "nulls", "pages"]
 
 Page = npt.NDArray[np.uint32]
 
