@@ -126,7 +126,7 @@ def test_a_method_of_python_for_an_entity_takes_its_urn() -> None:
 
 def test_descriptions_name_methods_where_the_specification_names_operations() -> None:
     text = emit_methods(load_spec().api)
-    assert "`replicas` of `admin_node` are all 0" in text
+    assert "counts of `admin_node` are 0" in text
     assert "adminNode are" not in text
 
 
