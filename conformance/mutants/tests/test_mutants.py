@@ -51,7 +51,7 @@ def test_a_mutant_is_caught(mutant: Mutant, tmp_path: Path) -> None:
 
 
 def test_a_fault_that_changes_nothing_is_not_caught(tmp_path: Path) -> None:
-    piece = '"""When a call is tried again, and after how long.'
+    piece = '"""The retry policy and the retry budget.'
     harmless = Mutant("python", "harmless", "", "themis/retry.py", piece, piece, (MUTANTS[0].cases[0],))
     assert failing("python", harmless, harmless.cases, tmp_path, FEW_CASES) == set()
 

@@ -157,7 +157,7 @@ def test_a_state_that_is_gone_is_refused_once_the_log_was_compacted(fleet: Fleet
     node.kill()
     for file in (node.data / "data").iterdir():
         file.unlink()
-    assert "lost" in _refused(node)
+    assert "in neither the state nor the log" in _refused(node)
 
 
 def _log_entries(node: Node) -> int:
