@@ -13,7 +13,7 @@ from benchmarks import process, rounds, servers
 from benchmarks.load import requests, wrk
 from themis.placement import TokenTable
 from tools import ports
-from tools.cluster import formation
+from tools.cluster import forming
 from tools.cluster import process as nodes
 from tools.cluster.state import ClusterError, ClusterState, NodeState
 
@@ -157,7 +157,7 @@ def running(
     Raises:
         ServerError: It does not come about.
     """
-    plan = formation.Plan(
+    plan = forming.Plan(
         directory=directory,
         nodes=count,
         base_port=ports.block(),
@@ -167,7 +167,7 @@ def running(
     )
     begun_s = time.monotonic()
     try:
-        state = formation.form(plan, lambda _said: None)
+        state = forming.form(plan, lambda _said: None)
     except ClusterError as error:
         raise servers.ServerError(str(error)) from error
     cluster = Cluster(state, time.monotonic() - begun_s)

@@ -30,7 +30,7 @@ from robustness.report import Report
 from robustness.timeline import Timeline, watch
 from robustness.undo import Undo
 from tools import tree
-from tools.cluster import formation, state
+from tools.cluster import forming, state
 from tools.cluster.state import ClusterError
 from tools.progress import Step
 
@@ -105,7 +105,7 @@ def _cluster(options: argparse.Namespace, undo: Undo) -> Iterator[Cluster]:
     tree.CACHE.mkdir(exist_ok=True)
     directory = Path(tempfile.mkdtemp(prefix="chaos-", dir=tree.CACHE))
     try:
-        plan = formation.Plan(
+        plan = forming.Plan(
             directory=directory / "cluster",
             nodes=options.nodes,
             shards=options.shards,
@@ -114,7 +114,7 @@ def _cluster(options: argparse.Namespace, undo: Undo) -> Iterator[Cluster]:
             settings=dict(setting.split("=", 1) for setting in options.settings),
         )
         step = Step("forming the cluster", number=1, total=2)
-        formed = formation.form(plan, step.tick)
+        formed = forming.form(plan, step.tick)
         step.done(f"{options.nodes} nodes")
         cluster = Cluster(formed, undo, disposable=True)
         try:

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from tools import ports, tree
-from tools.cluster import formation, process, state
+from tools.cluster import forming, process, state
 
 _NODES = 3
 
@@ -31,8 +31,8 @@ def running(purpose: str) -> Iterator[Path]:
     try:
         base = ports.block()
         settings = {"cluster.node_lease_s": "3"}
-        formation.form(
-            formation.Plan(directory=directory, nodes=_NODES, base_port=base, settings=settings), lambda line: None
+        forming.form(
+            forming.Plan(directory=directory, nodes=_NODES, base_port=base, settings=settings), lambda line: None
         )
         yield directory
     finally:

@@ -18,7 +18,7 @@ from benchmarks.load.paced import Plan, quantile
 from benchmarks.load.preload import fill
 from benchmarks.servers import ServerError
 from themis import AsyncThemisClient, ThemisError
-from tools.cluster import formation
+from tools.cluster import forming
 from tools.cluster import process as nodes
 from tools.cluster.state import NodeState
 
@@ -95,7 +95,7 @@ def _kill_one(
     nodes.spawn(victim)
     cluster.state.save()
     nodes.wait_ready(victim)
-    formation.wait_whole(cluster.state)
+    forming.wait_whole(cluster.state)
     cluster.wait_balanced()
 
 

@@ -7,7 +7,7 @@ import time
 from benchmarks import clusters, process, rounds
 from benchmarks.bench import Bench
 from benchmarks.figures import Figure, Series, Threshold
-from tools.cluster import formation
+from tools.cluster import forming
 
 IDLE_BAR = Threshold(3, at_least=False)
 _BARRED = 64
@@ -58,7 +58,7 @@ def _start(cluster: clusters.Cluster, shards: int) -> list[Figure]:
     for node in cluster.nodes:
         clusters.kill(node)
     begun_s = time.monotonic()
-    formation.start_again(cluster.state, lambda _said: None)
+    forming.start_again(cluster.state, lambda _said: None)
     again_s = time.monotonic() - begun_s
     return [
         Figure(f"{shards} shards on 3 nodes: formed from nothing, to the last replica", cluster.formed_s, "s"),

@@ -12,7 +12,7 @@ from robustness.model_based.coverage import Coverage
 from robustness.probe import ask
 from robustness.undo import Undo
 from tools import ports
-from tools.cluster import formation
+from tools.cluster import forming
 
 Fault = Literal["kill", "pause", "stop"]
 
@@ -71,7 +71,7 @@ class Nodes:
 @contextlib.contextmanager
 def started(directory: Path, count: int, program: Path, coverage: Coverage, *, lease_reads: bool) -> Iterator[Nodes]:
     """Form a cluster, and kill its nodes afterwards."""
-    plan = formation.Plan(
+    plan = forming.Plan(
         directory=directory,
         nodes=count,
         shards=_SHARDS,
@@ -80,4 +80,4 @@ def started(directory: Path, count: int, program: Path, coverage: Coverage, *, l
         program=str(program),
     )
     with Undo() as undo:
-        yield Nodes(Cluster(formation.form(plan, lambda _: None), undo, disposable=True), coverage)
+        yield Nodes(Cluster(forming.form(plan, lambda _: None), undo, disposable=True), coverage)

@@ -11,7 +11,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 from tools import tree
-from tools.cluster import actions, etcd, formation, process, report, state
+from tools.cluster import acting, etcd, forming, process, report, state
 from tools.cluster.state import ClusterError, ClusterState, EtcdState, NodeState
 
 DEFAULT = tree.CACHE / "cluster"
@@ -87,7 +87,7 @@ def _absolute(text: str) -> Path:
 
 def _up(options: argparse.Namespace) -> int:
     _refuse_other_size(options)
-    plan = formation.Plan(
+    plan = forming.Plan(
         directory=options.data,
         nodes=3 if options.nodes is None else options.nodes,
         read_replicas=options.read_replicas or 0,
@@ -102,7 +102,7 @@ def _up(options: argparse.Namespace) -> int:
         raise ClusterError("A cluster has at least one node.")
     if plan.etcd_members < 1:
         raise ClusterError("An etcd has at least one member.")
-    print("\n" + report.table(report.collect(formation.up(plan, _say))))
+    print("\n" + report.table(report.collect(forming.up(plan, _say))))
     return 0
 
 
@@ -180,16 +180,16 @@ def _started(cluster: ClusterState, program: NodeState | EtcdState) -> str:
 
 
 def _act(options: argparse.Namespace) -> int:
-    print(json.dumps(actions.act(state.load(options.data), options.words)))
+    print(json.dumps(acting.act(state.load(options.data), options.words)))
     return 0
 
 
 def _down(options: argparse.Namespace) -> int:
     cluster = state.load(options.data)
-    formation.stop_all(cluster)
+    forming.stop_all(cluster)
     print(f"All of {cluster.dir} is stopped.")
     if options.delete:
-        formation.delete(cluster)
+        forming.delete(cluster)
         print("Its data is removed.")
     return 0
 

@@ -20,7 +20,7 @@ from types import FrameType
 from themis import AsyncThemisClient
 from themis.errors import ThemisError
 from tools import tree
-from tools.cluster import formation, state
+from tools.cluster import forming, state
 from tools.cluster.state import ClusterError
 from tools.demo import address, load, node, queries, report, saved
 from tools.demo.dataset import DatasetError
@@ -85,9 +85,9 @@ def _run(data: Path, port: int, fill: _Fill, *, once: bool, opens: bool) -> int:
 
 def _run_cluster(data: Path, port: int, nodes: int, fill: _Fill, *, once: bool, opens: bool) -> int:
     begun = time.monotonic()
-    plan = formation.Plan(directory=data, nodes=nodes, base_port=port, replicas=min(nodes, 3))
+    plan = forming.Plan(directory=data, nodes=nodes, base_port=port, replicas=min(nodes, 3))
     try:
-        cluster = formation.up(plan, lambda line: print(line, flush=True))
+        cluster = forming.up(plan, lambda line: print(line, flush=True))
         print(
             f"{len(cluster.nodes)} nodes, each shard on {cluster.replicas}, after {seconds(time.monotonic() - begun)}."
         )
@@ -101,7 +101,7 @@ def _run_cluster(data: Path, port: int, nodes: int, fill: _Fill, *, once: bool, 
         if (data / state.FILE).exists():
             with contextlib.suppress(OSError):  # where nobody reads any more
                 print("\nStopping all nodes ...", flush=True)
-            formation.stop_all(state.load(data))  # as `./themis cluster` may have left it meanwhile
+            forming.stop_all(state.load(data))  # as `./themis cluster` may have left it meanwhile
     print("All nodes are stopped.")
     return 0
 

@@ -10,14 +10,14 @@ from pathlib import Path
 import pytest
 
 from tools import ports
-from tools.cluster import formation, process
+from tools.cluster import forming, process
 from tools.cluster.__main__ import main, parser
 from tools.cluster.state import ClusterError, NodeState
 
 
 @pytest.fixture
-def plan(tmp_path: Path) -> formation.Plan:
-    return formation.Plan(directory=tmp_path / "cluster", nodes=1, base_port=ports.block())
+def plan(tmp_path: Path) -> forming.Plan:
+    return forming.Plan(directory=tmp_path / "cluster", nodes=1, base_port=ports.block())
 
 
 @pytest.fixture(autouse=True)
@@ -29,7 +29,7 @@ def sleepers(monkeypatch: pytest.MonkeyPatch) -> None:
 
     monkeypatch.setattr(process, "spawn", spawn)
     monkeypatch.setattr(process, "wait_ready", lambda _node: None)
-    monkeypatch.setattr(formation, "wait_whole", lambda _state: None)
+    monkeypatch.setattr(forming, "wait_whole", lambda _state: None)
 
 
 def say(_line: str) -> None:
@@ -40,52 +40,52 @@ def interrupted(*_arguments: object, **_options: object) -> None:
     raise KeyboardInterrupt
 
 
-@pytest.mark.parametrize("step", [(formation, "wait_whole"), (process, "wait_ready"), (formation, "_issue")])
+@pytest.mark.parametrize("step", [(forming, "wait_whole"), (process, "wait_ready"), (forming, "_issue")])
 def test_a_cluster_that_was_cut_off_is_made_anew(
-    plan: formation.Plan, monkeypatch: pytest.MonkeyPatch, step: tuple[object, str]
+    plan: forming.Plan, monkeypatch: pytest.MonkeyPatch, step: tuple[object, str]
 ) -> None:
     with monkeypatch.context() as cut:
         cut.setattr(*step, interrupted)
         with pytest.raises(KeyboardInterrupt):
-            formation.up(plan, say)
+            forming.up(plan, say)
     left = plan.directory / "left"
     left.touch()
 
-    made = formation.up(plan, say)
+    made = forming.up(plan, say)
 
     assert not left.exists()
     assert process.alive(made.nodes[0])
-    formation.end_all(made)
+    forming.end_all(made)
 
 
-def test_the_nodes_of_a_cluster_that_was_cut_off_are_ended(plan: formation.Plan) -> None:
+def test_the_nodes_of_a_cluster_that_was_cut_off_are_ended(plan: forming.Plan) -> None:
     """As after SIGKILL: nobody has stopped them."""
-    begun = formation.up(plan, say)
+    begun = forming.up(plan, say)
     begun.whole = False
     begun.save()
 
-    made = formation.up(plan, say)
+    made = forming.up(plan, say)
 
     assert not process.alive(begun.nodes[0])
-    formation.end_all(made)
+    forming.end_all(made)
 
 
-def test_a_whole_cluster_is_started_again(plan: formation.Plan) -> None:
-    formation.stop_all(formation.up(plan, say))
+def test_a_whole_cluster_is_started_again(plan: forming.Plan) -> None:
+    forming.stop_all(forming.up(plan, say))
     kept = plan.directory / "kept"
     kept.touch()
 
-    again = formation.up(plan, say)
+    again = forming.up(plan, say)
 
     assert kept.exists()
     assert process.alive(again.nodes[0])
-    formation.end_all(again)
+    forming.end_all(again)
 
 
 def test_another_number_of_nodes_than_a_cluster_has_is_refused(
-    plan: formation.Plan, capsys: pytest.CaptureFixture[str]
+    plan: forming.Plan, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    formation.stop_all(formation.up(plan, say))
+    forming.stop_all(forming.up(plan, say))
     again = ["up", "--data", str(plan.directory)]
 
     assert main([*again, "--nodes", "4"]) == 1
@@ -98,9 +98,9 @@ def test_another_number_of_nodes_than_a_cluster_has_is_refused(
     assert main(["down", "--data", str(plan.directory)]) == 0
 
 
-def test_a_copy_of_a_cluster_is_not_taken_for_it(plan: formation.Plan, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_copy_of_a_cluster_is_not_taken_for_it(plan: forming.Plan, capsys: pytest.CaptureFixture[str]) -> None:
     """Whoever removes the copy would remove the cluster."""
-    made = formation.up(plan, say)
+    made = forming.up(plan, say)
     copy = plan.directory.with_name("copy")
     shutil.copytree(plan.directory, copy)
 
@@ -112,8 +112,8 @@ def test_a_copy_of_a_cluster_is_not_taken_for_it(plan: formation.Plan, capsys: p
     assert (plan.directory.exists(), copy.exists()) == (False, True)
 
 
-def test_a_port_in_use_is_said_with_a_flag_that_each_command_has(plan: formation.Plan) -> None:
+def test_a_port_in_use_is_said_with_a_flag_that_each_command_has(plan: forming.Plan) -> None:
     with socket.create_server(("127.0.0.1", plan.base_port)), pytest.raises(ClusterError, match="--port N"):
-        formation.up(plan, say)
+        forming.up(plan, say)
 
     assert parser().parse_args(["up", "--port", "9000"]).base_port == 9000

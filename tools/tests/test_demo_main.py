@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from tools.cluster import formation
+from tools.cluster import forming
 from tools.cluster.state import ClusterError, ClusterState
 from tools.demo import __main__ as demo
 
@@ -67,13 +67,13 @@ class ClosedPipe:
 def test_a_cluster_is_stopped_although_nobody_reads_the_output(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     stopped: list[str] = []
 
-    def up(plan: formation.Plan, _say: object) -> ClusterState:
+    def up(plan: forming.Plan, _say: object) -> ClusterState:
         made = ClusterState(dir=str(plan.directory), nodes=[])
         made.save()
         return made
 
-    monkeypatch.setattr(formation, "up", up)
-    monkeypatch.setattr(formation, "stop_all", lambda cluster: stopped.append(cluster.dir))
+    monkeypatch.setattr(forming, "up", up)
+    monkeypatch.setattr(forming, "stop_all", lambda cluster: stopped.append(cluster.dir))
     monkeypatch.setattr(sys, "stdout", ClosedPipe())
 
     assert demo.main(["--data", str(tmp_path), "--port", "1", "--nodes", "3"]) == 141
@@ -84,10 +84,10 @@ def test_a_cluster_is_stopped_although_nobody_reads_the_output(tmp_path: Path, m
 def test_a_cluster_that_is_not_made_says_why(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    def up(_plan: formation.Plan, _say: object) -> ClusterState:
+    def up(_plan: forming.Plan, _say: object) -> ClusterState:
         raise ClusterError("port 8081 cannot be used")
 
-    monkeypatch.setattr(formation, "up", up)
+    monkeypatch.setattr(forming, "up", up)
 
     assert demo.main(["--data", str(tmp_path), "--port", "1", "--nodes", "3"]) == 1
     assert "port 8081 cannot be used" in capsys.readouterr().err

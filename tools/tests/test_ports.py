@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from tools import ports, tree
-from tools.cluster import etcd, formation
+from tools.cluster import etcd, forming
 
 
 def test_processes_that_ask_at_once_get_different_ports() -> None:
@@ -37,4 +37,4 @@ def test_a_block_is_passed_over_if_anybody_listens_in_it(tmp_path: Path, monkeyp
 
 
 def test_a_block_has_all_kinds_of_ports_that_a_cluster_uses() -> None:
-    assert (0, formation.PEER_OFFSET, etcd.CLIENT_OFFSET, etcd.PEER_OFFSET) == ports.KINDS
+    assert (0, forming.PEER_OFFSET, etcd.CLIENT_OFFSET, etcd.PEER_OFFSET) == ports.KINDS

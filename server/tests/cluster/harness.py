@@ -22,7 +22,7 @@ import httpx
 from robustness import processes
 from themis_server.security import certificates
 from tools import ports, previous
-from tools.cluster import formation, log, process
+from tools.cluster import forming, log, process
 from tools.cluster.state import ClusterState, NodeState
 
 ADMIN = Path(sys.executable).parent / "themis-admin"
@@ -68,8 +68,8 @@ class Cluster:
         """Form a cluster in `directory`; end every process of it afterwards."""
         settings = {"cluster.node_lease_s": "3", "log.level": "info", **plan.pop("settings", {})}
         base = ports.block()
-        state = formation.form(
-            formation.Plan(directory=directory, nodes=nodes, base_port=base, settings=settings, **plan),
+        state = forming.form(
+            forming.Plan(directory=directory, nodes=nodes, base_port=base, settings=settings, **plan),
             lambda line: None,
         )
         made = cls(state)
@@ -81,7 +81,7 @@ class Cluster:
 
     def close(self) -> None:
         """End every process."""
-        formation.end_all(self.state)
+        forming.end_all(self.state)
 
     def check_logs(self) -> None:
         """Fail if a node logged an error."""
@@ -168,7 +168,7 @@ class Cluster:
 
     def whole(self) -> None:
         """Wait until every shard has a leader and all its replicas."""
-        formation.wait_whole(self.state)
+        forming.wait_whole(self.state)
 
     def balanced(self) -> None:
         """Wait until leaders are spread evenly over the nodes: from then on nobody moves them."""

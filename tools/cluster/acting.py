@@ -13,7 +13,7 @@ import signal
 from collections.abc import Sequence
 from typing import Any
 
-from tools.cluster import formation, process
+from tools.cluster import forming, process
 from tools.cluster.state import ClusterError, ClusterState, NodeState
 
 _SIGNALS = {
@@ -34,7 +34,7 @@ def act(cluster: ClusterState, words: Sequence[str]) -> dict[str, Any]:
             for node in cluster.nodes:
                 if process.paused(node):
                     process.send(node, signal.SIGCONT)
-            formation.start_again(cluster, lambda line: None)
+            forming.start_again(cluster, lambda line: None)
         case ["start", number]:
             node = _node(cluster, number)
             process.spawn(node)
