@@ -172,7 +172,7 @@ class ReplicationService:
         Metadata watchers see a change before its proposer does.
         """
         changes, replaced = self._groups.collect_changes()
-        if not completions and not changes and not replaced:
+        if not completions and not changes and not replaced and not self.pending.applied.has_waiters:
             return  # a follower's iteration: no reason to wake the event loop
         self._loop.call_soon_threadsafe(self._settle, changes, replaced, completions)
 

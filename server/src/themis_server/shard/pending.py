@@ -11,6 +11,7 @@ import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.replication.group import Busy, Completion, NotLeader, OutcomeUnknown, Stalled, Stopped
+from themis_server.shard.apply_notifier import ApplyNotifier
 from themis_server.shard.barriers import BarrierScheduler
 from themis_server.shard.errors import Reason, Rejected
 from themis_server.shard.freshness import REFRESH_INTERVAL_S, FreshnessRefresher
@@ -91,6 +92,8 @@ class PendingRequests:
         """Runs periodic barriers while reads rely on the replicas' freshness."""
         self.barrier_scheduler = BarrierScheduler(loop)
         """Starts the barriers of all replicas together."""
+        self.applied = ApplyNotifier(loop)
+        """Wakes requests that wait for a replica's state to change."""
         self.write_rejection: Callable[[], ThemisServerError | None] = lambda: None
 
     @property
@@ -154,7 +157,7 @@ class PendingRequests:
         return handle
 
     def settle(self, completions: list[Completion]) -> None:
-        """Resolve the futures of completed proposals and barriers."""
+        """Resolve the futures of completed proposals and barriers. Called after entries were applied, too."""
         for handle, result in completions:
             assert isinstance(handle, _Handle)
             usage = handle.usage
@@ -168,6 +171,7 @@ class PendingRequests:
                 future.set_exception(_write_error(result) if handle.size else _barrier_error(result))
             else:
                 future.set_result(result)
+        self.applied.notify()
 
     def _sweep(self) -> None:
         now_s = self._loop.time()

@@ -77,6 +77,7 @@ class Replica:
         self.group = group
         self.engine = engine
         self.view = view
+        self.applied = pending.applied
         self._pending = pending
         self._now_s = clock.monotonic_s
         self._raft_id = raft_id
