@@ -21,7 +21,7 @@ from themis_server.gateway.graphs import find_graph
 from themis_server.gateway.read_session import ReadSession, query_collection
 from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.gateway.series import executor
-from themis_server.gateway.snapshot import LocalState, intact_shards
+from themis_server.gateway.local_state import LocalState, intact_shards
 from themis_server.metadata import releases
 from themis_server.observability.log import get_logger
 from themis_server.query.store import Collection, FragmentRows, Graph

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from typing import Final
 
 from themis_server.derived.registry import DerivedFileRegistry, ShardInstalls
-from themis_server.gateway.snapshot import LocalView
+from themis_server.gateway.local_state import LocalView
 from themis_server.indexes.columnar.column_file import ColumnFile
 from themis_server.indexes.vector.vector_file import VectorFile, VectorReader
 from themis_server.query.store import VectorQuery

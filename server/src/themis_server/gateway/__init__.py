@@ -10,8 +10,9 @@ again only if it is idempotent. Must not know: HTTP, query plans.
     context, resolve, catalog_sync      the request; names to collections, in a catalog that may lag
     write, validation, commands         the write path and its one retry loop
     entities, batch, scan, records      operations on single entities, batches, whole collections, CAS records
-    read_session, snapshot              the reads of one query; direct reads of this node's files
+    read_session, local_state           the reads of one query; direct reads of this node's files
     series/                             time series
+    snapshots/                          one state of all shards, for snapshot reads and backups
     router, routing, shards             uuid to shard, shard to node, operations on any shard
     dispatcher, hedge, leader_watch     forwarding to other nodes, with retries
     session, provenance                 session tokens; which replicas served a request

@@ -18,7 +18,7 @@ from themis_server.gateway.resolve import Action, QualifiedName, Resolver
 from themis_server.gateway.router import Router
 from themis_server.gateway.scan import Scanner
 from themis_server.gateway.shards import PageRequest, Shards
-from themis_server.gateway.snapshot import LocalState, LocalView, intact_shards
+from themis_server.gateway.local_state import LocalState, LocalView, intact_shards
 from themis_server.indexes.secondary.entries import Span
 from themis_server.metadata import catalog
 from themis_server.metadata.topology import shard_id as shard_name

@@ -63,7 +63,7 @@ from themis_server.gateway.series.executor import SeriesExecutor
 from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import PointWriter
 from themis_server.gateway.shards import Shards
-from themis_server.gateway.snapshot import LocalState, StateDatabase, intact_shards
+from themis_server.gateway.local_state import LocalState, StateDatabase, intact_shards
 from themis_server.indexes.fulltext import analyzers
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.store import MetadataStore

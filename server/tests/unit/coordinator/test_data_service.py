@@ -20,7 +20,7 @@ from themis_server.derived.registry import DerivedFileRegistry
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.series.executor import SeriesExecutor
 from themis_server.gateway.series.reader import PointReader
-from themis_server.gateway.snapshot import LocalState
+from themis_server.gateway.local_state import LocalState
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.query.store import Collection, Mutation, WriteOutcome, WriteStatus
 from themis_server.storage import values

@@ -30,7 +30,7 @@ from themis_server.gateway.resolve import Action
 from themis_server.gateway.sampling import sample_fields_of
 from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import PointWriter, SeriesInput
-from themis_server.gateway.snapshot import LocalState
+from themis_server.gateway.local_state import LocalState
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.observability import definitions
 from themis_server.observability.metrics import Counter
