@@ -72,7 +72,7 @@ errors:
     remedy: Correct the parameter; `allowed` lists the values where there is a closed set.
     retryable: "no"
     example:
-      detail: "The parameter 'consistency' must be one of strong, bounded, eventual."
+      detail: "The parameter 'consistency' must be one of strong, bounded, eventual, snapshot."
       parameter: consistency
       allowed: [strong, bounded, eventual]
   - code: invalid_header
@@ -821,6 +821,16 @@ errors:
     example:
       detail: The session has seen version 347839217668096 of shard_003; the replicas that can be reached are at 347839217664000.
       parameter: Themis-Session
+      retry_after_s: 1
+  - code: snapshot_lost
+    status: 503
+    title: Snapshot lost
+    meaning: The snapshot that a request or a cursor was reading no longer exists. Rows already returned belong to it.
+    cause: A node that kept part of the snapshot restarted or is unreachable, or key ranges moved between shards.
+    remedy: Run the query or the read again, which takes a new snapshot. A cursor cannot continue.
+    retryable: "yes"
+    example:
+      detail: "The snapshot is lost: node node-3, which keeps part of it, is down; start the read again."
       retry_after_s: 1
   - code: stale_epoch
     status: 503

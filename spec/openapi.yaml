@@ -101,10 +101,11 @@ x-themis-error-groups:
   $key: [invalid_name, collection_model_mismatch, namespace_not_found, collection_not_found, wrong_shard]
   $read: [not_ready, no_leader, node_unreachable]
   $replica_read: [lag_exceeded, session_not_reached]
+  $snapshot_read: [snapshot_lost, too_many_requests]
   $write: [idempotency_key_reused, too_many_requests, not_ready, no_leader, node_unreachable, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
   $document: [document_not_object, reserved_attribute, integer_out_of_range, document_too_large, schema_violation, schema_changed]
   $catalogue_write: [metadata_conflict]
-  $query: [query_syntax, query_invalid, query_unsupported, query_failed, query_limit, query_stopped, namespace_not_found, collection_not_found, too_many_requests]
+  $query: [query_syntax, query_invalid, query_unsupported, query_failed, query_limit, query_stopped, namespace_not_found, collection_not_found, too_many_requests, snapshot_lost]
   $import: [import_not_found, node_unreachable]
   $topology_write: [topology_conflict, too_many_requests, not_ready, no_leader, metadata_unavailable, metadata_outdated, node_unreachable, stale_epoch, outcome_unknown, disk_full]
   $item_read: [invalid_urn, entity_not_found, namespace_not_found, collection_not_found, collection_model_mismatch, wrong_shard, no_leader, node_unreachable, lag_exceeded, session_not_reached, batch_response_limit]
@@ -335,7 +336,7 @@ paths:
       x-themis-body-limit: batch
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {by_hand: [batch_get]}
-      x-themis-errors: [$every, $body, not_ready, too_many_items]
+      x-themis-errors: [$every, $body, not_ready, too_many_items, $snapshot_read]
       x-themis-item-errors: [$item_read]
       parameters:
         - $ref: '#/components/parameters/Consistency'
@@ -1074,7 +1075,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: count_collection
-      x-themis-errors: [$every, $path, $read, $replica_read, namespace_not_found, collection_not_found]
+      x-themis-errors: [$every, $path, $read, $replica_read, namespace_not_found, collection_not_found, $snapshot_read]
       parameters:
         - $ref: '#/components/parameters/Consistency'
         - $ref: '#/components/parameters/MaxLagMs'
@@ -3734,10 +3735,11 @@ components:
       in: query
       description: |
         The read consistency level. `strong`: reflects every write acknowledged before the request began. `bounded`: from
-        any replica that is provably at most `max_lag_ms` behind. `eventual`: from any replica. At every level, a read with
-        `Themis-Session` also reflects what the session has seen.
+        any replica that is provably at most `max_lag_ms` behind. `eventual`: from any replica. `snapshot`: like `strong`, and
+        all shards are read in one state; listEntities rejects it, since each page is a separate request. At every level, a
+        read with `Themis-Session` also reflects what the session has seen.
       required: false
-      schema: {type: string, enum: [strong, bounded, eventual], default: strong}
+      schema: {type: string, enum: [strong, bounded, eventual, snapshot], default: strong}
       example: strong
     MaxLagMs:
       name: max_lag_ms
@@ -5290,7 +5292,7 @@ components:
         memory_limit: {type: integer, format: int64, minimum: 1048576, maximum: 9007199254740991, description: The memory limit in bytes.}
         fail_on_warning: {type: boolean, description: Whether a warning fails the query.}
         max_warning_count: {type: integer, format: int32, minimum: 0, maximum: 1000, description: 'The maximum number of warnings returned. Default: 10.'}
-        consistency: {description: 'The read consistency level, as for entities. Default: strong.', $ref: '#/components/schemas/ReadLevel'}
+        consistency: {description: 'The read consistency level, as for entities. With `snapshot` the query and its cursor read one state of all shards, and it must not write. Default: strong.', $ref: '#/components/schemas/ReadLevel'}
         max_lag_ms: {type: integer, format: int64, minimum: 0, maximum: 3600000, description: 'With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000.'}
         cache: {type: boolean, description: 'Whether the result cache and the column cache may be used. A cached result is used only while its inputs are unchanged. Default: true.'}
         idle_ttl_s: {type: integer, format: int32, minimum: 1, maximum: 3600, description: "The cursor's idle timeout in seconds. Default: 60."}
@@ -5491,7 +5493,7 @@ components:
         call: {type: string, description: An expression or a query.}
         value: {type: string, description: 'Its value, or an array of its rows.'}
     EntityNameText: {type: string, minLength: 1, maxLength: 254, description: A name of an entity.}
-    ReadLevel: {type: string, enum: [strong, bounded, eventual], description: The read consistency level.}
+    ReadLevel: {type: string, enum: [strong, bounded, eventual, snapshot], description: The read consistency level.}
     QueryIdText: {type: string, description: 'An id of a query: 1 to 128 letters, digits, `.`, `_` and `-`.', minLength: 1, maxLength: 128, pattern: '^[A-Za-z0-9._-]+$'}
 
     Topology:

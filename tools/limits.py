@@ -72,6 +72,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("running queries of a node; others wait", "query.running_max"),
         Limit("waiting queries of a node", "query.waiting_max"),
         Limit("open cursors of a node", "query.cursors_max"),
+        Limit("open snapshots of snapshot reads and backups", "shard.snapshot_views:VIEWS_MAX"),
         Limit("rows of one response; a cursor has the rest", "QueryRequest/batch_size/maximum"),
         Limit("idle time of a cursor (`idle_ttl_s`)", "QueryOptions/idle_ttl_s/maximum", "s"),
         Limit("nested brackets; a subquery counts twice", "query.parser.token_stream:NESTING_MAX", "levels"),

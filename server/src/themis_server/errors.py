@@ -128,6 +128,13 @@ def precondition_failed(version: int | None) -> ThemisServerError:
     )
 
 
+def snapshot_lost(why: str) -> ThemisServerError:
+    """Return the error for a read from a snapshot that no longer exists."""
+    return ThemisServerError(
+        ErrorCode.SNAPSHOT_LOST, f"the snapshot is lost: {why}; start the read again", retry_after_s=1
+    )
+
+
 def wrong_shard(owner: str | None, epoch: int) -> ThemisServerError:
     """Return the error for a key owned by another node (`owner`: its endpoint, if known) as of topology `epoch`."""
     whom = "another node" if owner is None else owner

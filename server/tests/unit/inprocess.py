@@ -46,6 +46,7 @@ from themis_server.shard.remote import Calls
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.shard.service import Handler, handlers
+from themis_server.shard.snapshot_views import SnapshotViews
 from themis_server.statemachine import meta
 from themis_server.statemachine.command import BackfillIndex
 from themis_server.statemachine.data import DataMachine
@@ -201,8 +202,14 @@ class InProcess:
         )
         # What is created below is the same; until then it serves to find group 0.
         self.topology = topologies.TopologyView(self._topology or topologies.initial(self.me, SHARDS, VIRTUAL_NODES))
+        self.views = SnapshotViews(self.replicas, self.state.snapshot, self.pending.hold)
         self.host = LocalHost(
-            self.replicas, self.topology, clock, command_bytes_max=1 << 20, idempotency_retention_ms=RETENTION_MS
+            self.replicas,
+            self.topology,
+            clock,
+            self.views,
+            command_bytes_max=1 << 20,
+            idempotency_retention_ms=RETENTION_MS,
         )
         self.handlers: Mapping[str, Handler] = handlers(self.host)
         self.routing_changes = RoutingChanges()
@@ -260,6 +267,7 @@ class InProcess:
     async def stop(self) -> None:
         """End what runs beside the test."""
         self._watch.cancel()
+        await self.gateway.snapshots.close()
         await asyncio.gather(self._watch, return_exceptions=True)
 
     async def crash(self) -> None:

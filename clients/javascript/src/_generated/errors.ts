@@ -508,6 +508,14 @@ export const ErrorCode = {
    */
   SESSION_NOT_REACHED: "session_not_reached",
   /**
+   * 503: The snapshot that a request or a cursor was reading no longer exists.
+   * Rows already returned belong to it.
+   *
+   * What to do: Run the query or the read again, which takes a new snapshot. A
+   * cursor cannot continue.
+   */
+  SNAPSHOT_LOST: "snapshot_lost",
+  /**
    * 503: The node acted on an outdated topology and the request was not
    * executed. `epoch` is the newer epoch.
    *
@@ -1088,6 +1096,13 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     code: "session_not_reached",
     status: 503,
     title: "Session not reached",
+    retryable: "yes",
+    itemOnly: false,
+  },
+  snapshot_lost: {
+    code: "snapshot_lost",
+    status: 503,
+    title: "Snapshot lost",
     retryable: "yes",
     itemOnly: false,
   },

@@ -210,6 +210,8 @@ export const ReadLevel = {
   BOUNDED: "bounded",
   /** `eventual`. */
   EVENTUAL: "eventual",
+  /** `snapshot`. */
+  SNAPSHOT: "snapshot",
 } as const;
 
 /** The read consistency level. */
@@ -1654,7 +1656,11 @@ export interface QueryOptions {
   /** The maximum number of warnings returned. Default: 10. */
   readonly max_warning_count?: number;
 
-  /** The read consistency level, as for entities. Default: strong. */
+  /**
+   * The read consistency level, as for entities. With `snapshot` the query and
+   * its cursor read one state of all shards, and it must not write. Default:
+   * strong.
+   */
   readonly consistency?: ReadLevel;
 
   /**

@@ -246,6 +246,9 @@ class ErrorCode(StrEnum):
     SESSION_NOT_REACHED = "session_not_reached"
     """503: Session not reached"""
 
+    SNAPSHOT_LOST = "snapshot_lost"
+    """503: Snapshot lost"""
+
     STALE_EPOCH = "stale_epoch"
     """503: Stale topology epoch"""
 
@@ -981,6 +984,15 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         meaning="No reachable replica caught up with Themis-Session in time.",
         cause="The leader has just failed and the replicas lag, or the token is from another cluster or from before a restore.",
         remedy="Retry with backoff. If it persists, the token is not from this cluster's history; start a new session.",
+        retryable="yes",
+    ),
+    ErrorCode.SNAPSHOT_LOST: ErrorInfo(
+        code=ErrorCode.SNAPSHOT_LOST,
+        status=503,
+        title="Snapshot lost",
+        meaning="The snapshot that a request or a cursor was reading no longer exists. Rows already returned belong to it.",
+        cause="A node that kept part of the snapshot restarted or is unreachable, or key ranges moved between shards.",
+        remedy="Run the query or the read again, which takes a new snapshot. A cursor cannot continue.",
         retryable="yes",
     ),
     ErrorCode.STALE_EPOCH: ErrorInfo(

@@ -223,7 +223,7 @@ greater score is always nearer.
 TimeUnit: TypeAlias = Literal["s", "ms", "us", "ns"]
 """The unit of a numeric Unix time."""
 
-ReadLevel: TypeAlias = Literal["strong", "bounded", "eventual"]
+ReadLevel: TypeAlias = Literal["strong", "bounded", "eventual", "snapshot"]
 """The read consistency level."""
 
 
@@ -1660,7 +1660,9 @@ class QueryOptions(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fie
     """The maximum number of warnings returned. Default: 10."""
 
     consistency: ReadLevel | msgspec.UnsetType = msgspec.UNSET
-    """The read consistency level, as for entities. Default: strong."""
+    """The read consistency level, as for entities. With `snapshot` the query and its cursor read one state of all
+    shards, and it must not write. Default: strong.
+    """
 
     max_lag_ms: Annotated[int, msgspec.Meta(ge=0, le=3600000)] | msgspec.UnsetType = msgspec.UNSET
     """With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000."""

@@ -73,7 +73,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             ),
         ),
         query_params=(
-            Param("consistency", "string", default="strong", enum=("strong", "bounded", "eventual")),
+            Param("consistency", "string", default="strong", enum=("strong", "bounded", "eventual", "snapshot")),
             Param("max_lag_ms", "integer", minimum=0, maximum=3600000),
         ),
         header_params=(
@@ -140,7 +140,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             ),
         ),
         query_params=(
-            Param("consistency", "string", default="strong", enum=("strong", "bounded", "eventual")),
+            Param("consistency", "string", default="strong", enum=("strong", "bounded", "eventual", "snapshot")),
             Param("max_lag_ms", "integer", minimum=0, maximum=3600000),
         ),
         header_params=(
@@ -426,7 +426,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
         path="/batch/get",
         path_params=(),
         query_params=(
-            Param("consistency", "string", default="strong", enum=("strong", "bounded", "eventual")),
+            Param("consistency", "string", default="strong", enum=("strong", "bounded", "eventual", "snapshot")),
             Param("max_lag_ms", "integer", minimum=0, maximum=3600000),
         ),
         header_params=(
@@ -464,11 +464,13 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             "uri_too_long",
             "unsupported_media_type",
             "content_encoding_unsupported",
+            "too_many_requests",
             "too_many_connections",
             "headers_too_large",
             "internal",
             "not_ready",
             "shutting_down",
+            "snapshot_lost",
         ),
         item_codes=(
             "invalid_urn",
@@ -1774,7 +1776,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             ),
         ),
         query_params=(
-            Param("consistency", "string", default="strong", enum=("strong", "bounded", "eventual")),
+            Param("consistency", "string", default="strong", enum=("strong", "bounded", "eventual", "snapshot")),
             Param("max_lag_ms", "integer", minimum=0, maximum=3600000),
         ),
         header_params=(
@@ -1807,6 +1809,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             "method_not_allowed",
             "request_timeout",
             "uri_too_long",
+            "too_many_requests",
             "too_many_connections",
             "headers_too_large",
             "internal",
@@ -1816,6 +1819,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             "node_unreachable",
             "lag_exceeded",
             "session_not_reached",
+            "snapshot_lost",
         ),
         item_codes=(),
     ),
@@ -1845,7 +1849,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             Param("limit", "integer", default=100, minimum=1, maximum=1000),
             Param("cursor", "string", min_length=1, max_length=1024, pattern=r"^[A-Za-z0-9_=-]+\Z"),
             Param("include", "string", default="doc", enum=("doc", "version", "preview")),
-            Param("consistency", "string", default="strong", enum=("strong", "bounded", "eventual")),
+            Param("consistency", "string", default="strong", enum=("strong", "bounded", "eventual", "snapshot")),
             Param("max_lag_ms", "integer", minimum=0, maximum=3600000),
         ),
         header_params=(
@@ -1998,7 +2002,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             Param("key", "string", required=True, min_length=1, max_length=254),
         ),
         query_params=(
-            Param("consistency", "string", default="strong", enum=("strong", "bounded", "eventual")),
+            Param("consistency", "string", default="strong", enum=("strong", "bounded", "eventual", "snapshot")),
             Param("max_lag_ms", "integer", minimum=0, maximum=3600000),
         ),
         header_params=(
@@ -2074,7 +2078,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             Param("key", "string", required=True, min_length=1, max_length=254),
         ),
         query_params=(
-            Param("consistency", "string", default="strong", enum=("strong", "bounded", "eventual")),
+            Param("consistency", "string", default="strong", enum=("strong", "bounded", "eventual", "snapshot")),
             Param("max_lag_ms", "integer", minimum=0, maximum=3600000),
         ),
         header_params=(
@@ -3533,6 +3537,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             "node_unreachable",
             "lag_exceeded",
             "session_not_reached",
+            "snapshot_lost",
             "stale_epoch",
             "schema_changed",
             "metadata_unavailable",
@@ -3594,6 +3599,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             "node_unreachable",
             "lag_exceeded",
             "session_not_reached",
+            "snapshot_lost",
         ),
         item_codes=(),
     ),
@@ -3684,6 +3690,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             "node_unreachable",
             "lag_exceeded",
             "session_not_reached",
+            "snapshot_lost",
         ),
         item_codes=(),
     ),
@@ -3867,6 +3874,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             "shutting_down",
             "no_leader",
             "node_unreachable",
+            "snapshot_lost",
         ),
         item_codes=(),
     ),

@@ -13,7 +13,7 @@ from themis_server.shard.read_guard import STRONG, Consistency, Level
 
 MAX_LAG_MS_DEFAULT: Final = 5000
 
-_LEVELS: Final = {"strong": Level.STRONG, "bounded": Level.BOUNDED, "eventual": Level.EVENTUAL}
+_LEVELS: Final = {level.name.lower(): level for level in Level}
 
 
 class ErrorWithHeaders(ThemisServerError):

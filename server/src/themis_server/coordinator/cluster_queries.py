@@ -29,7 +29,7 @@ from themis_server.gateway.cluster_health import ClusterHealth
 from themis_server.gateway.node_calls import NodeCalls
 from themis_server.metadata.topology import Node
 from themis_server.peer.identity import Identity
-from themis_server.shard.read_guard import Consistency, Level
+from themis_server.shard.read_guard import Consistency, Level, SnapshotRef
 
 NEXT: Final = "query.next"
 CLOSE: Final = "query.close"
@@ -104,6 +104,7 @@ class FragmentRequest(msgspec.Struct, frozen=True):
     release: str = ""
     """The caller's release. Each node plans the fragment itself, and another release may plan it differently."""
     profile: bool = False
+    snapshot: SnapshotRef | None = None
 
 
 class FragmentResponse(msgspec.Struct, frozen=True):
@@ -289,7 +290,7 @@ class ClusterQueries:
 
 
 def _to_wire(request: QueryRequest) -> FragmentRequest:
-    level, max_lag_ms, versions = request.consistency
+    level, max_lag_ms, versions, snapshot = request.consistency
     return FragmentRequest(
         request.text,
         request.params,
@@ -310,6 +311,7 @@ def _to_wire(request: QueryRequest) -> FragmentRequest:
         request.use_cache,
         __version__,
         request.profile,
+        snapshot,
     )
 
 
@@ -327,7 +329,7 @@ def _from_wire(fragment: FragmentRequest) -> QueryRequest:
         fail_on_warning=fragment.fail_on_warning,
         max_warning_count=fragment.max_warning_count,
         rules=fragment.rules,
-        consistency=Consistency(Level(fragment.level), fragment.max_lag_ms, fragment.session),
+        consistency=Consistency(Level(fragment.level), fragment.max_lag_ms, fragment.session, fragment.snapshot),
         use_cache=fragment.remembers,
         fragment_shards=fragment.shards,
         profile=fragment.profile,

@@ -10,7 +10,7 @@ from typing import Any, Final
 import msgspec
 
 from themis_server.cache.entities import EntityCache
-from themis_server.coordinator.fragments import FragmentRunner, Fragments, shards_by_leader
+from themis_server.coordinator.fragments import FragmentRunner, Fragments, shards_by_node
 from themis_server.coordinator.locks import HeldLocks, LockManager
 from themis_server.coordinator.query_writer import QueryWriter
 from themis_server.coordinator.request import QueryRequest
@@ -18,10 +18,11 @@ from themis_server.derived.registry import DerivedFileRegistry, WatchMarks
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.graphs import find_graph
+from themis_server.gateway.local_state import LocalState, intact_shards
 from themis_server.gateway.read_session import ReadSession, query_collection
 from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.gateway.series import executor
-from themis_server.gateway.local_state import LocalState, intact_shards
+from themis_server.gateway.snapshots.manager import Lease
 from themis_server.metadata import releases
 from themis_server.observability.log import get_logger
 from themis_server.query.store import Collection, FragmentRows, Graph
@@ -109,15 +110,19 @@ class QueryDataService:
         self.fragment_count = 1
         """On how many nodes its fragments would run."""
         replicas = routing.replicas.by_shard
-        self.has_all_shards = all(place.shard_id in replicas for place in routing.placements())
-        """Whether this node has a replica of every shard."""
+        self.has_all_shards = not request.is_snapshot and all(
+            place.shard_id in replicas for place in routing.placements()
+        )
+        """Whether this node has a replica of every shard, which the query may read."""
+        self.lease: Lease | None = None
+        """Keeps the query's snapshot of all shards open, if it has one."""
         self._fragments: Fragments | None = None
         if (
             runner is not None
             and not request.fragment_shards
             and releases.at_least(routing.topology.current.release, _FRAGMENTS_SINCE)
         ):
-            places = shards_by_leader(routing)
+            places = shards_by_node(routing, request.consistency.snapshot)
             self.fragment_count = max(len(places), 1)
             self._fragments = Fragments(routing.me, request, places, runner, reads.provenance)
         self._marks: WatchMarks = {}
@@ -166,8 +171,10 @@ class QueryDataService:
         return bool(self._building_columns or self._building)
 
     def close(self) -> None:
-        """Release the query's locks, fragments and unfinished builds."""
+        """Release the query's locks, snapshot, fragments and unfinished builds."""
         self._is_closed = True
+        if self.lease is not None:
+            self.lease.release()
         if self._held is not None:
             self._held.release()
         if self._fragments is not None:

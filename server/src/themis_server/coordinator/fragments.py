@@ -21,6 +21,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.routing import Routing
 from themis_server.query.store import FragmentRows, StepProfile
+from themis_server.shard.read_guard import SnapshotRef
 
 _BATCH_ROWS: Final = 20_000
 """Rows per fragment batch, within the byte limit of a batch."""
@@ -96,11 +97,11 @@ class _Result(msgspec.Struct):
 _decode: Final = msgspec.json.Decoder(_Result).decode
 
 
-def shards_by_leader(routing: Routing) -> dict[str, tuple[int, ...]]:
-    """Return the numbers of the shards that each node leads; empty if any shard has no known leader."""
+def shards_by_node(routing: Routing, snapshot: SnapshotRef | None) -> dict[str, tuple[int, ...]]:
+    """Return the numbers of the shards that each node leads, or keeps of a snapshot; empty if one has no leader."""
     found: dict[str, list[int]] = {}
     for place in routing.placements():
-        leader = routing.leader(place)
+        leader = routing.leader(place) if snapshot is None else snapshot.nodes.get(place.group)
         if leader is None:
             return {}
         found.setdefault(leader, []).append(place.group)

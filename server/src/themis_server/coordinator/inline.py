@@ -103,6 +103,8 @@ class InlineExecutor:
     def _eligible(self, request: QueryRequest) -> CachedStatement | None:
         if len(request.params) > _PARAMS_BYTES_MAX or request.explain or request.profile or request.fragment_shards:
             return None
+        if request.is_snapshot:
+            return None
         if request.prefer_inline and len(request.text) <= _TEXT_MAX:
             return self._statements.get_or_add(request.text)
         statement = self._statements.get(request.text)

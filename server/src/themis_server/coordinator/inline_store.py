@@ -9,8 +9,8 @@ from typing import Final, NamedTuple, NoReturn
 from themis_server.cache.entities import EntityCache
 from themis_server.coordinator.inline_vectors import InlineVectorSearch
 from themis_server.coordinator.request import QueryRequest
-from themis_server.gateway.read_session import ReadSession
 from themis_server.gateway.local_state import LocalView
+from themis_server.gateway.read_session import ReadSession
 from themis_server.indexes.secondary.entries import EntrySpan, Span
 from themis_server.indexes.secondary.lookup import Pairs, lookup_documents
 from themis_server.query.store import Collection, VectorQuery

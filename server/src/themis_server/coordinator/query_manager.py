@@ -139,6 +139,8 @@ class QueryManager:
         if self._closing:
             raise shutting_down()
         token = secrets.token_hex(_TOKEN_BYTES)
+        if request.is_snapshot and not request.fragment_shards:
+            return await self._run_in_snapshot(request, token)
         reads = self._reads(request)
         if request.idempotency_key is not None:  # only a worker checks the key's earlier use
             query = self._start(request, token, reads)
@@ -156,6 +158,19 @@ class QueryManager:
         self._inline.register(request, query.complete_result)
         self._results.store(request, cached, query.complete_result, query.execution_s)
         return FirstResponse(batch.body, session.render(reads.provenance.session))
+
+    async def _run_in_snapshot(self, request: QueryRequest, token: str) -> FirstResponse:
+        """Run a query on a new snapshot. It cannot write, so an idempotency key has nothing to protect."""
+        lease = await self._data.gateway.snapshots.acquire()
+        if self._closing:
+            lease.release()
+            raise shutting_down()
+        request = msgspec.structs.replace(
+            request, consistency=lease.snapshot.consistency, use_cache=False, idempotency_key=None
+        )
+        query = self._start(request, token, self._reads(request))
+        query.data.lease = lease
+        return FirstResponse((await query.first()).body, await self._session_of(query))
 
     def _start(self, request: QueryRequest, token: str, reads: ReadSession) -> RunningQuery:
         query = RunningQuery(request, token, QueryDataService(self._data, request, reads, self.runner), self._services)

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 import msgspec
 
-from themis_server.shard.read_guard import STRONG, Consistency
+from themis_server.shard.read_guard import STRONG, Consistency, Level
 
 
 class QueryRequest(msgspec.Struct, frozen=True, kw_only=True):
@@ -46,6 +46,11 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True):
     fragment_shards: tuple[int, ...] = ()
     """For a fragment of a distributed query, the numbers of the shards that it reads."""
     idempotency_key: str | None = None
+
+    @property
+    def is_snapshot(self) -> bool:
+        """Whether it reads from a snapshot of all shards."""
+        return self.consistency.level == Level.SNAPSHOT
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -207,6 +207,7 @@ class RunningQuery:
             use_cache=request.use_cache,
             is_fragment=bool(request.fragment_shards),
             fragment_count=self.data.fragment_count,
+            is_snapshot=request.is_snapshot,
             has_all_shards=self.data.has_all_shards,
             runtime_s=request.runtime_s,
             idempotency_key=None if request.fragment_shards else request.idempotency_key,

@@ -21,7 +21,7 @@ from themis_server.gateway.shards import Shards
 from themis_server.gateway.write import Applied, EntityWrite, WriteOptions, WritePath
 from themis_server.shard.barriers import wait_for_barriers
 from themis_server.shard.errors import Rejected
-from themis_server.shard.read_guard import Consistency, ReadGrant, ReadRequirement, is_strong
+from themis_server.shard.read_guard import Consistency, Level, ReadGrant, ReadRequirement, is_strong
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage.pages import values_within
@@ -126,11 +126,16 @@ class Batches:
     # Reading
 
     async def read(self, context: RequestContext, urns: Sequence[str]) -> tuple[list[ReadResult], Provenance]:
-        """Read entities: local ones by batched storage reads, the others with few requests to each node."""
+        """Read entities: local ones by batched storage reads, the others with few requests to each node.
+
+        Raises:
+            ThemisServerError: snapshot_lost. It fails all items, because a retry of some would read another snapshot.
+        """
         results: list[ReadResult | None] = [None] * len(urns)
         provenance = Provenance(self._me)
         consistency, handles = context.consistency, _Handles()
-        local = _LocalReads(self._local_replicas(is_strong(consistency)), self._response_bytes_max)
+        replicas = {} if consistency.level == Level.SNAPSHOT else self._local_replicas(is_strong(consistency))
+        local = _LocalReads(replicas, self._response_bytes_max)
         remote: dict[str, _RemoteReads] = {}
         unknown: list[int] = []
         for start in range(0, len(urns), SLICE):
@@ -146,7 +151,12 @@ class Batches:
             await self._read_local(local, results, remote, provenance)
         if remote:
             await self._read_remote(handles, remote, consistency, results, provenance)
-        return [result for result in results if result is not None], provenance
+        found = [result for result in results if result is not None]
+        if consistency.level == Level.SNAPSHOT:
+            for _, _, error in found:
+                if error is not None and error.code == ErrorCode.SNAPSHOT_LOST:
+                    raise error
+        return found, provenance
 
     def _route(
         self,

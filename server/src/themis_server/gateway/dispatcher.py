@@ -21,14 +21,14 @@ from dataclasses import dataclass
 from typing import Any, Final, Generic, TypeVar
 
 from themis_server.clock import Clock
-from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown, wrong_shard
+from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown, snapshot_lost, wrong_shard
 from themis_server.gateway.hedge import Hedge
 from themis_server.gateway.leader_watch import LeaderWatch
 from themis_server.gateway.routing import Placement, Routing
 from themis_server.gateway.routing_changes import RoutingChanges
 from themis_server.shard.errors import Reason, Rejected, ResponseLost
 from themis_server.shard.host import ShardHost
-from themis_server.shard.read_guard import Level
+from themis_server.shard.read_guard import Level, SnapshotRef
 from themis_server.shard.wire import Failure, ShardRequest
 
 P = TypeVar("P")
@@ -117,6 +117,8 @@ class Operation(Generic[P, R]):
     """Whether it may be sent again after a timeout."""
     timeout_s: float = math.inf
     """A time limit below that of all requests."""
+    snapshot: SnapshotRef | None = None
+    """With `Level.SNAPSHOT`: only the nodes with its views can serve the reads."""
 
 
 class Dispatcher:
@@ -140,6 +142,8 @@ class Dispatcher:
 
     async def dispatch(self, jobs: Sequence[Job[P, R]], operation: Operation[P, R]) -> None:
         """Run jobs until each has a response or a final error; their errors are not raised."""
+        if operation.level == Level.SNAPSHOT:
+            self._check_snapshot(operation.snapshot)
         deadline_s = self._now_s() + min(self._limits.request_timeout_s, operation.timeout_s)
         for job in jobs:
             job.epoch = job.epoch or self._routing.topology.epoch
@@ -155,6 +159,16 @@ class Dispatcher:
             if job.error is not None and job.in_doubt:
                 # A later attempt was rejected, but the outcome of an earlier one is unknown.
                 job.error = outcome_unknown(f"{job.error.detail}; an earlier attempt may have taken effect")
+
+    def _check_snapshot(self, snapshot: SnapshotRef | None) -> None:
+        if snapshot is None:
+            raise ThemisServerError(
+                ErrorCode.INVALID_PARAMETER,
+                "this operation cannot read with consistency=snapshot; use an AQL query, whose cursor keeps one",
+                parameter="consistency",
+            )
+        if snapshot.table_epoch != self._routing.topology.table_epoch:
+            raise snapshot_lost("key ranges have moved between shards since it was taken")
 
     def _sliced(self, jobs: Sequence[Job[P, R]]) -> list[list[Job[P, R]]]:
         size = self._limits.parts_max
@@ -234,6 +248,8 @@ class Dispatcher:
 
     def _final_error(self, job: Job[P, R], operation: Operation[P, R]) -> ThemisServerError:
         error = job.error
+        if operation.snapshot is not None:
+            return snapshot_lost(f"node {operation.snapshot.nodes[job.place.group]}, which keeps part of it, is down")
         if error is None:
             return ThemisServerError(
                 ErrorCode.NO_LEADER,
@@ -264,6 +280,9 @@ class Dispatcher:
 
     def _target(self, job: Job[P, R], operation: Operation[P, R], without: str = "") -> tuple[str, Level] | None:
         routing = self._routing
+        if operation.snapshot is not None:
+            keeper = operation.snapshot.nodes[job.place.group]
+            return None if keeper == without or routing.host(keeper) is None else (keeper, Level.SNAPSHOT)
         if operation.level != Level.STRONG:
             for node_id in routing.nearest(job.place, anew=not job.tried and not without):
                 if node_id not in job.tried and node_id != without and routing.host(node_id) is not None:
@@ -353,6 +372,7 @@ class Dispatcher:
             level,
             operation.max_lag_ms,
             operation.bytes_max,
+            snapshot=b"" if operation.snapshot is None else operation.snapshot.id,
         )
         remote = node_id != self._routing.me
         began_s = self._now_s()

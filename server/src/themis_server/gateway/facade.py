@@ -16,6 +16,7 @@ from themis_server.gateway.router import Router
 from themis_server.gateway.scan import Scanner
 from themis_server.gateway.schemas import SchemaMonitor
 from themis_server.gateway.shards import Shards
+from themis_server.gateway.snapshots.manager import Snapshots
 from themis_server.gateway.write import WritePath
 from themis_server.shard.read_guard import STRONG, Consistency
 
@@ -44,6 +45,7 @@ class Gateway:
         self.entities = Entities(resolver, router, shards, self.writes)
         self.batches = Batches(resolver, router, shards, self.writes, clock, response_bytes_max=response_bytes_max)
         self.scanner = Scanner(resolver, shards, page_bytes_max=response_bytes_max)
+        self.snapshots = Snapshots(router, shards, timeout_s=request_timeout_s)
         self.records = Records(router, self.writes)
         self.schemas = SchemaMonitor(shards)
 

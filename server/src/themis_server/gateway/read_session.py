@@ -13,12 +13,12 @@ from typing import Final, TypeVar
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, collection_not_found
 from themis_server.gateway.context import RequestContext
+from themis_server.gateway.local_state import LocalState, LocalView, intact_shards
 from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.resolve import Action, QualifiedName, Resolver
 from themis_server.gateway.router import Router
 from themis_server.gateway.scan import Scanner
 from themis_server.gateway.shards import PageRequest, Shards
-from themis_server.gateway.local_state import LocalState, LocalView, intact_shards
 from themis_server.indexes.secondary.entries import Span
 from themis_server.metadata import catalog
 from themis_server.metadata.topology import shard_id as shard_name
@@ -74,7 +74,7 @@ class ReadSession:
         if self._is_strong and not self._synced.issuperset(shard_ids):
             return self._requested
         level = Level.EVENTUAL if self._is_strong else self._requested.level
-        return Consistency(level, self._requested.max_lag_ms, self.session)
+        return self._requested._replace(level=level, session=self.session)
 
     def refresh(self) -> None:
         """Make all later reads include every write acknowledged so far, whatever the requested level."""

@@ -22,6 +22,7 @@ from themis_server.shard.errors import Rejected
 from themis_server.shard.host import ShardHost
 from themis_server.shard.read_guard import ROLES, Consistency, Level, ReadGrant, ReadRequirement, requirement_for
 from themis_server.shard.replica import Replica
+from themis_server.shard.snapshot_wire import ReadEvents, SnapshotStep, StepResult
 from themis_server.shard.wire import (
     ENTITY_KEY_BYTES,
     CountPart,
@@ -141,7 +142,7 @@ class Shards:
         """Read one entity through the dispatcher, which may also choose this node."""
         need = requirement_for(shard_id, consistency)
         job: Job[ReadPart, ReadResult] = self._read_job(shard_id, place, need)
-        await self._dispatcher.dispatch([job], Operation(_read, need.level, need.max_lag_ms))
+        await self._dispatcher.dispatch([job], _reading(_read, consistency))
         read = _response(job)
         dropped = int.from_bytes(place[:4]) in read.dropped
         return Entity(read.values[0], _served(job, read), dropped)
@@ -171,7 +172,9 @@ class Shards:
                     )
                     for shard_id, places in left.items()
                 ]
-                operation = Operation(_read, level, max_lag_ms, max(min(bytes_left, _READ_BYTES_MAX), 1))
+                operation = Operation(
+                    _read, level, max_lag_ms, max(min(bytes_left, _READ_BYTES_MAX), 1), snapshot=consistency.snapshot
+                )
                 await self._dispatch_reads(jobs, operation)
                 left = {}
                 for job in jobs:
@@ -268,8 +271,7 @@ class Shards:
             Job(place, CountPart(place.group, seen.get(place.shard_id, 0), wanted, with_indexes, with_schemas))
             for place in self.routing.placements()
         ]
-        level = requirement_for("", consistency)
-        await self._dispatch_reads(jobs, Operation(_count, level.level, level.max_lag_ms, timeout_s=timeout_s))
+        await self._dispatch_reads(jobs, _reading(_count, consistency, timeout_s))
         return jobs
 
     @staticmethod
@@ -293,12 +295,12 @@ class Shards:
             )
             jobs.append(job)
             replica = self._replicas.by_shard.get(place.shard_id)
-            done = None if replica is None else _page_local(replica, job.part, need)
+            done = None if replica is None or need.level == Level.SNAPSHOT else _page_local(replica, job.part, need)
             if done is not None:
                 (pairs, more), served = done
                 job.response = PageResult(served.role, served.lag_ms, served.version, pairs, more)
                 job.responded_s, job.node_id = self._now_s(), self.routing.me
-        await self._dispatch_reads(jobs, Operation(_page, need.level, need.max_lag_ms))
+        await self._dispatch_reads(jobs, _reading(_page, consistency))
         return [(page, _served(job, page)) for job, page in self.responses(jobs)]
 
     async def points(
@@ -317,15 +319,21 @@ class Shards:
         """Look up an index in several shards, in request order; raises as `points`."""
         return await self._read_all(wanted, consistency, _found)
 
+    async def snapshot_events(self, shard_id: str, after: int, consistency: Consistency) -> Sequence[tuple[int, bytes]]:
+        """Return the next (version, event) above `after` that a shard has in a snapshot; none after the last."""
+        place = self.routing.placement(shard_id)
+        job: Job[SnapshotStep, StepResult] = Job(place, ReadEvents(place.group, after))
+        await self._dispatcher.dispatch([job], _reading(_snapshot, consistency))
+        return _response(job).events
+
     async def _read_all(
         self,
         wanted: Sequence[tuple[Placement, P]],
         consistency: Consistency,
         request: Callable[[ShardHost, ShardRequest[P]], Awaitable[list[ReadResultT | Failure]]],
     ) -> list[tuple[ReadResultT, ServedBy]]:
-        need = requirement_for("", consistency)
         jobs: list[Job[P, ReadResultT]] = [Job(place, part) for place, part in wanted]
-        await self._dispatch_reads(jobs, Operation(request, need.level, need.max_lag_ms))
+        await self._dispatch_reads(jobs, _reading(request, consistency))
         return [(found, _served(job, found)) for job, found in self.responses(jobs)]
 
     async def _dispatch_reads(self, jobs: Sequence[Job[P, ReadResultT]], operation: Operation[P, ReadResultT]) -> None:
@@ -336,7 +344,7 @@ class Shards:
         strong read, which does not age.
         """
         await self._dispatcher.dispatch([job for job in jobs if job.response is None], operation)
-        if operation.level == Level.STRONG:
+        if operation.level in (Level.STRONG, Level.SNAPSHOT):
             return
         bounded = list(jobs) if operation.level == Level.BOUNDED else []
         while old := [job for job in bounded if self._lag_ms(job) > operation.max_lag_ms]:
@@ -368,6 +376,19 @@ class _ReadResponse(Protocol):
 
     @property
     def version(self) -> int: ...
+
+
+def _reading(
+    call: Callable[[ShardHost, ShardRequest[P]], Awaitable[list[R | Failure]]],
+    consistency: Consistency,
+    timeout_s: float = math.inf,
+) -> Operation[P, R]:
+    need = requirement_for("", consistency)
+    return Operation(call, need.level, need.max_lag_ms, timeout_s=timeout_s, snapshot=consistency.snapshot)
+
+
+async def _snapshot(host: ShardHost, request: ShardRequest[SnapshotStep]) -> list[StepResult | Failure]:
+    return await host.snapshot(request)
 
 
 async def _read(host: ShardHost, request: ShardRequest[ReadPart]) -> list[ReadResult | Failure]:

@@ -62,6 +62,7 @@ from themis_server.node.replica_manager import GroupFactory, ReplicaManager
 from themis_server.node.replication import ReplicationService
 from themis_server.node.rollback_checkpoint import checkpoint_before_upgrade, remove_checkpoints
 from themis_server.node.services import Components, build_services, client_tls
+from themis_server.node.snapshot_views import snapshot_views
 from themis_server.node.stores import DiskMetadataCache, open_stores
 from themis_server.node.tasks import cancel_all, run_forever
 from themis_server.node.topology_entry import placeholder_topology, topology_entry
@@ -256,6 +257,7 @@ class Node:
             self._replicas,
             self._view,
             clock,
+            snapshot_views(self._replicas, self._stores.state, self._replication.pending, self._instruments),
             command_bytes_max=limits.batch_bytes_max + _COMMAND_HEAD_BYTES,
             idempotency_retention_ms=config.idempotency.retention_s * 1000,
         )

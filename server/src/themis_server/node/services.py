@@ -57,13 +57,14 @@ from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.cluster_health import ClusterHealth
 from themis_server.gateway.commands import WriteLimits
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.local_state import LocalState, StateDatabase, intact_shards
 from themis_server.gateway.node_calls import NodeCalls
 from themis_server.gateway.series.downsampling import Downsampler
 from themis_server.gateway.series.executor import SeriesExecutor
 from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import PointWriter
 from themis_server.gateway.shards import Shards
-from themis_server.gateway.local_state import LocalState, StateDatabase, intact_shards
+from themis_server.gateway.snapshots.manager import Snapshots
 from themis_server.indexes.fulltext import analyzers
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.store import MetadataStore
@@ -121,11 +122,13 @@ class Services:
     queries: QueryManager
     imports: Imports
     derived_files: Sequence[DerivedFileRecovery]
+    snapshots: Snapshots
 
     async def stop_work(self, grace_s: float) -> None:
         """Stop imports now and queries after `grace_s`; save the manifests of the derived files for the next run."""
         await self.imports.close()
         await asyncio.gather(*[recovery.close() for recovery in self.derived_files], self.queries.close(grace_s))
+        await self.snapshots.close()
 
 
 def build_services(components: Components) -> Services:
@@ -244,7 +247,16 @@ def build_services(components: Components) -> Services:
         **admin.methods(),
         **imports.handlers(),
     }
-    return Services(edge, changes, operations, methods, queries, imports, _recover_derived_files(components, data))
+    return Services(
+        edge,
+        changes,
+        operations,
+        methods,
+        queries,
+        imports,
+        _recover_derived_files(components, data),
+        gateway.snapshots,
+    )
 
 
 def _build_file_services(

@@ -152,6 +152,16 @@ QUERY_MEMORY: Final = MetricSpec(
     Kind.GAUGE,
     "Total memory of all queries; above query.memory_total_bytes_max, the largest query is aborted.",
 )
+SNAPSHOTS_OPEN: Final = MetricSpec(
+    "themis_read_snapshots", Kind.GAUGE, "Open snapshots of snapshot reads and backups that this node keeps a view for."
+)
+SNAPSHOT_HOLD: Final = MetricSpec(
+    "themis_read_snapshot_hold_seconds",
+    Kind.HISTOGRAM,
+    "How long this node held back new writes while a snapshot was captured.",
+    (),
+    _REQUEST_SECONDS,
+)
 
 EVENT_LOOP_LAG: Final = MetricSpec(
     "themis_event_loop_lag_seconds",

@@ -102,6 +102,8 @@ class Instruments:
         self.queries_now: Final = gauge(definitions.QUERIES_NOW)
         self.query_workers: Final = gauge(definitions.QUERY_WORKERS).labels()
         self.query_memory_bytes: Final = gauge(definitions.QUERY_MEMORY).labels()
+        self.snapshots_open: Final = gauge(definitions.SNAPSHOTS_OPEN).labels()
+        self.snapshot_hold_seconds: Final = histogram(definitions.SNAPSHOT_HOLD).labels()
         self.log_records_dropped: Final = counter(definitions.LOG_RECORDS_DROPPED).labels()
         self.metric_failures: Final = counter(definitions.METRIC_FAILURES).labels()
         self.gc_collections: Final = counter(definitions.GC_COLLECTIONS)

@@ -13,9 +13,15 @@ import msgspec
 
 from themis_server.lru import LruCache
 from themis_server.query.codegen.compiler import Program, compile_plan
-from themis_server.query.errors import Number
+from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.profiling import Profiler
-from themis_server.query.optimizer import READ_USED_ATTRIBUTES, RUN_AT_THE_DATA, Optimizer, enabled_rules
+from themis_server.query.optimizer import (
+    NEED_LOCAL_FILES,
+    READ_USED_ATTRIBUTES,
+    RUN_AT_THE_DATA,
+    Optimizer,
+    enabled_rules,
+)
 from themis_server.query.optimizer.fragmentation import fragment_of, is_ranked, split_plan
 from themis_server.query.optimizer.join_ordering import LARGEST_FIRST, order_joins
 from themis_server.query.parser import parse
@@ -49,6 +55,8 @@ class Statement(msgspec.Struct, frozen=True, array_like=True):
     warm_up: bool = False
     """Whether `profile` is set only to build derived files: the query runs but is not measured."""
     idempotency_key: str | None = None
+    is_snapshot: bool = False
+    """Whether it reads a snapshot of all shards, which has no derived files and cannot be written."""
 
 
 class Plan(NamedTuple):
@@ -99,6 +107,7 @@ def plan_query(statement: Statement, run: Run) -> Plan:
         statement.rules,
         statement.full_count,
         statement.is_fragment,
+        statement.is_snapshot,
         store.fragment_count > 1,
         store.has_all_data,
         store.namespace,
@@ -136,6 +145,12 @@ def _build_plan(statement: Statement, run: Run) -> tuple[Plan, set[str]]:
     unoptimized = block = with_volatile_scans(block)
     writes = summarize_writes(block)
     enabled = enabled_rules(statement.rules)
+    if statement.is_snapshot:
+        if writes.collections:
+            raise QueryError(
+                Number.BAD_PARAMETER, "a query that writes cannot run with consistency=snapshot; use consistency=strong"
+            )
+        enabled -= NEED_LOCAL_FILES
     optimizer = Optimizer(enabled)
     if (
         LARGEST_FIRST in enabled and store.fragment_count == 1 and not statement.is_fragment

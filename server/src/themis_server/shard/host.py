@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Protocol
 
+from themis_server.shard.snapshot_wire import SnapshotStep, StepResult
 from themis_server.shard.wire import (
     ChangePart,
     ChangeResult,
@@ -51,6 +52,10 @@ class ShardHost(Protocol):
 
     async def lookup(self, request: ShardRequest[LookupPart]) -> list[LookupResult | Failure]:
         """Look up entities by an index."""
+        ...
+
+    async def snapshot(self, request: ShardRequest[SnapshotStep]) -> list[StepResult | Failure]:
+        """Run steps of a snapshot."""
         ...
 
     async def mutate(self, request: ShardRequest[MutatePart]) -> list[WriteResult | Failure]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable, Coroutine, Sequence
+from functools import partial
 from typing import Any, Final, Protocol, TypeVar
 
 import msgspec
@@ -19,6 +20,8 @@ from themis_server.shard.errors import Reason, Rejected
 from themis_server.shard.read_guard import Level, ReadGrant, ReadRequirement
 from themis_server.shard.replica import Replica, barrier_timeout_s
 from themis_server.shard.replicas import Replicas
+from themis_server.shard.snapshot_views import SnapshotViews
+from themis_server.shard.snapshot_wire import SnapshotStep, StepResult
 from themis_server.shard.wire import (
     ENTITY_KEY_BYTES,
     ChangePart,
@@ -99,6 +102,7 @@ class LocalHost:
         replicas: Replicas,
         topology: TopologyView,
         clock: Clock,
+        snapshots: SnapshotViews,
         *,
         command_bytes_max: int,
         idempotency_retention_ms: int,
@@ -109,12 +113,14 @@ class LocalHost:
             replicas: the replicas of this node.
             topology: this node's view of the topology.
             clock: the clock that timestamps the log entries of this node's groups.
+            snapshots: the views that this node keeps for snapshots.
             command_bytes_max: the largest command accepted from a peer.
             idempotency_retention_ms: how long an idempotency key is retained.
         """
         self._replicas = replicas
         self._topology = topology
         self._clock = clock
+        self._snapshots = snapshots
         self._command_bytes_max = command_bytes_max
         self._idempotency_retention_ms = idempotency_retention_ms
 
@@ -196,6 +202,8 @@ class LocalHost:
         to_result: Callable[[T, ReadGrant], ReadResultT],
     ) -> list[ReadResultT | Failure]:
         """Serve each part at once if it needs no read barrier, and the others once all their barriers have ended."""
+        if request.level == Level.SNAPSHOT:
+            return await self._each_snapshot_read(request, make_reader, to_result)
         level, max_lag_ms, timeout_s = Level(request.level), request.max_lag_ms, request.budget_ms / 1000
         results: list[ReadResultT | Failure | None] = [None] * len(request.parts)
         waiting: list[tuple[int, Replica, Callable[[], T], ReadRequirement, asyncio.Future[float]]] = []
@@ -230,6 +238,37 @@ class LocalHost:
             if position % _PARTS_AT_ONCE == 0 and position < len(waiting):
                 await asyncio.sleep(0)
         return [done for done in results if done is not None]
+
+    # Snapshots
+
+    async def snapshot(self, request: ShardRequest[SnapshotStep]) -> list[StepResult | Failure]:
+        """Run steps of a snapshot."""
+        results: list[StepResult | Failure] = []
+        for step in request.parts:
+            try:
+                results.append(await self._snapshots.execute(request.snapshot, step))
+            except ThemisServerError as error:
+                results.append(Failure.of(error))
+        return results
+
+    async def _each_snapshot_read(
+        self,
+        request: ShardRequest[ReadingT],
+        make_reader: Callable[[Replica, ReadingT], Callable[[], T]],
+        to_result: Callable[[T, ReadGrant], ReadResultT],
+    ) -> list[ReadResultT | Failure]:
+        def read(part: ReadingT, replica: Replica) -> T:
+            return make_reader(replica, part)()
+
+        results: list[ReadResultT | Failure] = []
+        for at, part in enumerate(request.parts):
+            if at and at % _PARTS_AT_ONCE == 0:
+                await asyncio.sleep(0)
+            try:
+                results.append(to_result(*self._snapshots.read(request.snapshot, part.group, partial(read, part))))
+            except ThemisServerError as error:
+                results.append(Failure.of(error))
+        return results
 
     # Writes
 

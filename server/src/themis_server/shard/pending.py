@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 from collections import deque
 from collections.abc import Callable
+from functools import partial
 from typing import Protocol
 
 import msgspec
@@ -15,6 +16,7 @@ from themis_server.shard.apply_notifier import ApplyNotifier
 from themis_server.shard.barriers import BarrierScheduler
 from themis_server.shard.errors import Reason, Rejected
 from themis_server.shard.freshness import REFRESH_INTERVAL_S, FreshnessRefresher
+from themis_server.shard.write_hold import WriteHold
 from themis_server.statemachine.command import Command, LeaseEnd, LeaseGrant, MetadataTransaction, Result
 from themis_server.storage.keys import METADATA_GROUP
 
@@ -94,6 +96,8 @@ class PendingRequests:
         """Starts the barriers of all replicas together."""
         self.applied = ApplyNotifier(loop)
         """Wakes requests that wait for a replica's state to change."""
+        self.hold = WriteHold(loop)
+        """Defers the proposals of shards while a snapshot is captured."""
         self.write_rejection: Callable[[], ThemisServerError | None] = lambda: None
 
     @property
@@ -128,7 +132,10 @@ class PendingRequests:
             raise _queue_full("limits.proposal_bytes_max", self._proposal_bytes_max)
         handle = self._register(usage, size)
         assert self._replication is not None
-        self._replication.propose(group, command, handle)
+        if self.hold.holders and group != METADATA_GROUP:
+            self.hold.defer(partial(self._replication.propose, group, command, handle))
+        else:
+            self._replication.propose(group, command, handle)
         return handle.future
 
     def barrier(self, group: int) -> asyncio.Future[Result | None]:

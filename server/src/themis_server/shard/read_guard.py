@@ -3,6 +3,7 @@
     strong     the result includes every write that was acknowledged before the read began
     bounded    the result includes every write that was acknowledged at least `max_lag_ms` before it was read
     eventual   the result is some past state
+    snapshot   the result is from a view of `shard.snapshot_views`; the live state never qualifies
     session    at any level: the result includes the version that the caller has seen
 
 Another thread applies writes concurrently, so the order of the steps matters:
@@ -40,6 +41,15 @@ class Level(IntEnum):
     STRONG = 0
     BOUNDED = 1
     EVENTUAL = 2
+    SNAPSHOT = 3
+
+
+class SnapshotRef(msgspec.Struct, frozen=True):
+    """Where an open snapshot is: the node with the view of each group, and the token table that placed its keys."""
+
+    id: bytes
+    nodes: dict[int, str]
+    table_epoch: int
 
 
 class Consistency(NamedTuple):
@@ -50,6 +60,8 @@ class Consistency(NamedTuple):
     """With `Level.BOUNDED`: the maximum staleness."""
     session: Mapping[str, int] = {}
     """From shard id to the version that the caller has seen there."""
+    snapshot: SnapshotRef | None = None
+    """With `Level.SNAPSHOT`: the snapshot, once `gateway.snapshots` has opened it. No read is served without."""
 
 
 STRONG: Final = Consistency()
@@ -65,8 +77,8 @@ class ReadRequirement(NamedTuple):
 
 def is_strong(consistency: Consistency) -> bool:
     """Whether a read is strong; a bounded read with a lag of 0 is too."""
-    level, max_lag_ms, _ = consistency
-    return level == Level.STRONG or (level == Level.BOUNDED and max_lag_ms == 0)
+    level = consistency.level
+    return level == Level.STRONG or (level == Level.BOUNDED and consistency.max_lag_ms == 0)
 
 
 def requirement_for(shard_id: str, consistency: Consistency) -> ReadRequirement:
@@ -86,6 +98,11 @@ class View(Protocol):
     @property
     def leader(self) -> int:
         """The Raft id of the leader it follows, 0 if it knows none."""
+        ...
+
+    @property
+    def term(self) -> int:
+        """The current Raft term."""
         ...
 
     @property
@@ -168,7 +185,7 @@ class Verdict(Enum):
     MOVED = "moved"
     """The shard's key ranges changed after this node's token table, so the key may be elsewhere."""
     NO_STATE = "no_state"
-    """The replica has no state yet, is installing a snapshot, or was removed."""
+    """The replica has no state yet, is installing a snapshot, or was removed; or a past state is needed."""
 
 
 def check_read(raft_id: int, view: View, need: ReadRequirement, before: ReadStart, now_s: float) -> ReadGrant | Verdict:
@@ -195,6 +212,8 @@ def check_read(raft_id: int, view: View, need: ReadRequirement, before: ReadStar
         return ReadGrant(
             role_of(raft_id, view), 0 if current else lag_between(before.fresh_at_s, now_s), view.version_ahead
         )
+    if need.level == Level.SNAPSHOT:
+        return Verdict.NO_STATE
     if before.version < need.version:
         return Verdict.UNSEEN if before.confirmed else Verdict.NEEDS_BARRIER
     lag_ms = 0 if leased else lag_between(before.fresh_at_s, now_s)

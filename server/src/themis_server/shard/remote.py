@@ -11,6 +11,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.peer.errors import PeerLost, PeerRefused, PeerUnreachable
 from themis_server.peer.identity import PeerAddress
 from themis_server.shard.errors import ResponseLost, unreachable
+from themis_server.shard.snapshot_wire import SnapshotStep, StepResult
 from themis_server.shard.wire import (
     ChangePart,
     ChangeResult,
@@ -41,6 +42,7 @@ PAGE: Final = "shard.page"
 COUNT: Final = "shard.count"
 POINTS: Final = "shard.points"
 LOOKUP: Final = "shard.found"
+SNAPSHOT: Final = "shard.snapshot"
 MUTATE: Final = "shard.mutate"
 DROP: Final = "shard.drop"
 CHANGE: Final = "meta.change"
@@ -53,6 +55,7 @@ _decode_page = msgspec.msgpack.Decoder(ShardResponse[PageResult | Failure]).deco
 _decode_count = msgspec.msgpack.Decoder(ShardResponse[CountResult | Failure]).decode
 _decode_points = msgspec.msgpack.Decoder(ShardResponse[PointsResult | Failure]).decode
 _decode_lookup = msgspec.msgpack.Decoder(ShardResponse[LookupResult | Failure]).decode
+_decode_snapshot = msgspec.msgpack.Decoder(ShardResponse[StepResult | Failure]).decode
 _decode_write = msgspec.msgpack.Decoder(ShardResponse[WriteResult | Failure]).decode
 _decode_drop = msgspec.msgpack.Decoder(ShardResponse[DropResult | Failure]).decode
 _decode_change = msgspec.msgpack.Decoder(ShardResponse[ChangeResult | Failure]).decode
@@ -92,6 +95,10 @@ class RemoteHost:
     async def lookup(self, request: ShardRequest[LookupPart]) -> list[LookupResult | Failure]:
         """Look up entities by an index."""
         return await self._call(LOOKUP, request, _decode_lookup)
+
+    async def snapshot(self, request: ShardRequest[SnapshotStep]) -> list[StepResult | Failure]:
+        """Run steps of a snapshot."""
+        return await self._call(SNAPSHOT, request, _decode_snapshot)
 
     async def mutate(self, request: ShardRequest[MutatePart]) -> list[WriteResult | Failure]:
         """Write entities."""

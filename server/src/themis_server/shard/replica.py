@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import copy
 from collections.abc import Callable
 from typing import Final, TypeVar
 
@@ -292,6 +293,12 @@ class Replica:
         return role_of(self._raft_id, self.view)
 
     # Raw reads, without a consistency guarantee
+
+    def reading_from(self, engine: BatchReader) -> Replica:
+        """Return this replica with its raw reads directed to a view of its state."""
+        other = copy.copy(self)
+        other.engine = engine
+        return other
 
     def get(self, collection: int, uuid: bytes) -> bytes | None:
         """Return the stored form of an entity (see storage.values), or None."""

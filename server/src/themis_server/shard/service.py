@@ -10,7 +10,8 @@ import msgspec
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.peer.identity import Identity
 from themis_server.shard.host import ShardHost
-from themis_server.shard.remote import CHANGE, COUNT, DROP, LOOKUP, MUTATE, PAGE, POINTS, READ
+from themis_server.shard.remote import CHANGE, COUNT, DROP, LOOKUP, MUTATE, PAGE, POINTS, READ, SNAPSHOT
+from themis_server.shard.snapshot_wire import SnapshotStep
 from themis_server.shard.wire import (
     ChangePart,
     CountPart,
@@ -38,6 +39,7 @@ def handlers(host: ShardHost) -> Mapping[str, Handler]:
         COUNT: _handler(msgspec.msgpack.Decoder(ShardRequest[CountPart]).decode, host.count),
         POINTS: _handler(msgspec.msgpack.Decoder(ShardRequest[PointsPart]).decode, host.points),
         LOOKUP: _handler(msgspec.msgpack.Decoder(ShardRequest[LookupPart]).decode, host.lookup),
+        SNAPSHOT: _handler(msgspec.msgpack.Decoder(ShardRequest[SnapshotStep]).decode, host.snapshot),
         MUTATE: _handler(msgspec.msgpack.Decoder(ShardRequest[MutatePart]).decode, host.mutate),
         DROP: _handler(msgspec.msgpack.Decoder(ShardRequest[DropPart]).decode, host.drop),
         CHANGE: _handler(msgspec.msgpack.Decoder(ShardRequest[ChangePart]).decode, host.change),

@@ -46,10 +46,12 @@ class ShardRequest(msgspec.Struct, Generic[P], array_like=True, frozen=True):
     epoch: _Count
     budget_ms: Annotated[int, Meta(ge=0, le=3_600_000)]
     parts: Annotated[tuple[P, ...], Meta(max_length=PARTS_MAX)]
-    level: Annotated[int, Meta(ge=0, le=2)] = 0
+    level: Annotated[int, Meta(ge=0, le=3)] = 0
     max_lag_ms: _Count = 0
     bytes_max: _Bytes = 8 << 20
     """The response size limit of a read. A truncated result still has at least one entity."""
+    snapshot: Annotated[bytes, Meta(max_length=16)] = b""
+    """The id of the snapshot that the parts concern, if any."""
 
 
 class ReadPart(msgspec.Struct, array_like=True, frozen=True):

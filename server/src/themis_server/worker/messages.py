@@ -53,6 +53,8 @@ class RunQuery(msgspec.Struct, array_like=True, frozen=True, tag=1):
     runtime_s: float = math.inf
     """The time after which the node kills the query."""
     idempotency_key: str | None = None
+    is_snapshot: bool = False
+    """Whether it reads a snapshot of all shards, which only the node can serve."""
 
 
 class NextBatch(msgspec.Struct, array_like=True, frozen=True, tag=2):

@@ -151,7 +151,8 @@ class _Execution:
             channel,
             request.namespace,
             request.shards,
-            lambda: self._snapshots.snapshot(channel, limit),
+            # The files show the present, and all derived files are read through them.
+            lambda: None if request.is_snapshot else self._snapshots.snapshot(channel, limit),
             ColumnProvider(self._columns, channel, limit) if request.use_cache else None,
             VectorProvider(self._vectors, channel, limit),
             FullTextProvider(self._fulltext, channel, limit),
@@ -225,6 +226,7 @@ def _statement(command: RunQuery) -> Statement:
         fail_on_warning=command.fail_on_warning,
         max_warning_count=command.max_warning_count,
         rules=command.rules,
+        is_snapshot=command.is_snapshot,
         is_fragment=command.is_fragment,
         warm_up=command.is_index_build,
         idempotency_key=command.idempotency_key,

@@ -18,9 +18,9 @@ from themis_server.coordinator.query_writer import QueryWriter
 from themis_server.coordinator.request import QueryRequest
 from themis_server.derived.registry import DerivedFileRegistry
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.local_state import LocalState
 from themis_server.gateway.series.executor import SeriesExecutor
 from themis_server.gateway.series.reader import PointReader
-from themis_server.gateway.local_state import LocalState
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.query.store import Collection, Mutation, WriteOutcome, WriteStatus
 from themis_server.storage import values

@@ -24,13 +24,13 @@ from themis_server.coordinator.query_writer import QueryWriter
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.local_state import LocalState
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.read_session import BarrierRequired, query_collection
 from themis_server.gateway.resolve import Action
 from themis_server.gateway.sampling import sample_fields_of
 from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import PointWriter, SeriesInput
-from themis_server.gateway.local_state import LocalState
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.observability import definitions
 from themis_server.observability.metrics import Counter

@@ -33,6 +33,7 @@ class BatchHandlers:
 
     def __init__(self, gateway: Gateway, rules: DocumentRules, limits: Limits) -> None:
         self._batches = gateway.batches
+        self._snapshots = gateway.snapshots
         self._context = gateway.context
         self._rules = rules
         self._items_max = limits.batch_items_max
@@ -48,7 +49,8 @@ class BatchHandlers:
         consistency = consistency_of(call, call.query())
         request = decode_body(_get_decoder, await call.body(), strict=self._rules.strict)
         self._check_count(request.urns)
-        results, sources = await self._batches.read(self._context(consistency), request.urns)
+        async with self._snapshots.for_reads(consistency) as consistency:
+            results, sources = await self._batches.read(self._context(consistency), request.urns)
         parts: list[bytes] = []
         size = 0
         for urn, stored, error in results:

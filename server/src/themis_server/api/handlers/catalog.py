@@ -201,8 +201,8 @@ class CatalogHandlers:
 
     async def count_collection(self, call: Call) -> Response:
         """Count a collection, shard by shard."""
-        consistency = consistency_of(call, call.query())
-        counts, sources = await self._listing.count(await self._resolve(call, consistency))
+        async with self._gateway.snapshots.for_reads(consistency_of(call, call.query())) as consistency:
+            counts, sources = await self._listing.count(await self._resolve(call, consistency))
         shards = [models.ShardCount(shard_id=shard_id, count=count) for shard_id, count in counts.items()]
         body = models.CollectionCount(count=sum(counts.values()), shards=shards)
         return Response(200, _encode(body), multi_shard_headers(sources))

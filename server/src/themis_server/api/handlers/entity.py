@@ -19,7 +19,7 @@ from themis_server.gateway.commands import ABSENT, PRESENT
 from themis_server.gateway.entities import Written
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolve import Action, QualifiedName
-from themis_server.shard.read_guard import STRONG
+from themis_server.shard.read_guard import STRONG, Level
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 
@@ -71,6 +71,8 @@ class EntityHandlers:
 
     async def _get(self, call: Call, prefix: str, uuid: str) -> Response:
         consistency = consistency_of(call, call.query())
+        if consistency is not STRONG and consistency.level == Level.SNAPSHOT:
+            consistency = STRONG  # one entity is always one state
         context = self._context(consistency)
         found = self._entities.read_local(context, prefix, uuid) if consistency is STRONG else None
         if found is None:

@@ -80,6 +80,8 @@ READ_USED_ATTRIBUTES: Final = "read-used-attributes"
 RUN_AT_THE_DATA: Final = "run-at-the-data"
 """Distributed execution, which applies to the entire plan (see `fragmentation`)."""
 
+NEED_LOCAL_FILES: Final = frozenset({"first-by-index", "nearest-first", "search-by-words"})
+"""Rules whose access paths exist only in the node's present files, and so not in a snapshot of all shards."""
 
 RULE_NAMES: Final = frozenset({LARGEST_FIRST, READ_USED_ATTRIBUTES, RUN_AT_THE_DATA, *[rule.name for rule in RULES]})
 

@@ -176,7 +176,8 @@ public final class QueryOptions {
   }
 
   /**
-   * The read consistency level, as for entities. Default: strong.
+   * The read consistency level, as for entities. With {@code snapshot} the query and its cursor
+   * read one state of all shards, and it must not write. Default: strong.
    *
    * @return what was named, null if it was not
    */
@@ -389,7 +390,8 @@ public final class QueryOptions {
     }
 
     /**
-     * The read consistency level, as for entities. Default: strong.
+     * The read consistency level, as for entities. With {@code snapshot} the query and its cursor
+     * read one state of all shards, and it must not write. Default: strong.
      *
      * @param consistency what to take
      * @return this

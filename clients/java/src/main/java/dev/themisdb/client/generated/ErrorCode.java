@@ -566,6 +566,15 @@ public enum ErrorCode {
   SESSION_NOT_REACHED("session_not_reached", 503, "Session not reached", Retryable.YES, false),
 
   /**
+   * 503: The snapshot that a request or a cursor was reading no longer exists. Rows already
+   * returned belong to it.
+   *
+   * <p>What to do: Run the query or the read again, which takes a new snapshot. A cursor cannot
+   * continue.
+   */
+  SNAPSHOT_LOST("snapshot_lost", 503, "Snapshot lost", Retryable.YES, false),
+
+  /**
    * 503: The node acted on an outdated topology and the request was not executed. {@code epoch} is
    * the newer epoch.
    *

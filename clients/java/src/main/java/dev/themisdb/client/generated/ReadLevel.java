@@ -14,7 +14,10 @@ public enum ReadLevel {
   BOUNDED("bounded"),
 
   /** {@code eventual}. */
-  EVENTUAL("eventual");
+  EVENTUAL("eventual"),
+
+  /** {@code snapshot}. */
+  SNAPSHOT("snapshot");
 
   private final String wire;
 

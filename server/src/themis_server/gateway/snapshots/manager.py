@@ -1,0 +1,168 @@
+"""Opens snapshots for requests: waiting requests share a round, and rounds are paced so that writes cannot starve."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import AsyncIterator, Coroutine
+from contextlib import asynccontextmanager, suppress
+from typing import Any, Final
+
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.features import Feature
+from themis_server.gateway.router import Router
+from themis_server.gateway.shards import Shards
+from themis_server.gateway.snapshots.rounds import Round
+from themis_server.gateway.snapshots.snapshot import Snapshot
+from themis_server.shard.errors import Rejected
+from themis_server.shard.read_guard import STRONG, Consistency, Level
+from themis_server.shard.snapshot_views import VIEW_IDLE_S
+from themis_server.shard.snapshot_wire import Release, Renew
+from themis_server.shard.write_hold import HOLD_MAX_S
+
+HOLD_SHARE_MAX: Final = 0.25
+"""The share of time for which all nodes together hold writes under an endless stream of snapshot reads."""
+_BURST_S: Final = 0.5
+"""Rounds may run this far ahead of their pace, so that occasional snapshots do not wait."""
+_RETRY_S: Final = 0.02
+_RENEWALS: Final = 4
+
+
+class Lease:
+    """One request's use of a snapshot. The views are discarded when all its leases are released."""
+
+    def __init__(self, snapshot: Snapshot, leases: set[Lease], unused: asyncio.Event) -> None:
+        self.snapshot = snapshot
+        self._leases = leases
+        self._unused = unused
+        leases.add(self)
+
+    def release(self) -> None:
+        """Stop using the snapshot. Idempotent."""
+        self._leases.discard(self)
+        if not self._leases:
+            self._unused.set()
+
+
+class Snapshots:
+    """Opens snapshots of all shards. Event loop only."""
+
+    def __init__(self, router: Router, shards: Shards, *, timeout_s: float) -> None:
+        """A request waits at most `timeout_s` for its snapshot."""
+        self._router = router
+        self._shards = shards
+        self._timeout_s = timeout_s
+        self.renewal_s = VIEW_IDLE_S / _RENEWALS
+        self._waiting: list[asyncio.Future[Lease]] = []
+        self._is_running = False
+        self._tasks: set[asyncio.Task[None]] = set()
+        self._paced_until_s = 0.0
+        self._obstacle = ""
+        """Why the last round failed, if it did."""
+
+    @asynccontextmanager
+    async def open(self) -> AsyncIterator[Snapshot]:
+        """Open a snapshot for the duration of the block, however long that is; raises as `acquire`."""
+        lease = await self.acquire()
+        try:
+            yield lease.snapshot
+        finally:
+            lease.release()
+
+    @asynccontextmanager
+    async def for_reads(self, requested: Consistency) -> AsyncIterator[Consistency]:
+        """Yield the consistency to read with: that of a new snapshot if one is requested, else `requested`."""
+        if requested.level != Level.SNAPSHOT:
+            yield requested
+            return
+        async with self.open() as snapshot:
+            yield snapshot.consistency
+
+    async def acquire(self) -> Lease:
+        """Return a snapshot that has every write acknowledged before this call. The caller must release it.
+
+        Raises:
+            ThemisServerError: a shard is unavailable, too many snapshots are open, or a node has an older release.
+        """
+        self._router.require(Feature.SNAPSHOTS)
+        waiter: asyncio.Future[Lease] = asyncio.get_running_loop().create_future()
+        self._waiting.append(waiter)
+        if not self._is_running:
+            self._is_running = True
+            self._spawn(self._serve_waiting(), "snapshot-rounds")
+        try:
+            await asyncio.wait([waiter], timeout=self._timeout_s)
+        except asyncio.CancelledError:
+            if not waiter.cancel() and waiter.exception() is None:
+                waiter.result().release()
+            raise
+        if waiter.cancel():
+            raise ThemisServerError(
+                ErrorCode.NO_LEADER,
+                f"no snapshot could be taken in {self._timeout_s:g} s: {self._obstacle or 'the nodes are slow'}; retry",
+                retry_after_s=1,
+            )
+        return waiter.result()
+
+    async def close(self) -> None:
+        """Stop taking and renewing snapshots, at shutdown. Views on other nodes expire."""
+        tasks = list(self._tasks)
+        for task in tasks:
+            task.cancel()
+        await asyncio.gather(*tasks, return_exceptions=True)
+
+    def _spawn(self, work: Coroutine[Any, Any, None], name: str) -> None:
+        task = asyncio.create_task(work, name=name)
+        self._tasks.add(task)
+        task.add_done_callback(self._tasks.discard)
+
+    async def _serve_waiting(self) -> None:
+        try:
+            while any(not waiter.done() for waiter in self._waiting):
+                await asyncio.sleep(self._paced_until_s - _BURST_S - asyncio.get_running_loop().time())
+                # A round serves only requests that began before it did.
+                waiters, self._waiting = self._waiting, []
+                try:
+                    await self._run_round(waiters)
+                except Rejected as error:
+                    self._obstacle = error.detail
+                    self._waiting += [waiter for waiter in waiters if not waiter.done()]
+                    await asyncio.sleep(_RETRY_S)
+                except Exception as error:  # every error has to reach the requests
+                    for waiter in waiters:
+                        if not waiter.done():
+                            waiter.set_exception(error)
+        finally:
+            self._is_running = False
+
+    async def _run_round(self, waiters: list[asyncio.Future[Lease]]) -> None:
+        shards, now_s = self._shards, asyncio.get_running_loop().time
+        table_epoch = self._router.table_epoch
+        # Dead nodes and elections are waited for here, where no write is held.
+        leaders = {job.place.group: job.node_id for job, _ in shards.responses(await shards.count((), STRONG))}
+        current, began_s = Round(shards.routing, leaders, table_epoch), now_s()
+        leases: set[Lease] = set()
+        unused = asyncio.Event()
+        try:
+            try:
+                captured = await current.capture()
+            finally:
+                origins = current.origins or len(shards.routing.topology.current.nodes)
+                held_s = min(now_s() - began_s, HOLD_MAX_S)
+                self._paced_until_s = max(self._paced_until_s, began_s) + held_s * origins / HOLD_SHARE_MAX
+            self._obstacle = ""
+            snapshot = Snapshot(current.ref, captured, self._router, shards)
+            for waiter in waiters:
+                if not waiter.done():
+                    waiter.set_result(Lease(snapshot, leases, unused))
+        finally:
+            if not leases:
+                unused.set()
+            self._spawn(self._keep_alive(current, unused), "snapshot-renewal")
+
+    async def _keep_alive(self, current: Round, unused: asyncio.Event) -> None:
+        while not unused.is_set():
+            with suppress(TimeoutError):
+                await asyncio.wait_for(unused.wait(), self.renewal_s)
+            if not unused.is_set():
+                await current.notify(Renew())
+        await current.notify(Release())

@@ -1,0 +1,88 @@
+"""One attempt to capture a consistent cut of all shards.
+
+    Hold       every node that leads shards holds back new proposals. Let T be a moment when all have confirmed.
+    Capture    each passes a read barrier, takes a storage view, and lets its proposals go.
+
+Every write in a view was submitted before T: its node was still holding, and the view has no entry of a later leader.
+Every write that anyone had seen by T was committed, so the barrier puts it into its shard's view. Hence if a write is
+in the cut, so is everything that its client had written or read before, on any shard. Proposals in flight need no
+draining, and no clock is trusted: a node whose hold has expired refuses to capture.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import secrets
+from collections.abc import Mapping
+from contextlib import suppress
+from typing import Final
+
+from themis_server.errors import ThemisServerError
+from themis_server.gateway.routing import Routing
+from themis_server.shard.errors import Reason, Rejected, ResponseLost, unreachable
+from themis_server.shard.read_guard import SnapshotRef
+from themis_server.shard.snapshot_wire import Capture, CapturedShard, Hold, SnapshotStep, StepResult
+from themis_server.shard.wire import Failure, ShardRequest
+from themis_server.shard.write_hold import HOLD_MAX_S
+
+_ID_BYTES: Final = 16
+_CALL_S: Final = 5.0
+
+
+class Round:
+    """The steps of one snapshot, on the nodes that were found to lead the shards."""
+
+    def __init__(self, routing: Routing, leaders: Mapping[int, str], table_epoch: int) -> None:
+        """`leaders` has the node of every group, as of the token table of `table_epoch`."""
+        self._routing = routing
+        self.ref = SnapshotRef(secrets.token_bytes(_ID_BYTES), dict(leaders), table_epoch)
+        self._groups: dict[str, list[int]] = {}
+        for group, node_id in leaders.items():
+            self._groups.setdefault(node_id, []).append(group)
+        self.origins = 0
+        """How many nodes take snapshots at present; 0 until the holds are confirmed."""
+
+    async def capture(self) -> list[CapturedShard]:
+        """Capture the views.
+
+        Raises:
+            ThemisServerError: `Rejected` if another round may succeed.
+        """
+        me = self._routing.me
+        holds = {node_id: Hold(me, tuple(groups)) for node_id, groups in self._groups.items()}
+        self.origins = max(held.origins for held in await self._call_all(holds, HOLD_MAX_S))
+        captured = await self._call_all(dict.fromkeys(self._groups, Capture()), _CALL_S)
+        return [shard for result in captured for shard in result.shards]
+
+    async def notify(self, step: SnapshotStep) -> None:
+        """Renew or release on every node. Failures are harmless: a view expires, and a read reports its loss."""
+
+        async def notify(node_id: str) -> None:
+            with suppress(ThemisServerError):
+                await self._call(node_id, step, _CALL_S)
+
+        await asyncio.gather(*map(notify, self._groups))
+
+    async def _call_all(self, steps: Mapping[str, SnapshotStep], timeout_s: float) -> list[StepResult]:
+        """Call nodes concurrently. The first failure ends the wait, because the others are holding writes."""
+        if len(steps) == 1:  # without a task, a single node does not hold any write at all
+            return [await self._call(node_id, step, timeout_s) for node_id, step in steps.items()]
+        calls = [asyncio.ensure_future(self._call(node_id, step, timeout_s)) for node_id, step in steps.items()]
+        try:
+            return await asyncio.gather(*calls)
+        finally:
+            for call in calls:
+                call.cancel()
+
+    async def _call(self, node_id: str, step: SnapshotStep, timeout_s: float) -> StepResult:
+        host = self._routing.host(node_id)
+        if host is None:
+            raise unreachable(node_id, "its address is not known")
+        request = ShardRequest(self.ref.table_epoch, int(timeout_s * 1000), (step,), snapshot=self.ref.id)
+        try:
+            (result,) = await host.snapshot(request)
+        except ResponseLost as lost:
+            raise Rejected(Reason.UNREACHABLE, str(lost)) from lost
+        if isinstance(result, Failure):
+            raise result.error()
+        return result

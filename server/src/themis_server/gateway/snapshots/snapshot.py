@@ -1,0 +1,101 @@
+"""An open snapshot of all shards, and its reads shard by shard, as a backup needs them."""
+
+from __future__ import annotations
+
+from collections.abc import AsyncIterator, Iterable, Sequence
+from typing import Final
+
+import msgspec
+
+from themis_server._generated.urn import uuid_from_bytes
+from themis_server.gateway.router import Router
+from themis_server.gateway.shards import PageRequest, Shards
+from themis_server.metadata.topology import shard_id as shard_name
+from themis_server.shard.read_guard import Consistency, Level, SnapshotRef
+from themis_server.shard.snapshot_wire import CapturedShard
+from themis_server.shard.wire import PointsPart, PointsResult
+from themis_server.statemachine import events
+from themis_server.statemachine.events import ChangeEvent, DropEvent
+from themis_server.timeseries.rows import bucket_of
+from themis_server.timeseries.times import TIME_MAX, TIME_MIN
+
+_PAGE_ITEMS: Final = 1000
+_PAGE_BYTES: Final = 1 << 20
+_UNLIMITED: Final = 1 << 62
+
+
+class Snapshot:
+    """One state of all shards. Collections are given by id; one that did not exist in it is empty.
+
+    Every read raises snapshot_lost if a node with a part of it restarted or is unreachable, or if key ranges moved.
+    """
+
+    def __init__(self, ref: SnapshotRef, captured: Iterable[CapturedShard], router: Router, shards: Shards) -> None:
+        self._router = router
+        self._shards = shards
+        self._captured = {shard_name(shard.group): shard for shard in sorted(captured, key=lambda shard: shard.group)}
+        self.consistency = Consistency(Level.SNAPSHOT, snapshot=ref)
+        """Any read of the gateway with this consistency reads the snapshot."""
+        self.versions = {shard_id: shard.version for shard_id, shard in self._captured.items()}
+        """The last version of every shard, by shard id. Whatever the snapshot lacks has an event above it."""
+
+    async def count(self, collection: int) -> int:
+        """Return how many entities a collection has."""
+        jobs = await self._shards.count([collection], self.consistency)
+        return sum(counted.counts[0] for _, counted in self._shards.responses(jobs))
+
+    async def entities(
+        self, collection: int, shard_id: str, after: bytes | None = None
+    ) -> AsyncIterator[list[tuple[bytes, bytes]]]:
+        """Yield a shard's entities above the uuid `after` in uuid order, as pages of (uuid, stored form)."""
+        place, more = self._shards.routing.placement(shard_id), True
+        while more:
+            wanted = PageRequest(place, collection, after, _PAGE_ITEMS, _PAGE_BYTES)
+            ((page, _),) = await self._shards.pages([wanted], self.consistency)
+            more = page.more
+            if page.pairs:
+                after = page.pairs[-1][0]
+                yield page.pairs
+
+    async def points(self, collection: int, shard_id: str) -> AsyncIterator[PointsResult]:
+        """Yield a shard's stored rows of points in key order, in pages; each lists all its deleted series."""
+        place = self._shards.routing.placement(shard_id)
+        part = PointsPart(place.group, 0, collection, b"", bucket_of(TIME_MIN), bucket_of(TIME_MAX), b"", _PAGE_BYTES)
+        while True:
+            ((page, _),) = await self._shards.points([(place, part)], self.consistency)
+            if page.rows:
+                yield page
+            if not page.more:
+                return
+            part = msgspec.structs.replace(part, after=page.rows[-1][0])
+
+    async def get(self, collection: int, uuids: Sequence[bytes]) -> list[bytes | None]:
+        """Return the stored forms of entities, None for a missing one. The caller bounds their number."""
+        owners = [self._router.shard_of(uuid_from_bytes(uuid)) for uuid in uuids]
+        wanted: dict[str, list[bytes]] = {}
+        for shard_id, uuid in zip(owners, uuids, strict=True):
+            wanted.setdefault(shard_id, []).append(collection.to_bytes(4) + uuid)
+        places = {shard_id: b"".join(entity_keys) for shard_id, entity_keys in wanted.items()}
+        fetched = await self._shards.read_many(places, self.consistency, _UNLIMITED)
+        for result in fetched.values():
+            if result.error is not None:
+                raise result.error
+        found = {shard_id: iter(result.values) for shard_id, result in fetched.items()}
+        return [next(found[shard_id]) for shard_id in owners]
+
+    def has_events(self, shard_id: str, since: int) -> bool:
+        """Whether all events of a shard above version `since` are retained, and the shard has reached that version."""
+        shard = self._captured[shard_id]
+        return shard.horizon - 1 <= since <= shard.version
+
+    async def events(self, shard_id: str, since: int) -> AsyncIterator[list[tuple[int, ChangeEvent | DropEvent]]]:
+        """Yield a shard's events above version `since` in order, as pages of (version, event).
+
+        Raises:
+            ValueError: some are missing; check `has_events` first.
+        """
+        if not self.has_events(shard_id, since):
+            raise ValueError(f"{shard_id} does not have all events above version {since}")
+        while page := await self._shards.snapshot_events(shard_id, since, self.consistency):
+            since = page[-1][0]
+            yield [(version, events.decode(event)) for version, event in page]

@@ -1,0 +1,238 @@
+"""This node's part of the snapshots of all shards: it holds writes, captures storage views, and serves their reads.
+
+`gateway.snapshots.rounds` drives the steps, and explains why the views of all nodes form one consistent state.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import math
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass
+from itertools import chain, islice
+from typing import Final, TypeVar
+
+from themis_server.errors import ErrorCode, ThemisServerError, snapshot_lost
+from themis_server.shard.barriers import wait_for_barriers
+from themis_server.shard.errors import Reason, Rejected
+from themis_server.shard.read_guard import ROLES, ReadGrant, ReadRequirement
+from themis_server.shard.replica import Replica
+from themis_server.shard.replicas import Replicas
+from themis_server.shard.snapshot_wire import (
+    Capture,
+    CapturedShard,
+    Hold,
+    ReadEvents,
+    Release,
+    Renew,
+    SnapshotStep,
+    StepResult,
+)
+from themis_server.shard.write_hold import WriteHold
+from themis_server.statemachine.machine import load_state
+from themis_server.storage import keys
+from themis_server.storage.engine import Reader, ReadView, ViewLost, multi_get_in_order
+
+T = TypeVar("T")
+
+VIEWS_MAX: Final = 64
+"""Open snapshots per node. Each pins the memtables and files of its moment."""
+VIEW_IDLE_S: Final = 60.0
+"""A view that is neither read nor renewed for this long is discarded: the node that opened it is gone."""
+_ORIGIN_S: Final = 5.0
+"""How long after its last hold a node still counts as taking snapshots."""
+_EVENTS_MAX: Final = 2000
+_STRONG: Final = ReadRequirement()
+
+
+class _ViewReader:
+    """The `BatchReader` over a view."""
+
+    def __init__(self, reader: Reader) -> None:
+        self._reader = reader
+
+    def get(self, key: bytes) -> bytes | None:
+        return self._reader.get(key)
+
+    def scan(self, start: bytes, end: bytes, limit: int | None = None) -> Iterator[tuple[bytes, bytes]]:
+        return self._reader.scan(start, end, limit)
+
+    def multi_get(self, keys: list[bytes]) -> list[bytes | None]:
+        return multi_get_in_order(self._reader, keys)
+
+    def keys_within(self, ranges: Sequence[tuple[bytes, bytes]], limit: int) -> list[bytes]:
+        pairs = chain.from_iterable(self._reader.scan(start, end, limit) for start, end in ranges)
+        return [key for key, _ in islice(pairs, limit)]
+
+
+@dataclass
+class _OpenView:
+    storage: ReadView
+    replicas: dict[int, Replica]
+    """By group; they read from the view."""
+    versions: Mapping[int, int]
+    expiry: asyncio.TimerHandle
+
+
+class SnapshotViews:
+    """The storage views that this node keeps for snapshots, by snapshot id. Event loop only."""
+
+    def __init__(self, replicas: Replicas, take_view: Callable[[], ReadView], hold: WriteHold) -> None:
+        self._replicas = replicas
+        self._take_view = take_view
+        self.hold = hold
+        self.idle_s = VIEW_IDLE_S
+        self._terms: dict[bytes, dict[int, int]] = {}
+        """For each holder, the term in which this node led each group when the hold began."""
+        self._origins: dict[str, float] = {}
+        self._views: dict[bytes, _OpenView] = {}
+
+    @property
+    def count(self) -> int:
+        """How many views are open."""
+        return len(self._views)
+
+    async def execute(self, snapshot: bytes, step: SnapshotStep) -> StepResult:
+        """Run a step of a snapshot.
+
+        Raises:
+            ThemisServerError: `Rejected` if the round must be repeated; too_many_requests; snapshot_lost.
+        """
+        match step:
+            case Hold():
+                return self._hold(snapshot, step)
+            case Capture():
+                return await self._capture(snapshot)
+            case ReadEvents():
+                return self._events(snapshot, step)
+            case Renew():
+                self._use(snapshot)
+            case Release():
+                self._release(snapshot)
+        return StepResult()
+
+    # Capturing
+
+    def _hold(self, snapshot: bytes, step: Hold) -> StepResult:
+        if len(self._views) + len(self.hold.holders) >= VIEWS_MAX:
+            raise ThemisServerError(
+                ErrorCode.TOO_MANY_REQUESTS,
+                f"a node already has {VIEWS_MAX} open snapshots, which is the limit; finish or close their cursors",
+                limit=VIEWS_MAX,
+                retry_after_s=1,
+            )
+        self._terms = {holder: terms for holder, terms in self._terms.items() if holder in self.hold.holders}
+        self._terms[snapshot] = {group: self._leader(group).view.term for group in step.groups}
+        self.hold.acquire(snapshot)
+        now_s = asyncio.get_running_loop().time()
+        self._origins = {origin: at_s for origin, at_s in self._origins.items() if now_s - at_s < _ORIGIN_S}
+        self._origins[step.origin] = now_s
+        return StepResult(origins=len(self._origins))
+
+    async def _capture(self, snapshot: bytes) -> StepResult:
+        try:
+            terms = self._held_terms(snapshot)
+            replicas = [self._leader(group) for group in terms]
+            await self._apply_committed(replicas)
+            self._held_terms(snapshot)
+            before = [replica.capture_start(confirmed=True) for replica in replicas]
+            storage = self._take_view()
+        finally:
+            self._terms.pop(snapshot, None)
+            self.hold.release(snapshot)
+        try:
+            with _reading():
+                shards = tuple([_describe(storage, replica, terms[replica.group]) for replica in replicas])
+            for replica, start in zip(replicas, before, strict=True):
+                if not isinstance(replica.check_read(_STRONG, start), ReadGrant):
+                    raise Rejected(Reason.BUSY, f"the state or the key ranges of {replica.shard_id} are being replaced")
+        except BaseException:
+            storage.release()
+            raise
+        reader = _ViewReader(storage)
+        self._views[snapshot] = _OpenView(
+            storage,
+            {replica.group: replica.reading_from(reader) for replica in replicas},
+            {shard.group: shard.version for shard in shards},
+            self._expire_later(snapshot),
+        )
+        return StepResult(shards=shards)
+
+    def _held_terms(self, snapshot: bytes) -> dict[int, int]:
+        if snapshot not in self.hold.holders:
+            raise Rejected(Reason.BUSY, f"the nodes did not all respond within {self.hold.max_s:g} s")
+        return self._terms[snapshot]
+
+    def _leader(self, group: int) -> Replica:
+        replica = self._replicas.by_group.get(group)
+        if replica is None or not replica.view.is_leader:
+            raise _leader_changed()
+        return replica
+
+    async def _apply_committed(self, replicas: Sequence[Replica]) -> None:
+        """Wait until the state has every write that a client can have seen so far.
+
+        A lease is not enough: a follower or a learner may apply and serve a write before its leader does.
+        """
+        barriers = [
+            replica.begin_barrier(_STRONG)
+            for replica in replicas
+            if replica.view.lease_until_s < math.inf or replica.view.members.learners
+        ]
+        await wait_for_barriers(barriers, self.hold.max_s)
+        if any(barrier.cancelled() or barrier.exception() for barrier in barriers):
+            raise Rejected(Reason.NOT_LEADER, "a leader could not confirm its leadership in time")
+
+    # Reading
+
+    def read(self, snapshot: bytes, group: int, read: Callable[[Replica], T]) -> tuple[T, ReadGrant]:
+        """Read a shard as it is in a snapshot; raises snapshot_lost."""
+        view = self._use(snapshot)
+        if group not in view.replicas:
+            raise snapshot_lost(f"it does not have group {group} on this node")
+        with _reading():
+            return read(view.replicas[group]), ReadGrant(ROLES[0], 0, view.versions[group])
+
+    def _events(self, snapshot: bytes, step: ReadEvents) -> StepResult:
+        start, end = keys.event(step.group, step.after + 1), keys.after_prefix(keys.event(step.group, 0)[:-8])
+        pairs, _ = self.read(snapshot, step.group, lambda replica: list(replica.engine.scan(start, end, _EVENTS_MAX)))
+        return StepResult(events=tuple([(int.from_bytes(key[-8:]), event) for key, event in pairs]))
+
+    def _use(self, snapshot: bytes) -> _OpenView:
+        view = self._views.get(snapshot)
+        if view is None:
+            raise snapshot_lost(f"a node that kept part of it restarted, or heard nothing of it for {self.idle_s:g} s")
+        view.expiry.cancel()
+        view.expiry = self._expire_later(snapshot)
+        return view
+
+    def _expire_later(self, snapshot: bytes) -> asyncio.TimerHandle:
+        return asyncio.get_running_loop().call_later(self.idle_s, self._release, snapshot)
+
+    def _release(self, snapshot: bytes) -> None:
+        self.hold.release(snapshot)
+        if (view := self._views.pop(snapshot, None)) is not None:
+            view.expiry.cancel()
+            view.storage.release()
+
+
+def _describe(storage: Reader, replica: Replica, term: int) -> CapturedShard:
+    """Describe a shard in a view, provided that it has no entry of a later leader, which may not have held."""
+    state = load_state(storage, replica.group)
+    if state.applied_term > term:
+        raise _leader_changed()
+    horizon = int.from_bytes(storage.get(keys.horizon(replica.group)) or b"")
+    return CapturedShard(replica.group, state.last_version, horizon)
+
+
+def _leader_changed() -> Rejected:
+    return Rejected(Reason.NOT_LEADER, "the leader of a shard changed")
+
+
+@contextmanager
+def _reading() -> Iterator[None]:
+    try:
+        yield
+    except ViewLost as error:
+        raise snapshot_lost("a node that kept part of it closed or reopened its storage") from error

@@ -1,0 +1,59 @@
+"""The wire format of the steps in a snapshot's life on one node. The rules of `shard.wire` apply."""
+
+from __future__ import annotations
+
+from typing import Annotated
+
+import msgspec
+from msgspec import Meta
+
+_Group = Annotated[int, Meta(ge=1, le=0xFFFF)]
+_Version = Annotated[int, Meta(ge=0, le=(1 << 53) - 1)]
+
+
+class Hold(msgspec.Struct, array_like=True, frozen=True, tag="h"):
+    """Hold back new writes, as the leader of `groups`. `origin` is the id of the node that takes the snapshot."""
+
+    origin: str
+    groups: tuple[_Group, ...]
+
+
+class Capture(msgspec.Struct, array_like=True, frozen=True, tag="c"):
+    """Every leader holds: keep a view of the held groups, and let writes go on."""
+
+
+class ReadEvents(msgspec.Struct, array_like=True, frozen=True, tag="e"):
+    """Read the next change events of a shard above version `after` from the view."""
+
+    group: _Group
+    after: _Version
+
+
+class Renew(msgspec.Struct, array_like=True, frozen=True, tag="n"):
+    """Restart the idle timeout of the view."""
+
+
+class Release(msgspec.Struct, array_like=True, frozen=True, tag="x"):
+    """End the hold and discard the view, whichever exists."""
+
+
+SnapshotStep = Hold | Capture | ReadEvents | Renew | Release
+
+
+class CapturedShard(msgspec.Struct, array_like=True, frozen=True):
+    """A shard in a view: its last version, and the version from which its change events are retained."""
+
+    group: int
+    version: int
+    horizon: int
+
+
+class StepResult(msgspec.Struct, array_like=True, frozen=True, tag="s"):
+    """The result of a step."""
+
+    origins: int = 0
+    """Of `Hold`: how many nodes have recently asked this one for holds."""
+    shards: tuple[CapturedShard, ...] = ()
+    """Of `Capture`."""
+    events: tuple[tuple[int, bytes], ...] = ()
+    """Of `ReadEvents`: (version, stored event); empty after the last."""
