@@ -74,7 +74,7 @@ errors:
     example:
       detail: "The parameter 'consistency' must be one of strong, bounded, eventual, snapshot."
       parameter: consistency
-      allowed: [strong, bounded, eventual]
+      allowed: [strong, bounded, eventual, snapshot]
   - code: invalid_header
     status: 400
     title: Invalid header

@@ -34,6 +34,10 @@ while (page.cursor !== undefined) {
 }
 assert.equal(rows, 3000);
 
+// One state of all shards, while writes go on.
+const ages = await db.query("RETURN SUM(FOR u IN users RETURN u.age)", {}, { consistency: "snapshot" });
+console.log("years in all:", ages.results[0]);
+
 console.log((await db.explain("FOR u IN users FILTER u.age == 42 RETURN u")).text);
 
 await db.query("FOR u IN users FILTER u.age > 80 REMOVE u IN users");

@@ -123,7 +123,8 @@ export async function batchGet(
     headers: { "Content-Type": "application/json" },
     repeatable: true,
     read,
-    independent: true,
+    // An item sent again would be read from another snapshot.
+    independent: !read.isSnapshot,
   };
   const board = new BatchState(entries.length);
   const items = collect(locate, entries, ({ urn }) => `"${String(urn)}"`, board);

@@ -69,6 +69,10 @@ export interface Turn {
 
 /** Group items by node and cut the groups into requests. */
 export function splitRequests(core: Core, job: Job, items: readonly Item[], round: number): Turn[] {
+  if (job.read.isSnapshot) {
+    // Each request reads its own snapshot.
+    return [{ chunks: [items], part: null, node: null }];
+  }
   const isNear = job.read.anyReplica && job.toLeader !== true;
   const byNode = groupedByNode(core, items, isNear).map((group) => ({ node: group.node, chunks: cut(group.items) }));
   // What fits into one request is sent under the caller's own key.
@@ -186,7 +190,8 @@ async function send(
       toLeader: job.toLeader ?? false,
     });
   } catch (error) {
-    if (!(error instanceof TooLargeError) || chunk.length === 1 || error.code === "document_too_large") {
+    const isIndivisible = chunk.length === 1 || job.read.isSnapshot;
+    if (!(error instanceof TooLargeError) || isIndivisible || error.code === "document_too_large") {
       throw error;
     }
     // This server allows less than we assumed.

@@ -223,6 +223,7 @@ export class CallState {
 /** Carry out one logical call; returns an expected answer, or throws TransportError, TimeoutError or ApiError. */
 export async function perform(core: Core, call: Call): Promise<Answer> {
   core.checkOpen();
+  core.options.read.checkOperation(call.operation.operationId);
   if (call.signal?.aborted === true) {
     throw reasonOf(call.signal);
   }

@@ -3,9 +3,10 @@
 import { ConfigurationError } from "./errors.js";
 
 /**
- * How fresh a read must be: `strong` (as by default), at most `maxLagMs` behind (`bounded`), or whatever (`eventual`).
+ * How fresh a read must be: `strong` (as by default), at most `maxLagMs` behind (`bounded`), whatever (`eventual`), or
+ * strong with all shards in one state (`snapshot`).
  */
-export type Consistency = "strong" | "bounded" | "eventual";
+export type Consistency = "strong" | "bounded" | "eventual" | "snapshot";
 
 /** Says how fresh reads must be. */
 export interface FreshnessOptions {
@@ -13,7 +14,16 @@ export interface FreshnessOptions {
   readonly maxLagMs?: number;
 }
 
-const CONSISTENCIES: readonly unknown[] = ["strong", "bounded", "eventual"];
+const CONSISTENCIES: readonly unknown[] = ["strong", "bounded", "eventual", "snapshot"];
+/** Reads of several shards that take no consistency level. */
+const WITHOUT_SNAPSHOT: ReadonlySet<string> = new Set([
+  "graphTraverse",
+  "graphPaths",
+  "vectorSearch",
+  "queryPoints",
+  "createExport",
+  "exportCollection",
+]);
 const LAG_MS_MAX = 3_600_000;
 
 /** How fresh a read must be, checked. */
@@ -24,6 +34,8 @@ export class Freshness {
   readonly maxLagMs: number | undefined;
   /** Whether a lagging replica may answer; one that may not lag at all is the leader. */
   readonly anyReplica: boolean;
+  /** Whether all shards must be read in one state, which takes a single request. */
+  readonly isSnapshot: boolean;
   /** As query parameters. */
   readonly parameters: readonly string[];
 
@@ -32,7 +44,9 @@ export class Freshness {
     const parameters: string[] = [];
     if (consistency !== undefined) {
       if (!CONSISTENCIES.includes(consistency)) {
-        throw new ConfigurationError(`consistency is strong, bounded or eventual, not ${JSON.stringify(consistency)}`);
+        throw new ConfigurationError(
+          `consistency is strong, bounded, eventual or snapshot, not ${JSON.stringify(consistency)}`,
+        );
       }
       parameters.push(`consistency=${consistency}`);
     }
@@ -48,7 +62,17 @@ export class Freshness {
     this.consistency = consistency;
     this.maxLagMs = maxLagMs;
     this.anyReplica = consistency === "eventual" || (consistency === "bounded" && maxLagMs !== 0);
+    this.isSnapshot = consistency === "snapshot";
     this.parameters = parameters;
+  }
+
+  /** @throws ConfigurationError if an operation would give a weaker guarantee than this. */
+  checkOperation(operationId: string): void {
+    if (this.isSnapshot && WITHOUT_SNAPSHOT.has(operationId)) {
+      throw new ConfigurationError(
+        `${operationId} cannot read with consistency "snapshot"; use an AQL query, or another consistency`,
+      );
+    }
   }
 
   /** What a call asks for, where this is its client's; throws ConfigurationError. */

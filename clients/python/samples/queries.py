@@ -20,6 +20,10 @@ def main() -> None:
         for row in db.query(counted, {"@trips": trips}, km=100):
             print(f"{row['n']} trips to {row['to']}")
 
+        # One state of all shards, while writes go on.
+        snapshot = db.with_options(consistency="snapshot")
+        print("in all:", *snapshot.query("RETURN SUM(FOR t IN @@trips RETURN t.km)", {"@trips": trips}), "km")
+
         # A light copy of the client, with options for its queries.
         patient = db.with_options(timeout=120, batch_size=2)
         with patient.stream("FOR t IN @@trips SORT t.km RETURN t", {"@trips": trips}) as rows:

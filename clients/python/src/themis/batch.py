@@ -6,6 +6,8 @@ fails independently, and item failures are reported in `BatchResult`, not raised
 
 Items that failed transiently (no leader, moved to another shard, response too large) are retried within the same
 deadline. A write with an unknown outcome is not, because that would need the whole request's idempotency key.
+
+Each request reads its own snapshot, so a snapshot read is never split, and none of its items is retried alone.
 """
 
 from __future__ import annotations
@@ -169,7 +171,7 @@ def batch_get(
         {"Content-Type": "application/json"},
         repeatable=True,
         read=read,
-        independent=True,
+        independent=not read.is_snapshot,
     )
     tracker = _OutcomeTracker(keys)
     items = _collect(keys, address, lambda _, urn, __: b'"%b"' % urn, tracker)
@@ -383,6 +385,8 @@ def _nearby_replica(core: Core, item: _Item, chosen: dict[Endpoint | None, list[
 
 
 def _requests(core: Core, job: _Job, items: list[_Item], round_number: int) -> list[Flow[list[_RequestResult]]]:
+    if job.read.is_snapshot:
+        return [_send_sequentially(core, job, [items], None, None)]
     # All retries go to the leaders.
     if round_number > 0:
         job = msgspec.structs.replace(job, to_leader=True)
@@ -446,7 +450,7 @@ def _send(
     try:
         reply = yield from perform(core, call)
     except TooLarge as error:
-        if len(chunk) == 1 or error.code == "document_too_large":
+        if len(chunk) == 1 or error.code == "document_too_large" or job.read.is_snapshot:
             raise
         # This server's limit is lower than the default.
         middle = len(chunk) // 2

@@ -72,7 +72,7 @@ class ThemisClient(
         refresh_interval: Seconds between background topology refreshes.
         user_agent: Appended to the SDK's User-Agent.
         parallel: Maximum concurrent requests per batch.
-        consistency: The default read consistency: strong, bounded or eventual.
+        consistency: The default read consistency: strong, bounded, eventual or snapshot.
         max_lag_ms: With bounded consistency, the maximum replica lag in milliseconds.
         datacenter: The client's datacenter, as the nodes name it. Replica reads go to the nearest replica.
         rack: The client's rack in that datacenter.

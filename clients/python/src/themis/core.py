@@ -237,6 +237,7 @@ class _CallState:
 
 def perform(core: Core, call: Call) -> Flow[Reply]:
     """Run one logical call. Returns an expected response or raises TransportError, TimeoutError or ApiError."""
+    core.options.read.check_operation(call.operation.operation_id)
     began = core.clock()
     deadline = (began if call.began is None else call.began) + call.timeout_s
     state = _CallState(deadline, core.new_id(), call.read.any_replica and not call.to_leader)

@@ -34,8 +34,10 @@ __all__ = [
     "check_text",
 ]
 
-Consistency: TypeAlias = Literal["strong", "bounded", "eventual"]
-"""Read consistency: `strong` (the default), at most `max_lag_ms` behind (`bounded`), or any lag (`eventual`)."""
+Consistency: TypeAlias = Literal["strong", "bounded", "eventual", "snapshot"]
+"""Read consistency: `strong` (the default), at most `max_lag_ms` behind (`bounded`), any lag (`eventual`), or strong
+with all shards in one state (`snapshot`).
+"""
 
 Token: TypeAlias = str | Callable[[], str] | Callable[[], Awaitable[str]]
 """A bearer token, or a callback that returns one. It is called once, and again after a 401."""
@@ -55,6 +57,10 @@ URL_VARIABLES: Final = ("THEMIS_URL", "THEMIS_ENDPOINT")
 """Environment variables with default endpoints (comma-separated); the first that is set wins."""
 
 _NAME: Final = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}")
+_WITHOUT_SNAPSHOT: Final = frozenset(
+    {"graphTraverse", "graphPaths", "vectorSearch", "queryPoints", "createExport", "exportCollection"}
+)
+"""Reads of several shards that take no consistency level."""
 _VISIBLE: Final = re.compile(r"[!-~]+")
 
 
@@ -65,8 +71,10 @@ class ReadOptions(msgspec.Struct, frozen=True):
     max_lag_ms: int | None = None
 
     def __post_init__(self) -> None:
-        if self.consistency not in (None, "strong", "bounded", "eventual"):
-            raise ConfigurationError(f"consistency must be strong, bounded or eventual, not {self.consistency!r}")
+        if self.consistency not in (None, "strong", "bounded", "eventual", "snapshot"):
+            raise ConfigurationError(
+                f"consistency must be strong, bounded, eventual or snapshot, not {self.consistency!r}"
+            )
         if self.max_lag_ms is not None:
             if self.consistency != "bounded":
                 raise ConfigurationError("max_lag_ms requires consistency='bounded'")
@@ -83,6 +91,18 @@ class ReadOptions(msgspec.Struct, frozen=True):
     def any_replica(self) -> bool:
         """Whether a follower may serve the read. A bound of zero requires the leader."""
         return self.consistency == "eventual" or (self.consistency == "bounded" and self.max_lag_ms != 0)
+
+    @property
+    def is_snapshot(self) -> bool:
+        """Whether all shards must be read in one state, which takes a single request."""
+        return self.consistency == "snapshot"
+
+    def check_operation(self, operation_id: str) -> None:
+        """Raise ConfigurationError if an operation would give a weaker guarantee than this."""
+        if self.is_snapshot and operation_id in _WITHOUT_SNAPSHOT:
+            raise ConfigurationError(
+                f"{operation_id} cannot read with consistency 'snapshot'; use an AQL query, or another consistency"
+            )
 
     def parameters(self) -> list[str]:
         """As query parameters."""

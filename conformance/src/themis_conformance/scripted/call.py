@@ -27,7 +27,7 @@ _VERSION: Final = re.compile(r"[1-9][0-9]{0,15}")
 _VERSION_MAX: Final = (1 << 53) - 1
 _MERGE_PATCH: Final = "application/merge-patch+json"
 _ENUMS: Final = {
-    "consistency": ("strong", "bounded", "eventual"),
+    "consistency": ("strong", "bounded", "eventual", "snapshot"),
     "include": ("doc", "version", "preview"),
     "force": ("true", "false"),
 }

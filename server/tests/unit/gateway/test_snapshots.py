@@ -16,6 +16,7 @@ from server.tests.unit.inprocess_cluster import NUMBERS, InProcessCluster, docum
 from themis_server._generated.urn import split_urn, uuid_to_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.context import BACKGROUND, RequestContext
+from themis_server.gateway.snapshots.pacing import Pacer
 from themis_server.gateway.snapshots.snapshot import Snapshot
 from themis_server.shard import changefeed, snapshot_views
 from themis_server.shard.errors import Rejected
@@ -270,6 +271,17 @@ async def test_no_write_is_held_for_a_dead_node():
             assert len(await read(nodes[0], snapshot, *NUMBERS)) == len(NUMBERS)
         assert len(holds) == 1
         assert ("node-3", SNAPSHOT) not in cluster.wires["node-1"].calls
+
+
+@pytest.mark.parametrize(("round_s", "origins"), [(0.002, 1), (0.002, 9), (0.5, 1), (0.5, 3)])
+def test_endless_rounds_of_all_nodes_hold_writes_for_a_quarter_of_the_time(round_s: float, origins: int):
+    pacer, now_s, held_s = Pacer(), 0.0, 0.0
+    while now_s < 300:
+        now_s += pacer.delay_s(now_s)
+        pacer.charge(now_s, now_s + round_s, origins)
+        now_s, held_s = now_s + round_s, held_s + round_s
+    assert held_s * origins / now_s == pytest.approx(0.25, abs=0.01)
+    assert pacer.delay_s(now_s + 10) == 0
 
 
 async def test_waiting_requests_share_a_round_and_the_last_of_them_releases_it():

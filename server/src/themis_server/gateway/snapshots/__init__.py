@@ -7,7 +7,8 @@
 Invariant: a snapshot has every write acknowledged before `open` was called, and with each write all that its client
 had written or read before. The catalog is not part of it.
 
-    manager     `Snapshots`: shares rounds among requests, paces them, keeps the views alive
+    manager     `Snapshots`: shares rounds among requests, and keeps the views alive
+    pacing      how often rounds may run
     rounds      the protocol that captures the views
     snapshot    `Snapshot`: what is read from them
 """

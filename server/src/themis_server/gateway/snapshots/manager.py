@@ -11,18 +11,14 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.features import Feature
 from themis_server.gateway.router import Router
 from themis_server.gateway.shards import Shards
+from themis_server.gateway.snapshots.pacing import Pacer
 from themis_server.gateway.snapshots.rounds import Round
 from themis_server.gateway.snapshots.snapshot import Snapshot
 from themis_server.shard.errors import Rejected
 from themis_server.shard.read_guard import STRONG, Consistency, Level
 from themis_server.shard.snapshot_views import VIEW_IDLE_S
 from themis_server.shard.snapshot_wire import Release, Renew
-from themis_server.shard.write_hold import HOLD_MAX_S
 
-HOLD_SHARE_MAX: Final = 0.25
-"""The share of time for which all nodes together hold writes under an endless stream of snapshot reads."""
-_BURST_S: Final = 0.5
-"""Rounds may run this far ahead of their pace, so that occasional snapshots do not wait."""
 _RETRY_S: Final = 0.02
 _RENEWALS: Final = 4
 
@@ -55,7 +51,7 @@ class Snapshots:
         self._waiting: list[asyncio.Future[Lease]] = []
         self._is_running = False
         self._tasks: set[asyncio.Task[None]] = set()
-        self._paced_until_s = 0.0
+        self._pacer = Pacer()
         self._obstacle = ""
         """Why the last round failed, if it did."""
 
@@ -118,7 +114,7 @@ class Snapshots:
     async def _serve_waiting(self) -> None:
         try:
             while any(not waiter.done() for waiter in self._waiting):
-                await asyncio.sleep(self._paced_until_s - _BURST_S - asyncio.get_running_loop().time())
+                await asyncio.sleep(self._pacer.delay_s(asyncio.get_running_loop().time()))
                 # A round serves only requests that began before it did.
                 waiters, self._waiting = self._waiting, []
                 try:
@@ -147,8 +143,7 @@ class Snapshots:
                 captured = await current.capture()
             finally:
                 origins = current.origins or len(shards.routing.topology.current.nodes)
-                held_s = min(now_s() - began_s, HOLD_MAX_S)
-                self._paced_until_s = max(self._paced_until_s, began_s) + held_s * origins / HOLD_SHARE_MAX
+                self._pacer.charge(began_s, now_s(), origins)
             self._obstacle = ""
             snapshot = Snapshot(current.ref, captured, self._router, shards)
             for waiter in waiters:

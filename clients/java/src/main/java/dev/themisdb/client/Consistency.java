@@ -10,12 +10,14 @@ public enum Consistency {
   /** At most {@code maxLag} behind; any replica that is may answer. */
   BOUNDED,
   /** Whatever the replica that answers has. */
-  EVENTUAL;
+  EVENTUAL,
+  /** Like {@link #STRONG}, and all shards are read in one state. */
+  SNAPSHOT;
 
   /**
    * Reads the word that the API has for it.
    *
-   * @param word {@code strong}, {@code bounded} or {@code eventual}
+   * @param word {@code strong}, {@code bounded}, {@code eventual} or {@code snapshot}
    * @return the level
    * @throws ConfigurationException when it is none of them
    */
@@ -26,7 +28,7 @@ public enum Consistency {
       }
     }
     throw new ConfigurationException(
-        "consistency is strong, bounded or eventual, not '" + word + "'");
+        "consistency is strong, bounded, eventual or snapshot, not '" + word + "'");
   }
 
   /**

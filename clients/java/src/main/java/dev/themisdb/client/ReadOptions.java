@@ -51,6 +51,15 @@ public final class ReadOptions {
   }
 
   /**
+   * All shards in one state.
+   *
+   * @return options for {@link Consistency#SNAPSHOT}
+   */
+  public static ReadOptions snapshot() {
+    return builder().consistency(Consistency.SNAPSHOT).build();
+  }
+
+  /**
    * At most so far behind.
    *
    * @param maxLag how far behind the answer may be

@@ -1,5 +1,6 @@
 package dev.themisdb.samples;
 
+import dev.themisdb.client.Consistency;
 import dev.themisdb.client.QueryOptions;
 import dev.themisdb.client.RowIterator;
 import dev.themisdb.client.ThemisClient;
@@ -39,6 +40,13 @@ final class Queries {
         System.out.println(row.n() + " trips to " + row.to());
       }
       System.out.println(db.explain(counted, params));
+
+      // One state of all shards, while writes go on.
+      QueryOptions snapshot = QueryOptions.builder().consistency(Consistency.SNAPSHOT).build();
+      String total = "RETURN SUM(FOR t IN @@trips RETURN t.km)";
+      for (Long km : db.query(total, Long.class, Map.of("@trips", trips), snapshot)) {
+        System.out.println("in all: " + km + " km");
+      }
 
       // Rows are fetched while they are read, and the query ends with the stream.
       QueryOptions patient =

@@ -112,8 +112,8 @@ final class BatchRun {
     this.repeatable = operation.idempotent() || headers.containsKey(Headers.IDEMPOTENCY_KEY);
     this.board = board;
     this.context = core.hooks.callerContext();
-    // An item sent again could overtake another one with the same URN.
-    this.independent = operation.idempotent() || allDifferent(items);
+    // An item sent again could overtake another one with the same URN, or read another snapshot.
+    this.independent = !freshness.isSnapshot() && (operation.idempotent() || allDifferent(items));
   }
 
   private static boolean allDifferent(List<Item> items) {
@@ -235,6 +235,10 @@ final class BatchRun {
   // Requests
 
   private List<Supplier<Step<List<Sent>>>> requests(List<Item> items) {
+    if (freshness.isSnapshot()) {
+      // Each request reads its own snapshot.
+      return List.of(() -> inTurn(List.of(items), new Part(null, null, false)));
+    }
     // What a replica could not answer is asked of the leaders.
     boolean near = freshness.anyReplica() && round == 0;
     Collection<Group> groups = byNode(items, near);
@@ -364,6 +368,7 @@ final class BatchRun {
           boolean splits =
               error instanceof TooLargeException tooLarge
                   && chunk.size() > 1
+                  && !freshness.isSnapshot()
                   && !tooLarge.code().equals("document_too_large");
           if (!splits) {
             throw error;

@@ -5,6 +5,7 @@ import dev.themisdb.client.errors.ConfigurationException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,16 @@ public record Freshness(@Nullable Consistency consistency, @Nullable Duration ma
 
   /** Nobody said anything: reads are strong. */
   public static final Freshness UNSAID = new Freshness(null, null);
+
+  /** Reads of several shards that take no consistency level. */
+  private static final Set<String> WITHOUT_SNAPSHOT =
+      Set.of(
+          "graphTraverse",
+          "graphPaths",
+          "vectorSearch",
+          "queryPoints",
+          "createExport",
+          "exportCollection");
 
   /**
    * Checks the parts.
@@ -47,6 +58,20 @@ public record Freshness(@Nullable Consistency consistency, @Nullable Duration ma
   boolean anyReplica() {
     return consistency == Consistency.EVENTUAL
         || (consistency == Consistency.BOUNDED && (maxLag == null || maxLag.toMillis() > 0));
+  }
+
+  /** Whether all shards must be read in one state, which takes a single request. */
+  boolean isSnapshot() {
+    return consistency == Consistency.SNAPSHOT;
+  }
+
+  /** Throws ConfigurationException if an operation would give a weaker guarantee than this. */
+  void checkOperation(String operationId) {
+    if (isSnapshot() && WITHOUT_SNAPSHOT.contains(operationId)) {
+      throw new ConfigurationException(
+          operationId
+              + " cannot read with consistency snapshot; use an AQL query, or another consistency");
+    }
   }
 
   /** As query parameters. */

@@ -103,6 +103,7 @@ final class RetryLoop {
 
   /** Carries out one logical call; an expected answer, or a CallException. */
   static Step<CallResult> perform(Core core, Call call) {
+    core.options.freshness().checkOperation(call.operation.operationId());
     long began = core.clock.getAsLong();
     RetryLoop course = new RetryLoop(core, call, began);
     core.options.budget().earn();
