@@ -96,6 +96,17 @@ errors:
       detail: The cursor belongs to another collection.
       parameter: cursor
       instance: /namespaces/default/collections/users/entities
+  - code: invalid_position
+    status: 400
+    title: Invalid position
+    meaning: The text is not a position in this collection's change feed.
+    cause: A position of another collection, or one that was truncated or altered.
+    remedy: Pass a position exactly as this feed returned it, or `start` or `now`.
+    retryable: "no"
+    example:
+      detail: the position belongs to another collection than default/users; pass "start", "now" or a position from this collection's feed
+      parameter: since
+      instance: /namespaces/default/collections/users/changes
   - code: document_not_object
     status: 400
     title: Document is not an object
@@ -590,6 +601,27 @@ errors:
     example:
       detail: 'users/alice already exists'
       error_num: 1210
+  - code: change_feed_unavailable
+    status: 409
+    title: Change feed unavailable
+    meaning: The collection has no change feed.
+    cause: Its option `change_feed` is false, or it holds time series.
+    remedy: Set the option to true. Query the points of time series by time.
+    retryable: "no"
+    example:
+      detail: the change feed of default/users is turned off; set the collection's option change_feed to true
+      instance: /namespaces/default/collections/users/changes
+  - code: position_expired
+    status: 410
+    title: Position expired
+    meaning: The change feed cannot continue from this position without a gap.
+    cause: The position is older than `storage.change_feed_retention_s`, the collection was dropped and created again, or a recovery lost writes.
+    remedy: Discard what was built from the feed, and read it again with `since=start`.
+    retryable: "no"
+    example:
+      detail: the position is older than the changes that are kept (storage.change_feed_retention_s); discard what you built from the feed, and start over with since="start"
+      parameter: since
+      instance: /namespaces/default/collections/users/changes
   - code: query_stopped
     status: 410
     title: Query stopped

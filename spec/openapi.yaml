@@ -50,6 +50,10 @@ tags:
     description: |
       Namespaces hold collections, and collections hold entities of one model. The first write creates both, unless a
       namespace option or the server's configuration disables that.
+  - name: Changes
+    description: |
+      Follow the writes to a collection. Delivery is at least once, and in order for each entity. A put that was overwritten
+      before it is read is skipped in favor of the later change; deletes are never skipped. Any node continues from any position.
   - name: Queries
     description: |
       Run AQL queries on one node or many; the manual describes the language. Each query runs in its own process, so a
@@ -1386,6 +1390,112 @@ paths:
               schema: {$ref: '#/components/schemas/WriteResult'}
               examples:
                 deleted: {$ref: '#/components/examples/WriteResult'}
+  /namespaces/{namespace}/collections/{collection}/changes:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/Collection'
+    get:
+      operationId: readChanges
+      tags: [Changes]
+      summary: Read the next changes to a collection.
+      description: |
+        A long poll: pass the `position` of each response as `since` of the next request. `since=now` is answered at once,
+        with a position and no changes.
+      x-themis-routing: all
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-sdk: {by_hand: [changes]}
+      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found, invalid_position, position_expired, change_feed_unavailable, too_many_requests, metadata_unavailable]
+      parameters:
+        - $ref: '#/components/parameters/ChangesSince'
+        - $ref: '#/components/parameters/ChangeTypes'
+        - $ref: '#/components/parameters/KeyPrefix'
+        - $ref: '#/components/parameters/ChangeFilter'
+        - name: limit
+          in: query
+          description: The maximum number of changes. A response may have fewer, or none, although `caught_up` is false.
+          required: false
+          schema: {type: integer, format: int32, minimum: 1, maximum: 1000, default: 500}
+          example: 100
+        - name: wait_ms
+          in: query
+          description: How many milliseconds to wait for a change if there is none.
+          required: false
+          schema: {type: integer, format: int32, minimum: 0, maximum: 20000, default: 0}
+          example: 100
+      responses:
+        '200':
+          description: The changes, and where to continue.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ChangeBatch'}
+              examples:
+                put:
+                  value:
+                    changes:
+                      - type: put
+                        key: EWR
+                        urn: urn:themis:document:default:airports:0e3a1c4b-6d1f-5c8e-9b57-2f4d8a1b7c60
+                        version: 347839217664000
+                        document: {name: Newark Liberty Intl}
+                        position: AZTOxJjhfwfPAAABm1X0xACRkgHPAAE8W5JgAABkLm2x
+                    position: AZTOxJjhfwfPAAABm1X0xACRkgHPAAE8W5JgAABkLm2x
+                    caught_up: true
+  /namespaces/{namespace}/collections/{collection}/changes/stream:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/Collection'
+    get:
+      operationId: streamChanges
+      tags: [Changes]
+      summary: Follow the changes to a collection as server-sent events.
+      description: |
+        Each change is a message whose `data` is a `ChangeRecord` and whose `id` is its position. A `heartbeat` event carries
+        the position while nothing changes. A `problem` event, whose `data` is a problem document, ends the stream; reconnect
+        if it is `retryable`. A client that stops reading is disconnected. Needs HTTP/1.1.
+      x-themis-routing: all
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found, invalid_position, position_expired, change_feed_unavailable, too_many_requests, metadata_unavailable]
+      parameters:
+        - $ref: '#/components/parameters/ChangesSince'
+        - $ref: '#/components/parameters/ChangeTypes'
+        - $ref: '#/components/parameters/KeyPrefix'
+        - $ref: '#/components/parameters/ChangeFilter'
+        - name: heartbeat_ms
+          in: query
+          description: After how many milliseconds without a change a heartbeat is sent.
+          required: false
+          schema: {type: integer, format: int32, minimum: 100, maximum: 20000, default: 5000}
+          example: 1000
+        - name: Last-Event-ID
+          in: header
+          description: The position to resume from, as `EventSource` sends it when it reconnects. Overrides `since`.
+          required: false
+          schema: {type: string}
+          example: start
+      responses:
+        '200':
+          description: The stream.
+          headers:
+            X-Accel-Buffering:
+              description: Tells nginx to pass each event on at once.
+              required: true
+              schema: {type: string}
+              example: 'no'
+          content:
+            text/event-stream:
+              schema:
+                type: string
+                description: Server-sent events.
+              examples:
+                heartbeat:
+                  value: |
+                    event: heartbeat
+                    id: AZTOxJjhfwfPAAABm1X0xACRkgHPAAE8W5JgAABkLm2x
+                    data: {"position":"AZTOxJjhfwfPAAABm1X0xACRkgHPAAE8W5JgAABkLm2x"}
   /namespaces/{namespace}/graphs:
     parameters:
       - $ref: '#/components/parameters/Namespace'
@@ -3814,6 +3924,37 @@ components:
       required: false
       schema: {type: integer, format: int32, minimum: 1, maximum: 1000, default: 100}
       example: 2
+    ChangesSince:
+      name: since
+      in: query
+      description: |
+        Where to begin: `start` (every existing document as a put, then the changes), `now`, or a position from this feed.
+      required: false
+      schema: {type: string, minLength: 1, default: now}
+      example: start
+    ChangeTypes:
+      name: types
+      in: query
+      description: 'The types of change to deliver, separated by commas: `put`, `delete`, `leave`. Default: all.'
+      required: false
+      schema: {type: string, minLength: 1, maxLength: 64}
+      example: put,delete
+    KeyPrefix:
+      name: key_prefix
+      in: query
+      description: Deliver only changes whose key begins with this.
+      required: false
+      schema: {type: string, maxLength: 254}
+      example: E
+    ChangeFilter:
+      name: filter
+      in: query
+      description: |
+        A condition on the document as JSON, like the `filter` of a vector search. An update whose document does not meet it
+        is delivered as `leave`, whether or not the previous document did. Deletes are delivered regardless.
+      required: false
+      schema: {type: string, minLength: 1}
+      example: '{"alt":{"$lt":100}}'
     Cursor:
       name: cursor
       in: query
@@ -4341,7 +4482,7 @@ components:
       properties:
         description: {type: string, maxLength: 1000, description: What it is for.}
         cache_max_age_s: {type: integer, format: int32, minimum: 0, maximum: 86400, description: How many seconds a client may cache a document; 0 means always revalidate.}
-        change_feed: {type: boolean, description: Whether changes are recorded for the change feed.}
+        change_feed: {type: boolean, description: Whether its change feed can be read.}
         points_retention_days: {type: integer, format: int32, minimum: 1, maximum: 100000, description: 'The retention of time-series points in days. If missing, they never expire.'}
     CollectionOptionsChange:
       type: object
@@ -4350,7 +4491,7 @@ components:
       properties:
         description: {type: string, maxLength: 1000, description: What it is for. Initially empty.}
         cache_max_age_s: {type: integer, format: int32, minimum: 0, maximum: 86400, description: How many seconds a client may cache a document. Initially 0.}
-        change_feed: {type: boolean, description: Whether changes are recorded for the change feed. Initially true.}
+        change_feed: {type: boolean, description: Whether its change feed can be read. Initially true.}
         points_retention_days: {type: integer, format: int32, minimum: 0, maximum: 100000, description: The retention of time-series points in UTC days; 0 keeps them forever. Initially 0.}
     CollectionCreate:
       type: object
@@ -4607,6 +4748,30 @@ components:
           type: object
           description: 'In a preview: the names of incomplete members, with their sizes in bytes. Strings are truncated, and other values omitted.'
           additionalProperties: {}
+
+    ChangeType:
+      type: string
+      description: '`put`: the document was created, replaced or patched. `delete`: it was deleted. `leave`: it was updated and does not meet the filter.'
+      enum: [put, delete, leave]
+    ChangeRecord:
+      type: object
+      description: A change to one entity.
+      required: [type, key, urn, version, position]
+      properties:
+        type: {description: What happened., $ref: '#/components/schemas/ChangeType'}
+        key: {type: string, description: "The entity's name, or its uuid if it has none."}
+        urn: {description: Its URN., $ref: '#/components/schemas/Urn'}
+        version: {description: The version of the write., $ref: '#/components/schemas/Version'}
+        document: {description: 'For a put, the whole document as this write left it.', $ref: '#/components/schemas/Document'}
+        position: {type: string, description: Where to resume after this change. It is opaque.}
+    ChangeBatch:
+      type: object
+      description: The next changes to a collection.
+      required: [changes, position, caught_up]
+      properties:
+        changes: {type: array, description: 'The changes, in order for each entity.', items: {$ref: '#/components/schemas/ChangeRecord'}}
+        position: {type: string, description: Where to resume after all of them. It also advances when there are none.}
+        caught_up: {type: boolean, description: Whether every write that was acknowledged before the request is behind `position`.}
 
     QueryView:
       type: string

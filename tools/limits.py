@@ -103,9 +103,15 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("paths that `graph_paths` returns", "GraphPathSearch/k/maximum"),
         Limit("dimensions of a vector search", "VectorSearch/embedding/maxItems"),
         Limit("results of a vector search", "VectorSearch/k/maximum"),
-        Limit("comparisons in its filter", "coordinator.vector_filters:COMPARISONS_MAX"),
-        Limit("nesting of its filter", "coordinator.vector_filters:DEPTH_MAX", "levels"),
+        Limit("comparisons in its filter", "coordinator.document_filters:COMPARISONS_MAX"),
+        Limit("nesting of its filter", "coordinator.document_filters:DEPTH_MAX", "levels"),
         Limit("text of a hybrid search", "VectorSearch/text/maxLength", "characters"),
+    ),
+    "Change feed": (
+        Limit("age of a position", "storage.change_feed_retention_s", "s"),
+        Limit("size at which a batch of changes ends", "gateway.feed.reader:BATCH_BYTES_MAX", "bytes"),
+        Limit("collections followed through a node", "gateway.feed.watcher:COLLECTIONS_MAX"),
+        Limit("server-sent event streams of a node", "api.handlers.changes:STREAMS_MAX"),
     ),
     "Time series": (
         Limit("points of one request; the SDKs split larger calls", "SeriesToAppend/time/maxItems"),

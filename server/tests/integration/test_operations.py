@@ -18,6 +18,7 @@ from server.tests.conformance import SpecClient, SpecOperation, check_problem, c
 from server.tests.integration import cases
 from server.tests.integration.agent_cases import AGENT_CASES, LINE, MESSAGE, SAMPLE, TEXT
 from server.tests.integration.cases import BODIES, DOCUMENTS, Case, Stage, name, urn
+from server.tests.integration.change_cases import CHANGE_CASES
 from server.tests.integration.file_cases import FILE_CASES
 from server.tests.integration.graph_cases import GRAPH_CASES
 from server.tests.integration.index_cases import INDEX_CASES
@@ -35,6 +36,7 @@ CASES = [
     *QUERY_CASES,
     *GRAPH_CASES,
     *SAVED_CASES,
+    *CHANGE_CASES,
     *FILE_CASES,
     *INDEX_CASES,
     *SCHEMA_CASES,
@@ -416,6 +418,8 @@ NEEDS_A_CLUSTER: dict[str, set[int]] = {
     operation: {200} for operation in ("adminDrainNode", "adminRemoveNode", "adminReplaceReplica")
 }
 """What a node that is alone cannot succeed in; server/tests/cluster does."""
+ENDLESS = {"streamChanges"}
+"""Their success does not end; see test_changes.py."""
 
 
 def test_the_table_is_complete() -> None:
@@ -428,7 +432,7 @@ def test_the_table_is_complete() -> None:
         else:
             provoked[case.operation_id].add(case.expect)
     for operation, spec in operations().items():
-        wanted = spec.successes - NEEDS_A_CLUSTER.get(operation, set())
+        wanted = set() if operation in ENDLESS else spec.successes - NEEDS_A_CLUSTER.get(operation, set())
         assert succeeded[operation] >= wanted, f"{operation}: {spec.successes - succeeded[operation]}"
         elsewhere = GENERIC | set(NOT_PROVOKED) | BY_ITEM | {DUPLICATES}
         missing = set(spec.codes) - provoked[operation] - elsewhere

@@ -62,6 +62,13 @@ export const ErrorCode = {
    */
   INVALID_CURSOR: "invalid_cursor",
   /**
+   * 400: The text is not a position in this collection's change feed.
+   *
+   * What to do: Pass a position exactly as this feed returned it, or `start` or
+   * `now`.
+   */
+  INVALID_POSITION: "invalid_position",
+  /**
    * 400: A document or a merge patch must be a JSON object at its top level.
    *
    * What to do: Wrap the value: \{"value": [1, 2, 3]\}.
@@ -353,6 +360,20 @@ export const ErrorCode = {
    */
   QUERY_CONFLICT: "query_conflict",
   /**
+   * 409: The collection has no change feed.
+   *
+   * What to do: Set the option to true. Query the points of time series by
+   * time.
+   */
+  CHANGE_FEED_UNAVAILABLE: "change_feed_unavailable",
+  /**
+   * 410: The change feed cannot continue from this position without a gap.
+   *
+   * What to do: Discard what was built from the feed, and read it again with
+   * `since=start`.
+   */
+  POSITION_EXPIRED: "position_expired",
+  /**
    * 410: The query was cancelled.
    *
    * What to do: Run it again if needed.
@@ -641,6 +662,13 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     code: "invalid_cursor",
     status: 400,
     title: "Invalid cursor",
+    retryable: "no",
+    itemOnly: false,
+  },
+  invalid_position: {
+    code: "invalid_position",
+    status: 400,
+    title: "Invalid position",
     retryable: "no",
     itemOnly: false,
   },
@@ -942,6 +970,20 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     code: "query_conflict",
     status: 409,
     title: "Query conflict",
+    retryable: "no",
+    itemOnly: false,
+  },
+  change_feed_unavailable: {
+    code: "change_feed_unavailable",
+    status: 409,
+    title: "Change feed unavailable",
+    retryable: "no",
+    itemOnly: false,
+  },
+  position_expired: {
+    code: "position_expired",
+    status: 410,
+    title: "Position expired",
     retryable: "no",
     itemOnly: false,
   },

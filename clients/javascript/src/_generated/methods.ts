@@ -218,7 +218,7 @@ export interface CreateCollectionOptions extends WriteOptions, NamespaceOption {
   /** How many seconds a client may cache a document. Initially 0. */
   readonly cacheMaxAgeS?: number;
 
-  /** Whether changes are recorded for the change feed. Initially true. */
+  /** Whether its change feed can be read. Initially true. */
   readonly changeFeed?: boolean;
 
   /**
@@ -242,7 +242,7 @@ export interface AlterCollectionOptions extends WriteOptions, NamespaceOption {
   /** How many seconds a client may cache a document. Initially 0. */
   readonly cacheMaxAgeS?: number;
 
-  /** Whether changes are recorded for the change feed. Initially true. */
+  /** Whether its change feed can be read. Initially true. */
   readonly changeFeed?: boolean;
 
   /**

@@ -59,6 +59,25 @@ export const IndexType = {
  */
 export type IndexType = (typeof IndexType)[keyof typeof IndexType];
 
+/**
+ * `put`: the document was created, replaced or patched. `delete`: it was
+ * deleted. `leave`: it was updated and does not meet the filter.
+ */
+export const ChangeType = {
+  /** `put`. */
+  PUT: "put",
+  /** `delete`. */
+  DELETE: "delete",
+  /** `leave`. */
+  LEAVE: "leave",
+} as const;
+
+/**
+ * `put`: the document was created, replaced or patched. `delete`: it was
+ * deleted. `leave`: it was updated and does not meet the filter.
+ */
+export type ChangeType = (typeof ChangeType)[keyof typeof ChangeType];
+
 /** The preferred view of a query's rows. */
 export const QueryView = {
   /** `table`. */
@@ -439,7 +458,7 @@ export interface CollectionOptions {
    */
   readonly cache_max_age_s: number;
 
-  /** Whether changes are recorded for the change feed. */
+  /** Whether its change feed can be read. */
   readonly change_feed: boolean;
 
   /**
@@ -480,7 +499,7 @@ export interface CollectionOptionsChange {
   /** How many seconds a client may cache a document. Initially 0. */
   readonly cache_max_age_s?: number;
 
-  /** Whether changes are recorded for the change feed. Initially true. */
+  /** Whether its change feed can be read. Initially true. */
   readonly change_feed?: boolean;
 
   /**
@@ -767,6 +786,44 @@ export interface EntityList {
 
   /** Where the next page begins; missing on the last. */
   readonly cursor?: string;
+}
+
+/** A change to one entity. */
+export interface ChangeRecord {
+  /** What happened. */
+  readonly type: string;
+
+  /** The entity's name, or its uuid if it has none. */
+  readonly key: string;
+
+  /** Its URN. */
+  readonly urn: string;
+
+  /** The version of the write. */
+  readonly version: number;
+
+  /** For a put, the whole document as this write left it. */
+  readonly document?: Document;
+
+  /** Where to resume after this change. It is opaque. */
+  readonly position: string;
+}
+
+/** The next changes to a collection. */
+export interface ChangeBatch {
+  /** The changes, in order for each entity. */
+  readonly changes: readonly ChangeRecord[];
+
+  /**
+   * Where to resume after all of them. It also advances when there are none.
+   */
+  readonly position: string;
+
+  /**
+   * Whether every write that was acknowledged before the request is behind
+   * `position`.
+   */
+  readonly caught_up: boolean;
 }
 
 /** A query to save. */

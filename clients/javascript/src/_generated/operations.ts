@@ -34,6 +34,7 @@ export type OperationId =
   | "dropSchema"
   | "countCollection"
   | "listEntities"
+  | "readChanges"
   | "listGraphs"
   | "createGraph"
   | "listSavedQueries"
@@ -340,6 +341,14 @@ export const OPERATIONS: Readonly<Record<OperationId, Operation>> = {
     idempotent: true,
     isKeyed: false,
     isRead: true,
+  },
+  readChanges: {
+    operationId: "readChanges",
+    method: "GET",
+    path: "/namespaces/{namespace}/collections/{collection}/changes",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
   },
   listGraphs: {
     operationId: "listGraphs",

@@ -21,6 +21,8 @@ import type {
   AdminTopology,
   BatchItem,
   BatchResponse,
+  ChangeBatch,
+  ChangeRecord,
   ClusterNode,
   ClusterNodeDetail,
   ClusterNodeList,
@@ -273,6 +275,21 @@ export const isListedEntity: Shape<ListedEntity> = record<ListedEntity>({
 export const isEntityList: Shape<EntityList> = record<EntityList>({
   items: list(isListedEntity),
   cursor: optional(text),
+});
+
+export const isChangeRecord: Shape<ChangeRecord> = record<ChangeRecord>({
+  type: text,
+  key: text,
+  urn: text,
+  version: integer,
+  document: optional(isObject),
+  position: text,
+});
+
+export const isChangeBatch: Shape<ChangeBatch> = record<ChangeBatch>({
+  changes: list(isChangeRecord),
+  position: text,
+  caught_up: flag,
 });
 
 export const isGraphEdges: Shape<GraphEdges> = record<GraphEdges>({

@@ -42,6 +42,8 @@ REQUESTS: Final[dict[str, tuple[str, str]]] = {
     "putByKey": ("PUT", "/namespaces/{namespace}/collections/{collection}/entities/{key}"),
     "patchByKey": ("PATCH", "/namespaces/{namespace}/collections/{collection}/entities/{key}"),
     "deleteByKey": ("DELETE", "/namespaces/{namespace}/collections/{collection}/entities/{key}"),
+    "readChanges": ("GET", "/namespaces/{namespace}/collections/{collection}/changes"),
+    "streamChanges": ("GET", "/namespaces/{namespace}/collections/{collection}/changes/stream"),
     "listGraphs": ("GET", "/namespaces/{namespace}/graphs"),
     "createGraph": ("POST", "/namespaces/{namespace}/graphs"),
     "listSavedQueries": ("GET", "/namespaces/{namespace}/queries"),

@@ -8,7 +8,7 @@ UNSET, never empty: empty bytes would be written as they are.
 from __future__ import annotations
 
 import datetime
-from typing import Annotated, Any, Literal, TypeAlias
+from typing import Annotated, Literal, TypeAlias
 
 import msgspec
 
@@ -22,6 +22,9 @@ __all__ = [
     "BatchItem",
     "BatchPutRequest",
     "BatchResponse",
+    "ChangeBatch",
+    "ChangeRecord",
+    "ChangeType",
     "ClusterNode",
     "ClusterNodeDetail",
     "ClusterNodeList",
@@ -191,6 +194,11 @@ IndexType: TypeAlias = Literal["persistent", "ttl", "geo"]
 """The index type. `persistent` serves equality and range lookups. `ttl` does too, and deletes expired documents.
 `geo` is a geospatial index on one field with GeoJSON or [longitude, latitude], or on two fields, latitude and
 longitude.
+"""
+
+ChangeType: TypeAlias = Literal["put", "delete", "leave"]
+"""`put`: the document was created, replaced or patched. `delete`: it was deleted. `leave`: it was updated and
+does not meet the filter.
 """
 
 QueryView: TypeAlias = Literal["table", "json", "chart", "graph", "map"]
@@ -447,7 +455,7 @@ class CollectionOptions(msgspec.Struct, kw_only=True, frozen=True, omit_defaults
     """How many seconds a client may cache a document; 0 means always revalidate."""
 
     change_feed: bool
-    """Whether changes are recorded for the change feed."""
+    """Whether its change feed can be read."""
 
     points_retention_days: int | None = None
     """The retention of time-series points in days. If missing, they never expire."""
@@ -487,7 +495,7 @@ class CollectionOptionsChange(
     """How many seconds a client may cache a document. Initially 0."""
 
     change_feed: bool | msgspec.UnsetType = msgspec.UNSET
-    """Whether changes are recorded for the change feed. Initially true."""
+    """Whether its change feed can be read. Initially true."""
 
     points_retention_days: Annotated[int, msgspec.Meta(ge=0, le=100000)] | msgspec.UnsetType = msgspec.UNSET
     """The retention of time-series points in UTC days; 0 keeps them forever. Initially 0."""
@@ -763,6 +771,41 @@ class EntityList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     cursor: str | None = None
     """Where the next page begins; missing on the last."""
+
+
+class ChangeRecord(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
+    """A change to one entity."""
+
+    type: ChangeType
+    """What happened."""
+
+    key: str
+    """The entity's name, or its uuid if it has none."""
+
+    urn: str
+    """Its URN."""
+
+    version: int
+    """The version of the write."""
+
+    document: Document | msgspec.UnsetType = msgspec.UNSET
+    """For a put, the whole document as this write left it."""
+
+    position: str
+    """Where to resume after this change. It is opaque."""
+
+
+class ChangeBatch(msgspec.Struct, kw_only=True, frozen=True):
+    """The next changes to a collection."""
+
+    changes: list[ChangeRecord]
+    """The changes, in order for each entity."""
+
+    position: str
+    """Where to resume after all of them. It also advances when there are none."""
+
+    caught_up: bool
+    """Whether every write that was acknowledged before the request is behind `position`."""
 
 
 class QueryToSave(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):

@@ -62,7 +62,18 @@ class BodyBudget:
 class Call:
     """One request to one operation."""
 
-    __slots__ = ("_budget", "_defaults", "_limits", "_parameters", "_query", "headers", "operation", "path", "request")
+    __slots__ = (
+        "_budget",
+        "_defaults",
+        "_limits",
+        "_parameters",
+        "_query",
+        "headers",
+        "operation",
+        "path",
+        "request",
+        "request_id",
+    )
 
     def __init__(
         self,
@@ -75,8 +86,10 @@ class Call:
         query: str,
         limits: Limits,
         budget: BodyBudget,
+        request_id: str = "",
     ) -> None:
         self.request = request
+        self.request_id = request_id
         self.operation = operation
         self.path = path
         self.headers = headers

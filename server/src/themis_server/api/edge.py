@@ -178,6 +178,7 @@ class Edge:
                     query,
                     self._limits,
                     self._budget,
+                    request_id,
                 )
                 response = await route.handler(call)
                 size = len(response.body)

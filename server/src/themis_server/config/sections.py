@@ -434,7 +434,7 @@ class Storage(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         ),
     ] = 64 * _MIB
     change_feed_retention_s: Annotated[
-        int, Meta(ge=0, le=31_536_000, description="Age after which events of a change feed are dropped.")
+        int, Meta(ge=0, le=31_536_000, description="How long changes are kept for the change feed.")
     ] = 86_400
 
 

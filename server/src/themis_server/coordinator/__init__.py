@@ -13,7 +13,8 @@ was lost; bind parameter values are never shown or logged. Must not know: HTTP, 
     data_service           serves a worker's data requests; `query_writer` its writes, `locks` its exclusive locks
     fragments              the parts of a distributed query that run next to the data
     cluster_queries        cursors, fragments, listing and stopping across nodes
-    generated_queries      server-written AQL, for `graph_search` and `vector_search` (with `vector_filters`)
+    generated_queries      server-written AQL, for `graph_search` and `vector_search`
+    document_filters       the JSON filters of vector searches and change feeds
     index_verifier         checks an index against its documents on every node
     failures               the errors that clients get
     query_info, slow_log, query_metrics    observability

@@ -7,8 +7,8 @@ from itertools import chain
 from operator import itemgetter
 from typing import Any, Final, Literal, NamedTuple
 
+from themis_server.coordinator.document_filters import Condition, as_aql, parse
 from themis_server.coordinator.generated_queries import GeneratedQueries
-from themis_server.coordinator.vector_filters import Condition, as_aql, parse
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolve import Action, QualifiedName
@@ -84,7 +84,7 @@ class VectorSearch:
         Args:
             embedding: the query vector.
             k: the number of results.
-            where: a filter on the documents; see `vector_filters`.
+            where: a filter on the documents; see `document_filters`.
             namespace: the namespace to search.
             collection: the collection to search; None: all collections of model vector.
             attribute: the attribute that holds the vectors.

@@ -13,6 +13,7 @@ again only if it is idempotent. Must not know: HTTP, query plans.
     read_session, local_state           the reads of one query; direct reads of this node's files
     series/                             time series
     snapshots/                          one state of all shards, for snapshot reads and backups
+    feed/                               the change feed
     router, routing, shards             uuid to shard, shard to node, operations on any shard
     dispatcher, hedge, leader_watch     forwarding to other nodes, with retries
     session, provenance                 session tokens; which replicas served a request

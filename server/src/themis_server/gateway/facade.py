@@ -9,6 +9,7 @@ from themis_server.gateway.commands import CommandBuilder, WriteLimits
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.entities import Entities
 from themis_server.gateway.features import Feature
+from themis_server.gateway.feed.reader import FeedReader
 from themis_server.gateway.read_session import ReadSession
 from themis_server.gateway.records import Records
 from themis_server.gateway.resolve import Action, CollectionHandle, CollectionName, Resolver
@@ -46,6 +47,7 @@ class Gateway:
         self.batches = Batches(resolver, router, shards, self.writes, clock, response_bytes_max=response_bytes_max)
         self.scanner = Scanner(resolver, shards, page_bytes_max=response_bytes_max)
         self.snapshots = Snapshots(router, shards, timeout_s=request_timeout_s)
+        self.feeds = FeedReader(resolver, router, shards, clock)
         self.records = Records(router, self.writes)
         self.schemas = SchemaMonitor(shards)
 

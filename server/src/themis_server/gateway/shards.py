@@ -20,7 +20,15 @@ from themis_server.gateway.provenance import ServedBy
 from themis_server.gateway.routing import Placement, Routing
 from themis_server.shard.errors import Rejected
 from themis_server.shard.host import ShardHost
-from themis_server.shard.read_guard import ROLES, Consistency, Level, ReadGrant, ReadRequirement, requirement_for
+from themis_server.shard.read_guard import (
+    ROLES,
+    STRONG,
+    Consistency,
+    Level,
+    ReadGrant,
+    ReadRequirement,
+    requirement_for,
+)
 from themis_server.shard.replica import Replica
 from themis_server.shard.snapshot_wire import ReadEvents, SnapshotStep, StepResult
 from themis_server.shard.wire import (
@@ -30,6 +38,8 @@ from themis_server.shard.wire import (
     DropPart,
     DropResult,
     Failure,
+    FeedPart,
+    FeedResult,
     LookupPart,
     LookupResult,
     MutatePart,
@@ -326,6 +336,10 @@ class Shards:
         await self._dispatcher.dispatch([job], _reading(_snapshot, consistency))
         return _response(job).events
 
+    async def feed(self, wanted: Sequence[tuple[Placement, FeedPart]]) -> list[tuple[FeedResult, ServedBy]]:
+        """Read the change feed of several shards at their leaders, in request order; raises as `points`."""
+        return await self._read_all(wanted, STRONG, _feed)
+
     async def _read_all(
         self,
         wanted: Sequence[tuple[Placement, P]],
@@ -405,6 +419,10 @@ async def _points(host: ShardHost, request: ShardRequest[PointsPart]) -> list[Po
 
 async def _found(host: ShardHost, request: ShardRequest[LookupPart]) -> list[LookupResult | Failure]:
     return await host.lookup(request)
+
+
+async def _feed(host: ShardHost, request: ShardRequest[FeedPart]) -> list[FeedResult | Failure]:
+    return await host.feed(request)
 
 
 async def _count(host: ShardHost, request: ShardRequest[CountPart]) -> list[CountResult | Failure]:

@@ -18,6 +18,7 @@ from themis_server.api.handlers.admin import AdminHandlers
 from themis_server.api.handlers.agents import AgentHandlers
 from themis_server.api.handlers.batch import BatchHandlers
 from themis_server.api.handlers.catalog import CatalogHandlers
+from themis_server.api.handlers.changes import ChangeHandlers
 from themis_server.api.handlers.cluster import ClusterHandlers
 from themis_server.api.handlers.entity import EntityHandlers
 from themis_server.api.handlers.exports import ExportHandlers
@@ -121,11 +122,13 @@ class Services:
     methods: Mapping[str, Handler]
     queries: QueryManager
     imports: Imports
+    feeds: ChangeHandlers
     derived_files: Sequence[DerivedFileRecovery]
     snapshots: Snapshots
 
     async def stop_work(self, grace_s: float) -> None:
-        """Stop imports now and queries after `grace_s`; save the manifests of the derived files for the next run."""
+        """Stop feeds and imports now and queries after `grace_s`; save the manifests of the derived files."""
+        self.feeds.close()
         await self.imports.close()
         await asyncio.gather(*[recovery.close() for recovery in self.derived_files], self.queries.close(grace_s))
         await self.snapshots.close()
@@ -200,7 +203,9 @@ def build_services(components: Components) -> Services:
         edge.admit(sock)  # `edge` is created last, from all handlers
 
     exports, imports = _build_file_services(components, queries, admit)
+    feeds = ChangeHandlers(gateway.feeds)
     families = (
+        feeds,
         EntityHandlers(gateway, rules),
         BatchHandlers(gateway, rules, limits),
         CatalogHandlers(
@@ -254,6 +259,7 @@ def build_services(components: Components) -> Services:
         methods,
         queries,
         imports,
+        feeds,
         _recover_derived_files(components, data),
         gateway.snapshots,
     )

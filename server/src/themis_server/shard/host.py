@@ -13,6 +13,8 @@ from themis_server.shard.wire import (
     DropPart,
     DropResult,
     Failure,
+    FeedPart,
+    FeedResult,
     LookupPart,
     LookupResult,
     MutatePart,
@@ -23,6 +25,8 @@ from themis_server.shard.wire import (
     ReadPart,
     ReadResult,
     ShardRequest,
+    WatchPart,
+    WatchResult,
     WriteResult,
 )
 
@@ -56,6 +60,14 @@ class ShardHost(Protocol):
 
     async def snapshot(self, request: ShardRequest[SnapshotStep]) -> list[StepResult | Failure]:
         """Run steps of a snapshot."""
+        ...
+
+    async def feed(self, request: ShardRequest[FeedPart]) -> list[FeedResult | Failure]:
+        """Read the change feeds of collections."""
+        ...
+
+    async def watch(self, request: ShardRequest[WatchPart]) -> list[WatchResult | Failure]:
+        """Wait for a write to a collection in any of several shards."""
         ...
 
     async def mutate(self, request: ShardRequest[MutatePart]) -> list[WriteResult | Failure]:

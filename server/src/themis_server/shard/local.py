@@ -14,7 +14,7 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.indexes.secondary.lookup import lookup_keys
 from themis_server.metadata.topology import TopologyView
-from themis_server.shard import points
+from themis_server.shard import feed_reads, points
 from themis_server.shard.barriers import wait_for_barriers
 from themis_server.shard.errors import Reason, Rejected
 from themis_server.shard.read_guard import Level, ReadGrant, ReadRequirement
@@ -31,6 +31,8 @@ from themis_server.shard.wire import (
     DropPart,
     DropResult,
     Failure,
+    FeedPart,
+    FeedResult,
     LookupPart,
     LookupResult,
     MutatePart,
@@ -43,6 +45,8 @@ from themis_server.shard.wire import (
     ReadResultT,
     SchemaReport,
     ShardRequest,
+    WatchPart,
+    WatchResult,
     WriteResult,
     add_lag,
 )
@@ -194,6 +198,28 @@ class LocalHost:
         return await self._each_read(
             request, make_reader, lambda uuids, served: LookupResult(served.role, served.lag_ms, served.version, uuids)
         )
+
+    async def feed(self, request: ShardRequest[FeedPart]) -> list[FeedResult | Failure]:
+        """Read the change feeds of collections."""
+
+        def make_reader(replica: Replica, part: FeedPart) -> Callable[[], feed_reads.FeedPage]:
+            return lambda: feed_reads.read(replica, part)
+
+        return await self._each_read(
+            request, make_reader, lambda page, served: FeedResult(served.role, served.lag_ms, served.version, *page)
+        )
+
+    async def watch(self, request: ShardRequest[WatchPart]) -> list[WatchResult | Failure]:
+        """Wait for a write to a collection in any of several shards."""
+        hosted = self._replicas.by_group
+        await feed_reads.wait_for_write([(hosted[part.group], part) for part in request.parts if part.group in hosted])
+        results: list[WatchResult | Failure] = []
+        for part in request.parts:
+            try:
+                results.append(WatchResult(self._replica(part.group).stats(part.collection).version))
+            except Rejected as error:
+                results.append(Failure.of(error))
+        return results
 
     async def _each_read(
         self,

@@ -20,6 +20,8 @@ from themis_server.shard.wire import (
     DropPart,
     DropResult,
     Failure,
+    FeedPart,
+    FeedResult,
     LookupPart,
     LookupResult,
     MutatePart,
@@ -31,6 +33,8 @@ from themis_server.shard.wire import (
     ReadResult,
     ShardRequest,
     ShardResponse,
+    WatchPart,
+    WatchResult,
     WriteResult,
     encode,
 )
@@ -43,6 +47,8 @@ COUNT: Final = "shard.count"
 POINTS: Final = "shard.points"
 LOOKUP: Final = "shard.found"
 SNAPSHOT: Final = "shard.snapshot"
+FEED: Final = "shard.feed"
+WATCH: Final = "shard.watch"
 MUTATE: Final = "shard.mutate"
 DROP: Final = "shard.drop"
 CHANGE: Final = "meta.change"
@@ -56,6 +62,8 @@ _decode_count = msgspec.msgpack.Decoder(ShardResponse[CountResult | Failure]).de
 _decode_points = msgspec.msgpack.Decoder(ShardResponse[PointsResult | Failure]).decode
 _decode_lookup = msgspec.msgpack.Decoder(ShardResponse[LookupResult | Failure]).decode
 _decode_snapshot = msgspec.msgpack.Decoder(ShardResponse[StepResult | Failure]).decode
+_decode_feed = msgspec.msgpack.Decoder(ShardResponse[FeedResult | Failure]).decode
+_decode_watch = msgspec.msgpack.Decoder(ShardResponse[WatchResult | Failure]).decode
 _decode_write = msgspec.msgpack.Decoder(ShardResponse[WriteResult | Failure]).decode
 _decode_drop = msgspec.msgpack.Decoder(ShardResponse[DropResult | Failure]).decode
 _decode_change = msgspec.msgpack.Decoder(ShardResponse[ChangeResult | Failure]).decode
@@ -99,6 +107,14 @@ class RemoteHost:
     async def snapshot(self, request: ShardRequest[SnapshotStep]) -> list[StepResult | Failure]:
         """Run steps of a snapshot."""
         return await self._call(SNAPSHOT, request, _decode_snapshot)
+
+    async def feed(self, request: ShardRequest[FeedPart]) -> list[FeedResult | Failure]:
+        """Read the change feeds of collections."""
+        return await self._call(FEED, request, _decode_feed)
+
+    async def watch(self, request: ShardRequest[WatchPart]) -> list[WatchResult | Failure]:
+        """Wait for a write to a collection in any of several shards."""
+        return await self._call(WATCH, request, _decode_watch)
 
     async def mutate(self, request: ShardRequest[MutatePart]) -> list[WriteResult | Failure]:
         """Write entities."""

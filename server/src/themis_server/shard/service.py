@@ -10,12 +10,13 @@ import msgspec
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.peer.identity import Identity
 from themis_server.shard.host import ShardHost
-from themis_server.shard.remote import CHANGE, COUNT, DROP, LOOKUP, MUTATE, PAGE, POINTS, READ, SNAPSHOT
+from themis_server.shard.remote import CHANGE, COUNT, DROP, FEED, LOOKUP, MUTATE, PAGE, POINTS, READ, SNAPSHOT, WATCH
 from themis_server.shard.snapshot_wire import SnapshotStep
 from themis_server.shard.wire import (
     ChangePart,
     CountPart,
     DropPart,
+    FeedPart,
     LookupPart,
     MutatePart,
     PagePart,
@@ -23,6 +24,7 @@ from themis_server.shard.wire import (
     ReadPart,
     ShardRequest,
     ShardResponse,
+    WatchPart,
     encode,
 )
 
@@ -40,6 +42,8 @@ def handlers(host: ShardHost) -> Mapping[str, Handler]:
         POINTS: _handler(msgspec.msgpack.Decoder(ShardRequest[PointsPart]).decode, host.points),
         LOOKUP: _handler(msgspec.msgpack.Decoder(ShardRequest[LookupPart]).decode, host.lookup),
         SNAPSHOT: _handler(msgspec.msgpack.Decoder(ShardRequest[SnapshotStep]).decode, host.snapshot),
+        FEED: _handler(msgspec.msgpack.Decoder(ShardRequest[FeedPart]).decode, host.feed),
+        WATCH: _handler(msgspec.msgpack.Decoder(ShardRequest[WatchPart]).decode, host.watch),
         MUTATE: _handler(msgspec.msgpack.Decoder(ShardRequest[MutatePart]).decode, host.mutate),
         DROP: _handler(msgspec.msgpack.Decoder(ShardRequest[DropPart]).decode, host.drop),
         CHANGE: _handler(msgspec.msgpack.Decoder(ShardRequest[ChangePart]).decode, host.change),

@@ -7,6 +7,7 @@ every replica of its group.
 
 from __future__ import annotations
 
+from enum import IntEnum
 from typing import Annotated, Any, Final, Generic, TypeVar
 
 import msgspec
@@ -117,6 +118,48 @@ class LookupPart(msgspec.Struct, array_like=True, frozen=True):
     index: _Count
     spans: Annotated[tuple[Span, ...], Meta(max_length=KEYS_MAX)]
     count_max: Annotated[int, Meta(ge=1, le=KEYS_MAX)]
+
+
+class FeedCursor(msgspec.Struct, array_like=True, frozen=True, omit_defaults=True):
+    """How far a collection's change feed has been read in one shard. Part of the positions that clients store."""
+
+    group: _Group
+    version: _Count
+    """The events up to this version have been read."""
+    since_witness: _Count = 0
+    """`version` minus `witness`, which is shorter to encode."""
+    after: Annotated[bytes, Meta(max_length=16)] | None = None
+    """While the existing entities are listed: the last uuid so far, empty at first."""
+
+    def __post_init__(self) -> None:
+        """Reject a negative witness."""
+        if self.since_witness > self.version:
+            raise ValueError("the witness of a cursor is negative")
+
+    @property
+    def witness(self) -> int:
+        """The version of the collection's last event up to `version`, or 0. A shard that lacks it was rolled back."""
+        return self.version - self.since_witness
+
+
+class FeedPart(msgspec.Struct, array_like=True, frozen=True):
+    """At most `limit` changes to a collection in one shard; without a cursor, only where they end now."""
+
+    group: _Group
+    version: _Count
+    collection: _Collection
+    cursor: FeedCursor | None
+    limit: Annotated[int, Meta(ge=1, le=PAGE_MAX)]
+    bytes_max: _Bytes
+
+
+class WatchPart(msgspec.Struct, array_like=True, frozen=True):
+    """Wait up to `wait_ms` for a write to a collection after `version`. A write in any part ends the request."""
+
+    group: _Group
+    version: _Count
+    collection: _Collection
+    wait_ms: Annotated[int, Meta(ge=0, le=60_000)]
 
 
 class MutatePart(msgspec.Struct, array_like=True, frozen=True):
@@ -242,7 +285,45 @@ class LookupResult(msgspec.Struct, array_like=True, frozen=True, tag="i"):
     uuids: bytes | None
 
 
-ReadResultT = TypeVar("ReadResultT", ReadResult, PageResult, CountResult, PointsResult, LookupResult)
+class FeedItem(msgspec.Struct, array_like=True, frozen=True):
+    """An entity as a write left it; `stored` is None after a delete. `version` is that of the event."""
+
+    version: int
+    uuid: bytes
+    name: str
+    stored: bytes | None
+    is_new: bool
+    """Whether the consumer cannot have an earlier document of it."""
+
+
+class FeedGap(IntEnum):
+    """Why a shard's feed cannot be continued from a cursor. Sent to other nodes: never renumber."""
+
+    NONE = 0
+    TRIMMED = 1
+    ROLLED_BACK = 2
+    DROPPED = 3
+
+
+class FeedResult(msgspec.Struct, array_like=True, frozen=True, tag="e"):
+    """Changes in order, the cursor after them, and whether there are more."""
+
+    role: str
+    lag_ms: int | None
+    version: int
+    items: list[FeedItem]
+    end: FeedCursor
+    more: bool
+    gap: FeedGap
+
+
+class WatchResult(msgspec.Struct, array_like=True, frozen=True, tag="a"):
+    """The version of the last write to the collection that the replica has applied."""
+
+    written: int
+
+
+ReadResultT = TypeVar("ReadResultT", ReadResult, PageResult, CountResult, PointsResult, LookupResult, FeedResult)
 
 
 def add_lag(result: ReadResultT, waited_s: float) -> ReadResultT:

@@ -90,7 +90,8 @@ class DataMachine:
         """Return the change listeners of the active rules version, in call order."""
         if not self.state.rules:
             return legacy_rules.LegacyCounter(self.shard), legacy_rules.LegacyEventWriter(self.shard)
-        return self._statistics, EventWriter(self.shard), self._indexes, self._points
+        events = EventWriter(self.shard, names_deletes=self.state.rules >= rules.NAMED_DELETES)
+        return self._statistics, events, self._indexes, self._points
 
     def apply(self, index: int, term: int, payload: bytes, overlay: Overlay) -> list[Result]:
         """Apply one committed entry and return the result of each of its commands, in order."""

@@ -1,11 +1,11 @@
 """Change events: the per-shard log behind change feeds and derived indexes, keyed by the version of the write.
 
-    0x01  flags:1  previous:8  kind:1  collection:4  uuid:16   the row with that key changed
-    0x02  collection:4                                         a collection was dropped
-    0x94  ...                                                  a change under rules version 0 (MessagePack)
+    0x01  flags:1  previous:8  kind:1  collection:4  uuid:16  name...   the row with that key changed
+    0x02  collection:4                                                  a collection was dropped
+    0x94  ...                                                           a change under rules version 0 (MessagePack)
 
-`flags` holds the operation (put, patch, delete) and a bit for changes that appear in the collection's change feed. An
-event does not contain the document; consumers read the entity.
+`flags` holds the operation (put, patch, delete) and whether the collection's change feed was on. An event does not
+contain the document; consumers read the entity. A delete leaves none, so from rules version 3 on it has the name.
 """
 
 from __future__ import annotations
@@ -39,6 +39,8 @@ class ChangeEvent(NamedTuple):
     """The version before this write; 0 if there was no such entity."""
     in_feed: bool = True
     """Whether the collection's change feed was enabled."""
+    name: str = ""
+    """The name of a deleted entity, if it had one."""
 
 
 class DropEvent(NamedTuple):
@@ -66,15 +68,18 @@ _legacy_decoder = msgspec.msgpack.Decoder(LegacyEvent)
 class EventWriter:
     """Writes the events of a shard."""
 
-    def __init__(self, shard: int) -> None:
+    def __init__(self, shard: int, *, names_deletes: bool) -> None:
         self._shard = shard
+        self._names_deletes = names_deletes
 
     def on_change(self, change: EntityChange, overlay: Overlay) -> None:
         """Record every change, even without a change feed: in-memory indexes and range moves need all of them."""
-        write, before, _, version = change
+        write, before, after, version = change
         previous = 0 if before is None else values.version_of(before)
         flags = write.op | _IN_FEED if write.emit_event else write.op
         event = _CHANGE.pack(_CHANGED, flags, previous, _ENTITY, write.collection, write.uuid)
+        if after is None and before is not None and self._names_deletes:
+            event += values.name_of(before).encode()
         overlay.put(keys.event(self._shard, version), event)
 
     def flush(self, overlay: Overlay) -> None:
@@ -92,11 +97,12 @@ def decode(event: bytes) -> ChangeEvent | DropEvent:
     """Decode a stored event; raises `UnreadableEvent`."""
     try:
         if event[0] == _CHANGED:
-            _, flags, previous, kind, collection, uuid = _CHANGE.unpack(event)
-            return ChangeEvent(flags & ~_IN_FEED, kind, collection, uuid, previous, bool(flags & _IN_FEED))
+            _, flags, previous, kind, collection, uuid = _CHANGE.unpack_from(event)
+            name = event[_CHANGE.size :].decode()
+            return ChangeEvent(flags & ~_IN_FEED, kind, collection, uuid, previous, bool(flags & _IN_FEED), name)
         if event[0] == _DROPPED:
             return DropEvent(_DROP.unpack(event)[1])
         legacy = _legacy_decoder.decode(event)
-    except (IndexError, struct.error, msgspec.MsgspecError) as error:
+    except (IndexError, struct.error, UnicodeDecodeError, msgspec.MsgspecError) as error:
         raise UnreadableEvent(f"cannot decode a change event: {error}") from error
     return ChangeEvent(legacy.op, _ENTITY, legacy.collection, legacy.uuid, legacy.previous)

@@ -19,6 +19,7 @@ need them.
    - collections have indexes and schemas
    - time series have points
 3  release 0.4
+   - the event of a delete has the entity's name
    - geo indexes cover clockwise polygons and geometry collections; indexes on a geometry are rebuilt
    - an idempotency record may have a value, which is set by compare-and-swap
 """
@@ -31,6 +32,7 @@ FIRST: Final = 0
 INDEXES: Final = 2
 POINTS: Final = 2
 SCHEMAS: Final = 2
+NAMED_DELETES: Final = 3
 GEO_SHAPES: Final = 3
 RECORDS: Final = 3
 NEWEST: Final = 3

@@ -24,10 +24,11 @@ from themis_server.coordinator.query_writer import QueryWriter
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.feed.reader import ChangeFilter
 from themis_server.gateway.local_state import LocalState
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.read_session import BarrierRequired, query_collection
-from themis_server.gateway.resolve import Action
+from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.gateway.sampling import sample_fields_of
 from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import PointWriter, SeriesInput
@@ -81,6 +82,10 @@ async def list_entities(node):
     handle = await node.gateway.resolve(USERS, Action.READ)
     page = await node.scanner.follow_drop(handle, lambda h: node.scanner.page(h, None, 10), lambda p: not p.entities)
     return len(page.entities)
+
+
+async def change_feed(node):
+    return len((await node.gateway.feeds.read(QualifiedName("app", "users"), "start", ChangeFilter(), 10, 0)).changes)
 
 
 async def sample(node):
@@ -179,7 +184,19 @@ async def populate(node, n):
 
 
 LOCAL_READS = [get_local, query_fetch_local, query_read_local, query_snapshot]
-READS = [get, batch_get, count, list_entities, sample, points, query_fetch, query_scan, query_count, *LOCAL_READS]
+READS = [
+    get,
+    batch_get,
+    count,
+    list_entities,
+    sample,
+    points,
+    query_fetch,
+    query_scan,
+    query_count,
+    change_feed,
+    *LOCAL_READS,
+]
 WRITES = [(put, get), (patch, get), (batch_put, get), (query_write, get), (append, points)]
 
 every_read = pytest.mark.parametrize("read", READS)

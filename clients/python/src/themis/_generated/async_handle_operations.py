@@ -5,6 +5,8 @@ Generated from its sync twin by `python -m tools.codegen`: do not edit.
 
 from __future__ import annotations
 
+from typing import Any
+
 from themis._generated.models import (
     Collection,
     CollectionSchema,
@@ -23,7 +25,6 @@ from themis._generated.models import (
     VectorMatch,
     VectorMetric,
 )
-from typing import Any
 from themis.arrays import Array
 from themis.methods import AsyncHandleMethods
 from themis.options import IdempotencyKey
@@ -56,7 +57,7 @@ class AsyncHandleOperations(AsyncHandleMethods):
             model: Its model.
             description: What it is for. Initially empty.
             cache_max_age_s: How many seconds a client may cache a document. Initially 0.
-            change_feed: Whether changes are recorded for the change feed. Initially true.
+            change_feed: Whether its change feed can be read. Initially true.
             points_retention_days: The retention of time-series points in UTC days; 0 keeps them forever. Initially 0.
             exist_ok: Whether creating a collection that exists with this model returns it as it is, instead of failing.
 
@@ -107,7 +108,7 @@ class AsyncHandleOperations(AsyncHandleMethods):
         Args:
             description: What it is for. Initially empty.
             cache_max_age_s: How many seconds a client may cache a document. Initially 0.
-            change_feed: Whether changes are recorded for the change feed. Initially true.
+            change_feed: Whether its change feed can be read. Initially true.
             points_retention_days: The retention of time-series points in UTC days; 0 keeps them forever. Initially 0.
 
         Raises:

@@ -5,6 +5,8 @@ Generated from its sync twin by `python -m tools.codegen`: do not edit.
 
 from __future__ import annotations
 
+from typing import Any
+
 from themis._generated.models import (
     AdminHistory,
     AdminMetrics,
@@ -74,8 +76,8 @@ from themis._generated.models import (
     QueryStopped,
     QueryToSave,
     QueryView,
-    RejectList,
     RejectedRow,
+    RejectList,
     ReplicaReplacement,
     ReplicasSet,
     ReplicasTarget,
@@ -90,15 +92,14 @@ from themis._generated.models import (
     VectorSearch,
     VersionInfo,
 )
-from typing import Any
+from themis.arguments import encode_values, namespace_of, read_options
 from themis.arrays import Array, as_builtin
 from themis.calls import call_operation, fetch_all_pages
 from themis.methods import AsyncMethods
 from themis.options import Consistency, IdempotencyKey, check_choice, check_name, check_text
-from themis.points import resolve_collection_arguments, decode_series
+from themis.points import decode_series, resolve_collection_arguments
 from themis.provisioning import or_existing, until_ready
 from themis.schemas import Shape, to_json_schema
-from themis.arguments import encode_values, namespace_of, read_options
 
 __all__ = ["AsyncOperationMethods"]
 
@@ -265,7 +266,7 @@ class AsyncOperationMethods(AsyncMethods):
             model: Its model.
             description: What it is for. Initially empty.
             cache_max_age_s: How many seconds a client may cache a document. Initially 0.
-            change_feed: Whether changes are recorded for the change feed. Initially true.
+            change_feed: Whether its change feed can be read. Initially true.
             points_retention_days: The retention of time-series points in UTC days; 0 keeps them forever. Initially 0.
             exist_ok: Whether creating a collection that exists with this model returns it as it is, instead of failing.
 
@@ -347,7 +348,7 @@ class AsyncOperationMethods(AsyncMethods):
             name: The name of the collection.
             description: What it is for. Initially empty.
             cache_max_age_s: How many seconds a client may cache a document. Initially 0.
-            change_feed: Whether changes are recorded for the change feed. Initially true.
+            change_feed: Whether its change feed can be read. Initially true.
             points_retention_days: The retention of time-series points in UTC days; 0 keeps them forever. Initially 0.
 
         Raises:

@@ -36,6 +36,9 @@ class ErrorCode(StrEnum):
     INVALID_CURSOR = "invalid_cursor"
     """400: Invalid cursor"""
 
+    INVALID_POSITION = "invalid_position"
+    """400: Invalid position"""
+
     DOCUMENT_NOT_OBJECT = "document_not_object"
     """400: Document is not an object"""
 
@@ -164,6 +167,12 @@ class ErrorCode(StrEnum):
 
     QUERY_CONFLICT = "query_conflict"
     """409: Query conflict"""
+
+    CHANGE_FEED_UNAVAILABLE = "change_feed_unavailable"
+    """409: Change feed unavailable"""
+
+    POSITION_EXPIRED = "position_expired"
+    """410: Position expired"""
 
     QUERY_STOPPED = "query_stopped"
     """410: Query stopped"""
@@ -338,6 +347,15 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         meaning="The cursor was not issued by this cluster for this listing, or was altered.",
         cause="A cursor used with another collection or other parameters, truncated in transit, or made up.",
         remedy="Restart the listing without a cursor. Listing cursors never expire.",
+        retryable="no",
+    ),
+    ErrorCode.INVALID_POSITION: ErrorInfo(
+        code=ErrorCode.INVALID_POSITION,
+        status=400,
+        title="Invalid position",
+        meaning="The text is not a position in this collection's change feed.",
+        cause="A position of another collection, or one that was truncated or altered.",
+        remedy="Pass a position exactly as this feed returned it, or `start` or `now`.",
         retryable="no",
     ),
     ErrorCode.DOCUMENT_NOT_OBJECT: ErrorInfo(
@@ -725,6 +743,24 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         meaning="A document that the query writes already exists, or was changed concurrently and the query could not be re-evaluated.",
         cause="INSERT with an existing key, a stale `_rev`, or concurrent writes that outlasted the query's time limit or invalidated its earlier writes.",
         remedy="Use UPSERT or `overwriteMode`. Retry if `writes_executed` is absent; otherwise those writes remain.",
+        retryable="no",
+    ),
+    ErrorCode.CHANGE_FEED_UNAVAILABLE: ErrorInfo(
+        code=ErrorCode.CHANGE_FEED_UNAVAILABLE,
+        status=409,
+        title="Change feed unavailable",
+        meaning="The collection has no change feed.",
+        cause="Its option `change_feed` is false, or it holds time series.",
+        remedy="Set the option to true. Query the points of time series by time.",
+        retryable="no",
+    ),
+    ErrorCode.POSITION_EXPIRED: ErrorInfo(
+        code=ErrorCode.POSITION_EXPIRED,
+        status=410,
+        title="Position expired",
+        meaning="The change feed cannot continue from this position without a gap.",
+        cause="The position is older than `storage.change_feed_retention_s`, the collection was dropped and created again, or a recovery lost writes.",
+        remedy="Discard what was built from the feed, and read it again with `since=start`.",
         retryable="no",
     ),
     ErrorCode.QUERY_STOPPED: ErrorInfo(

@@ -58,7 +58,7 @@ public final class CollectionSettings {
   }
 
   /**
-   * Whether changes are recorded for the change feed. Initially true.
+   * Whether its change feed can be read. Initially true.
    *
    * @return what was named, null if it was not
    */
@@ -119,7 +119,7 @@ public final class CollectionSettings {
     }
 
     /**
-     * Whether changes are recorded for the change feed. Initially true.
+     * Whether its change feed can be read. Initially true.
      *
      * @param changeFeed what to take
      * @return this

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param description what it is for
  * @param cacheMaxAgeS how many seconds a client may cache a document; 0 means always revalidate
- * @param changeFeed whether changes are recorded for the change feed
+ * @param changeFeed whether its change feed can be read
  * @param pointsRetentionDays the retention of time-series points in days. If missing, they never
  *     expire; null if absent
  */
@@ -29,7 +29,7 @@ public record CollectionOptions(
    *
    * @param description what it is for
    * @param cacheMaxAgeS how many seconds a client may cache a document; 0 means always revalidate
-   * @param changeFeed whether changes are recorded for the change feed
+   * @param changeFeed whether its change feed can be read
    * @param pointsRetentionDays the retention of time-series points in days. If missing, they never
    *     expire; null if absent
    */
@@ -42,7 +42,7 @@ public record CollectionOptions(
    *
    * @param description what it is for
    * @param cacheMaxAgeS how many seconds a client may cache a document; 0 means always revalidate
-   * @param changeFeed whether changes are recorded for the change feed
+   * @param changeFeed whether its change feed can be read
    */
   public CollectionOptions(String description, int cacheMaxAgeS, boolean changeFeed) {
     this(description, cacheMaxAgeS, changeFeed, null);

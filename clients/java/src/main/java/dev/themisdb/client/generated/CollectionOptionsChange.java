@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param description what it is for. Initially empty; null if absent
  * @param cacheMaxAgeS how many seconds a client may cache a document. Initially 0; null if absent
- * @param changeFeed whether changes are recorded for the change feed. Initially true; null if
- *     absent
+ * @param changeFeed whether its change feed can be read. Initially true; null if absent
  * @param pointsRetentionDays the retention of time-series points in UTC days; 0 keeps them forever.
  *     Initially 0; null if absent
  */
@@ -27,8 +26,7 @@ public record CollectionOptionsChange(
    *
    * @param description what it is for. Initially empty; null if absent
    * @param cacheMaxAgeS how many seconds a client may cache a document. Initially 0; null if absent
-   * @param changeFeed whether changes are recorded for the change feed. Initially true; null if
-   *     absent
+   * @param changeFeed whether its change feed can be read. Initially true; null if absent
    */
   public CollectionOptionsChange(
       @Nullable String description, @Nullable Integer cacheMaxAgeS, @Nullable Boolean changeFeed) {

@@ -72,6 +72,14 @@ public enum ErrorCode {
   INVALID_CURSOR("invalid_cursor", 400, "Invalid cursor", Retryable.NO, false),
 
   /**
+   * 400: The text is not a position in this collection's change feed.
+   *
+   * <p>What to do: Pass a position exactly as this feed returned it, or {@code start} or {@code
+   * now}.
+   */
+  INVALID_POSITION("invalid_position", 400, "Invalid position", Retryable.NO, false),
+
+  /**
    * 400: A document or a merge patch must be a JSON object at its top level.
    *
    * <p>What to do: Wrap the value: {"value": [1, 2, 3]}.
@@ -393,6 +401,22 @@ public enum ErrorCode {
    * otherwise those writes remain.
    */
   QUERY_CONFLICT("query_conflict", 409, "Query conflict", Retryable.NO, false),
+
+  /**
+   * 409: The collection has no change feed.
+   *
+   * <p>What to do: Set the option to true. Query the points of time series by time.
+   */
+  CHANGE_FEED_UNAVAILABLE(
+      "change_feed_unavailable", 409, "Change feed unavailable", Retryable.NO, false),
+
+  /**
+   * 410: The change feed cannot continue from this position without a gap.
+   *
+   * <p>What to do: Discard what was built from the feed, and read it again with {@code
+   * since=start}.
+   */
+  POSITION_EXPIRED("position_expired", 410, "Position expired", Retryable.NO, false),
 
   /**
    * 410: The query was cancelled.

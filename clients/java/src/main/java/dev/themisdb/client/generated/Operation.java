@@ -498,6 +498,34 @@ public enum Operation {
       Routing.ANY,
       false),
 
+  /** Read the next changes to a collection. */
+  READ_CHANGES(
+      "readChanges",
+      "GET",
+      "/namespaces/{namespace}/collections/{collection}/changes",
+      List.of("namespace", "collection"),
+      List.of("since", "types", "key_prefix", "filter", "limit", "wait_ms"),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ALL,
+      true),
+
+  /** Follow the changes to a collection as server-sent events. */
+  STREAM_CHANGES(
+      "streamChanges",
+      "GET",
+      "/namespaces/{namespace}/collections/{collection}/changes/stream",
+      List.of("namespace", "collection"),
+      List.of("since", "types", "key_prefix", "filter", "heartbeat_ms"),
+      List.of("Last-Event-ID"),
+      List.of(),
+      "text/event-stream",
+      List.of(200),
+      Routing.ALL,
+      true),
+
   /** List the graphs of a namespace. */
   LIST_GRAPHS(
       "listGraphs",

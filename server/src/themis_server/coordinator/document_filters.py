@@ -1,11 +1,13 @@
-"""The `filter` of a vector search request: parsed, validated and translated to AQL."""
+"""The `filter` of a vector search or a change feed: parsed, validated, and translated to AQL or a predicate."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+import operator
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Final, NamedTuple
 
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.query.values.order import compare, sort_key
 
 DEPTH_MAX: Final = 16
 COMPARISONS_MAX: Final = 256
@@ -16,7 +18,7 @@ _COMPARISONS: Final = {
 }  # fmt: skip
 _NOT: Final = "$not"
 _OPERATORS: Final = frozenset({*_JUNCTIONS, *_COMPARISONS, _NOT})
-_RANGES: Final = frozenset({">", ">=", "<", "<="})
+_RANGES: Final = {">": operator.gt, ">=": operator.ge, "<": operator.lt, "<=": operator.le}
 _TYPES: Final = {bool: "bool", int: "number", float: "number", str: "string", list: "array"}
 """The names that AQL's TYPENAME returns."""
 _ABBREVIATED_MAX: Final = 100
@@ -66,6 +68,37 @@ def as_aql(conditions: Sequence[Condition]) -> tuple[str, dict[str, Any]]:
         return text if required is None else f'({text} && TYPENAME(d.@f{at}) == "{required}")'
 
     return "".join([f"\n  FILTER {render(condition)}" for condition in conditions]), params
+
+
+def as_predicate(conditions: Sequence[Condition]) -> Callable[[Any], bool]:
+    """Return a test that agrees with `as_aql` on a document with its `_key`; raises invalid_body for `_id`, `_rev`."""
+    return _predicate(Junction("&&", conditions))
+
+
+def _predicate(condition: Condition) -> Callable[[Any], bool]:
+    if isinstance(condition, Junction):
+        tests = [_predicate(operand) for operand in condition.operands]
+        combine, negates = any if condition.operator == "||" else all, condition.operator == "!"
+        return lambda document: combine(test(document) for test in tests) != negates
+    names, sign, value = condition
+    if names[0] in ("_id", "_rev"):
+        raise _invalid(f"{names[0]} cannot be compared here: use _key, or an attribute of the document")
+    if sign in _RANGES:
+        holds, required = _RANGES[sign], condition.required_type
+
+        def is_in_range(document: Any) -> bool:
+            found = _member(document, names)
+            return (required is None or _TYPES.get(type(found)) == required) and holds(compare(found, value), 0)
+
+        return is_in_range
+    members = set(map(sort_key, value if sign.endswith("IN") else [value]))
+    return lambda document: (sort_key(_member(document, names)) in members) == (sign in ("==", "IN"))
+
+
+def _member(value: Any, names: Sequence[str]) -> Any:
+    for name in names:
+        value = value.get(name) if isinstance(value, dict) else None
+    return value
 
 
 class _Parser:

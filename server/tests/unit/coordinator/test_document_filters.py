@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from server.tests.unit.query.helpers import run_query
 from server.tests.unit.query.memory_store import MemoryStore
-from themis_server.coordinator.vector_filters import COMPARISONS_MAX, DEPTH_MAX, as_aql, parse
+from themis_server.coordinator.document_filters import COMPARISONS_MAX, DEPTH_MAX, as_aql, as_predicate, parse
 from themis_server.errors import ErrorCode, ThemisServerError
 
 SCALARS: list[Any] = [False, True, 0, 1, 1.0, 2.5, 2**53 + 1, "", "1", "é"]
@@ -74,9 +74,10 @@ def found_by_aql(where: dict[str, Any]) -> set[str]:
 
 @settings(max_examples=200, deadline=None)
 @given(_filters)
-def test_the_query_finds_what_the_model_finds(where: dict[str, Any]) -> None:
+def test_the_query_and_the_predicate_find_what_the_model_finds(where: dict[str, Any]) -> None:
     wanted = {one["_key"] for one in DOCUMENTS if matches(one, where)}
     assert found_by_aql(where) == wanted
+    assert {one["_key"] for one in filter(as_predicate(parse(where)), DOCUMENTS)} == wanted
 
 
 def nested(depth: int) -> dict[str, Any]:

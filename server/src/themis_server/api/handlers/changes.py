@@ -1,0 +1,154 @@
+"""The change feed of a collection, by long poll and as server-sent events."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Callable, Mapping
+from functools import partial
+from typing import Any, Final
+
+import msgspec
+import orjson
+from aiohttp.http import HttpVersion11
+
+from themis_server._generated import models
+from themis_server._generated.names import normalized
+from themis_server.api.call import Call, QueryValue
+from themis_server.api.codec import check_integers, decode_body
+from themis_server.api.problems import problem
+from themis_server.api.response import Response
+from themis_server.api.routes import Handler
+from themis_server.coordinator import document_filters
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.feed.reader import TYPES, Batch, Change, ChangeFilter, FeedReader
+from themis_server.gateway.resolve import QualifiedName
+
+STREAMS_MAX: Final = 256
+"""Each stream holds one batch while its consumer is slow."""
+_STREAM_BATCH_CHANGES: Final = 500
+_RECONNECT: Final = b"retry: 1000\n\n"
+
+_encode: Final = msgspec.json.Encoder().encode
+_filter_decoder: Final = msgspec.json.Decoder(dict[str, Any])
+
+_Send = Callable[[bytes], Awaitable[None]]
+
+
+class ChangeHandlers:
+    """Serves change feeds."""
+
+    def __init__(self, feeds: FeedReader) -> None:
+        self._feeds = feeds
+        self._streams: set[asyncio.Transport] = set()
+
+    def handlers(self) -> Mapping[str, Handler]:
+        """Return operationId -> handler."""
+        return {"readChanges": self.read, "streamChanges": self.stream}
+
+    def close(self) -> None:
+        """End all long polls and streams, so that they do not delay the node's shutdown."""
+        self._feeds.close()
+        for transport in self._streams:
+            if transport.get_write_buffer_size():  # its consumer is not reading, and would not see a farewell
+                transport.abort()
+
+    async def read(self, call: Call) -> Response:
+        """Return the next batch of changes, waiting for one if asked to."""
+        query = call.query()
+        name, wanted = QualifiedName(*call.path_values()), _change_filter(query)
+        batch = await call.cancel_on_disconnect(
+            self._feeds.read(name, str(query["since"]), wanted, int(query["limit"]), int(query["wait_ms"]) / 1000)
+        )
+        changes = [_model(change) for change in batch.changes]
+        body = models.ChangeBatch(changes=changes, position=batch.position, caught_up=batch.caught_up)
+        response = Response(200, _encode(body))
+        response.waited_s = batch.waited_s
+        return response
+
+    async def stream(self, call: Call) -> Response:
+        """Send changes until the client disconnects. The first batch is read here, so that its error has a status."""
+        query = call.query()
+        name, wanted = QualifiedName(*call.path_values()), _change_filter(query)
+        if call.request.version < HttpVersion11:
+            detail = "a stream of changes needs HTTP/1.1, also through proxies; or use the long poll"
+            raise ThemisServerError(ErrorCode.BAD_REQUEST, detail)
+        read = partial(self._feeds.read, name, wanted=wanted, limit=_STREAM_BATCH_CHANGES)
+        first = await read(call.headers.get("Last-Event-ID") or str(query["since"]), wait_s=0)
+        if len(self._streams) >= STREAMS_MAX:
+            detail = f"too many streams of changes on this node (limit {STREAMS_MAX}); use another, or the long poll"
+            raise ThemisServerError(ErrorCode.TOO_MANY_REQUESTS, detail, limit=STREAMS_MAX, retry_after_s=1)
+        response = Response(200, head="X-Accel-Buffering: no\r\n", media_type="text/event-stream")
+        read_next = partial(read, wait_s=int(query["heartbeat_ms"]) / 1000)
+        response.stream = partial(self._send_events, call, [first], read_next)
+        return response
+
+    async def _send_events(
+        self, call: Call, first: list[Batch], read: Callable[[str], Awaitable[Batch]], send: _Send
+    ) -> bool:
+        """Send batch after batch. `first` is emptied, so that the response does not retain it."""
+        transport = call.request.transport
+        assert transport is not None
+        self._streams.add(transport)
+        try:
+            batch = first.pop()
+            await send(_RECONNECT)
+            while True:
+                await send(_events(batch))
+                try:
+                    batch = await read(batch.position)
+                except ThemisServerError as error:
+                    document = problem(error, instance=call.path, request_id=call.request_id).body
+                    await send(b"event: problem\ndata: %b\n\n" % document)
+                    return True
+        except ConnectionResetError:
+            return False
+        finally:
+            self._streams.discard(transport)
+
+
+def _events(batch: Batch) -> bytes:
+    """Return a batch as server-sent events, with a heartbeat where no change carries its position."""
+    # A document is stored as it was sent. JSON has line breaks only as white space, and here they would end a field.
+    events = [
+        b"id: %b\ndata: %b\n\n" % (change.position.encode(), _encode(_model(change)).translate(None, b"\r\n"))
+        for change in batch.changes
+    ]
+    if not batch.changes or batch.changes[-1].position != batch.position:
+        data = orjson.dumps({"position": batch.position})
+        events.append(b"event: heartbeat\nid: %b\ndata: %b\n\n" % (batch.position.encode(), data))
+    return b"".join(events)
+
+
+def _model(change: Change) -> models.ChangeRecord:
+    return models.ChangeRecord(
+        type=change.type,
+        key=change.key,
+        urn=change.urn,
+        version=change.version,
+        document=msgspec.UNSET if change.document is None else msgspec.Raw(change.document),
+        position=change.position,
+    )
+
+
+def _change_filter(query: Mapping[str, QueryValue]) -> ChangeFilter:
+    types = frozenset(str(query["types"]).split(",")) if "types" in query else frozenset(TYPES)
+    if unknown := types.difference(TYPES):
+        detail = f"{min(unknown)[:64]!r} is not a type of change; the types are {', '.join(TYPES)}"
+        raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="types", allowed=list(TYPES))
+    condition = _condition(str(query["filter"]).encode()) if "filter" in query else None
+    if condition is None and types == {"leave"}:
+        detail = "changes of type leave occur only with a filter; give one, or choose other types"
+        raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="types")
+    return ChangeFilter(types, normalized(str(query.get("key_prefix", ""))), condition)
+
+
+def _condition(text: bytes) -> Callable[[str, bytes], bool] | None:
+    try:
+        where = decode_body(_filter_decoder, text, strict=True)
+        check_integers(text)
+        conditions = document_filters.parse(where)
+        matches = document_filters.as_predicate(conditions)
+    except ThemisServerError as error:
+        detail = f"the filter is invalid: {error.detail}"
+        raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="filter") from None
+    return (lambda key, document: matches({**orjson.loads(document), "_key": key})) if conditions else None

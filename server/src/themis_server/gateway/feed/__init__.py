@@ -1,0 +1,6 @@
+"""The change feed of a collection: the change events of all shards, merged. A consumer leaves no state on the server.
+
+position   where a consumer is: a cursor for each shard, as an opaque text
+reader     one batch of changes after a position, waiting for the first if asked to
+watcher    wakes waiting readers when a shard applies a write
+"""

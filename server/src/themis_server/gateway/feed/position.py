@@ -1,0 +1,94 @@
+"""A position in a collection's change feed, and its opaque text form.
+
+    base64url(format:1  MessagePack(Position)  crc32:4)
+
+Consumers store positions, so this is a format: fields are only appended, with a default, and a change that an older
+release must not ignore raises `_FORMAT`.
+"""
+
+from __future__ import annotations
+
+import base64
+import zlib
+from collections.abc import Iterable
+from typing import Final
+
+import msgspec
+
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.metadata.catalog import Collection
+from themis_server.shard.wire import FeedCursor
+
+_FORMAT: Final = 1
+_CHECKSUM_BYTES: Final = 4
+
+
+class Position(msgspec.Struct, array_like=True, frozen=True):
+    """The collection that a position belongs to, and how far each shard has been read."""
+
+    name: int
+    """A checksum of the collection's qualified name."""
+    collection: int
+    created_ms: int
+    """Tells the collection from one with the same name and id in another cluster."""
+    cursors: tuple[FeedCursor, ...]
+
+    @classmethod
+    def of(cls, collection: Collection, cursors: Iterable[FeedCursor]) -> Position:
+        """Return a position in a collection."""
+        name = _name_checksum(collection.namespace, collection.name)
+        return cls(name, collection.id, collection.record.created_ms, tuple(cursors))
+
+    def belongs_to(self, collection: Collection) -> bool:
+        """Whether it was issued for this very collection, rather than for another of the same name."""
+        return (self.collection, self.created_ms) == (collection.id, collection.record.created_ms)
+
+
+_encode: Final = msgspec.msgpack.Encoder().encode
+_decode: Final = msgspec.msgpack.Decoder(Position).decode
+
+
+def encode(position: Position) -> str:
+    """Return the text of a position. It is safe in URLs, headers and shells."""
+    body = b"%c%b" % (_FORMAT, _encode(position))
+    return base64.urlsafe_b64encode(body + _checksum(body)).rstrip(b"=").decode()
+
+
+def decode(text: str, namespace: str, collection: str) -> Position:
+    """Parse a position that was given for a collection; raises invalid_position."""
+    try:
+        raw = base64.b64decode(text + "=" * (-len(text) % 4), altchars=b"-_", validate=True)
+    except ValueError:
+        raw = b""
+    body = raw[:-_CHECKSUM_BYTES]
+    if not body or raw[-_CHECKSUM_BYTES:] != _checksum(body):
+        raise invalid_position(f"{text[:40]!r} is not a position, or it was altered or truncated")
+    if body[0] != _FORMAT:
+        raise invalid_position(f"the position has format {body[0]}, and this release reads format {_FORMAT}")
+    try:
+        position = _decode(body[1:])
+    except (msgspec.MsgspecError, UnicodeDecodeError, RecursionError):
+        raise invalid_position("the position was not issued by a server") from None
+    if position.name != _name_checksum(namespace, collection):
+        raise invalid_position(f"the position belongs to another collection than {namespace}/{collection}")
+    return position
+
+
+def invalid_position(problem: str) -> ThemisServerError:
+    """Return the error for a text that was never a position of this feed."""
+    detail = f'{problem}; pass "start", "now" or a position from this collection\'s feed'
+    return ThemisServerError(ErrorCode.INVALID_POSITION, detail, parameter="since")
+
+
+def position_expired(problem: str) -> ThemisServerError:
+    """Return the error for a position from which the feed cannot be continued without a gap."""
+    detail = f'{problem}; discard what you built from the feed, and start over with since="start"'
+    return ThemisServerError(ErrorCode.POSITION_EXPIRED, detail, parameter="since")
+
+
+def _checksum(body: bytes) -> bytes:
+    return zlib.crc32(body).to_bytes(_CHECKSUM_BYTES)
+
+
+def _name_checksum(namespace: str, collection: str) -> int:
+    return zlib.crc32(f"{namespace}/{collection}".encode())
