@@ -39,6 +39,9 @@ class Blocking:
     def iterate(self, *args: Any, **options: Any) -> Iterator[Any]:
         return self.each(self.inner.iterate(*args, **options))
 
+    def changes(self, *args: Any, **options: Any) -> Iterator[Any]:
+        return self.each(self._await(self.inner.changes(*args, **options).open()))
+
     def each(self, iterator: AsyncIterator[Any]) -> Iterator[Any]:
         while True:
             try:

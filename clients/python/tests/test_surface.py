@@ -18,7 +18,7 @@ from themis import AsyncCollectionHandle, AsyncThemisClient, CollectionHandle, T
 from tools.codegen.targets import load_spec
 
 LIFE = {"close": "aclose"}
-ITERATORS = {"iterate", "stream"}
+ITERATORS = {"changes", "iterate", "stream"}
 HANDLES = {"collection"}
 WITHOUT_IO = ITERATORS | HANDLES | {"with_options", "merge_session", "forget_session"}
 

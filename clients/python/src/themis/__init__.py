@@ -53,6 +53,9 @@ if TYPE_CHECKING:
     from themis.batch_result import BatchGetResult as BatchGetResult
     from themis.batch_result import BatchResult as BatchResult
     from themis.batch_result import PutManyResult as PutManyResult
+    from themis.changes import AsyncChangeFeed as AsyncChangeFeed
+    from themis.changes import Change as Change
+    from themis.changes import ChangeFeed as ChangeFeed
     from themis.client import ThemisClient as ThemisClient
     from themis.cluster import NodeHealth as NodeHealth
     from themis.collection import AsyncCollectionHandle as AsyncCollectionHandle
@@ -80,6 +83,7 @@ if TYPE_CHECKING:
     from themis.errors import NamespaceNotFound as NamespaceNotFound
     from themis.errors import NotFound as NotFound
     from themis.errors import OutcomeUnknown as OutcomeUnknown
+    from themis.errors import PositionExpired as PositionExpired
     from themis.errors import PreconditionFailed as PreconditionFailed
     from themis.errors import PutManyError as PutManyError
     from themis.errors import QueryConflict as QueryConflict
@@ -125,6 +129,7 @@ __all__ = [
     "AdminTopology",
     "AlreadyExists",
     "ApiError",
+    "AsyncChangeFeed",
     "AsyncCollectionHandle",
     "AsyncEntityIterator",
     "AsyncRowStream",
@@ -134,6 +139,8 @@ __all__ = [
     "BatchFailure",
     "BatchGetResult",
     "BatchResult",
+    "Change",
+    "ChangeFeed",
     "ClientClosed",
     "ClusterNode",
     "ClusterNodeDetail",
@@ -178,6 +185,7 @@ __all__ = [
     "NotFound",
     "OutcomeUnknown",
     "Plan",
+    "PositionExpired",
     "PreconditionFailed",
     "PutManyError",
     "PutManyResult",
@@ -235,6 +243,7 @@ _MODULES = {
     ],
     "async_client": ["AsyncThemisClient"],
     "batch_result": ["BatchFailure", "BatchGetResult", "BatchResult", "PutManyResult"],
+    "changes": ["AsyncChangeFeed", "Change", "ChangeFeed"],
     "client": ["ThemisClient"],
     "cluster": ["NodeHealth"],
     "collection": ["AsyncCollectionHandle", "CollectionHandle"],
@@ -243,7 +252,7 @@ _MODULES = {
         "AlreadyExists", "ApiError", "BadRequest", "BatchError", "ClientClosed", "CollectionNotFound",
         "ConfigurationError", "Conflict", "DiskFull", "EncodingError", "EntityNotFound", "Forbidden",
         "IdempotencyKeyReused", "LagExceeded", "ModelMismatch", "NamespaceNotEmpty", "NamespaceNotFound",
-        "DuplicateKey",
+        "DuplicateKey", "PositionExpired",
         "NotFound", "OutcomeUnknown", "PreconditionFailed", "PutManyError", "QueryConflict", "QueryError",
         "SchemaViolation", "ServerError", "SessionNotReached", "ThemisError", "TimeoutError", "TooLarge",
         "TooManyRequests", "TransportError", "Unauthorized", "Unavailable", "WrongShard",

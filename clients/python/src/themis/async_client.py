@@ -12,9 +12,10 @@ from themis._generated.async_frame_methods import AsyncFrameMethods
 from themis._generated.async_methods import AsyncOperationMethods
 from themis._generated.async_points_methods import AsyncPointsMethods
 from themis._generated.async_query_methods import AsyncQueryMethods
-from themis._generated.models import EntityList, Model
+from themis._generated.models import ChangeType, EntityList, Model
 from themis.arguments import build_core, namespace_of, read_options
 from themis.async_driver import AsyncDriver
+from themis.changes import AsyncChangeFeed, ChangeReader
 from themis.client_state import ClientState
 from themis.collection import AsyncCollectionHandle
 from themis.flow import Flow
@@ -165,6 +166,50 @@ class AsyncThemisClient(
             return await self._run(list_page(self._core, where, collection, page_size, include, at, read, timeout))
 
         return AsyncEntityIterator(fetch, cursor)
+
+    def changes(
+        self,
+        collection: str,
+        *,
+        since: str = "now",
+        types: Sequence[ChangeType] | None = None,
+        key_prefix: str | None = None,
+        filter: Mapping[str, Any] | None = None,
+        follow: bool = True,
+        namespace: str | None = None,
+        timeout: float | None = None,
+    ) -> AsyncChangeFeed:
+        """Iterate over the changes to a collection: at least once, and in order for each entity.
+
+        A put that was overwritten before it is read is skipped in favor of the later change.
+        The first request is sent by `open`, `async with` or the first iteration.
+
+        Args:
+            collection: The collection's name.
+            since: "start" (every existing document as a put, then the changes), "now", or a saved position.
+            types: Only changes of these types.
+            key_prefix: Only keys that begin with this.
+            filter: A condition on the document, such as `{"total": {"$gt": 100}}`. An update that does not meet it
+                is delivered as `leave`.
+            follow: Whether to wait for further changes. False ends the iteration after those made so far.
+            namespace: The namespace; by default the client's.
+            timeout: For how many seconds to keep reconnecting while no node answers.
+
+        Raises:
+            PositionExpired: The feed cannot continue without a gap; start over with `since="start"`.
+        """
+        reader = ChangeReader(
+            self._core,
+            collection,
+            since=since,
+            types=types,
+            key_prefix=key_prefix,
+            filter=filter,
+            follow=follow,
+            namespace=namespace,
+            timeout=timeout,
+        )
+        return AsyncChangeFeed(reader, self._run)
 
     def stream(self, text: str, /, mapping: Mapping[str, Any] | None = None, **params: Any) -> AsyncRowStream:
         """Run an AQL query and stream its rows, for results that do not fit in memory.

@@ -18,6 +18,7 @@ _COMMANDS: Final = {
     "shell": ("themis.shell.command", "run AQL queries at a prompt, from a file or in a script"),
     "import": ("themis.files.import_command", "import tables, JSON or database dumps into a collection"),
     "export": ("themis.files.export_command", "export a collection or a query result to a file"),
+    "changes": ("themis.changes_command", "follow the changes to a collection"),
     "mcp": ("themis.assistants.command", "serve AI assistants over the Model Context Protocol"),
 }
 """For each subcommand, the module that defines DESCRIPTION, add_flags and run, and its help line."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncIterable, AsyncIterator, Iterator, Mapping
+from collections.abc import AsyncIterable, AsyncIterator, Iterator, Mapping, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextvars import copy_context
 from typing import Any, Literal
@@ -12,7 +12,9 @@ from themis import frame_documents
 from themis._generated.async_collection_methods import AsyncCollectionMethods
 from themis._generated.async_handle_operations import AsyncHandleOperations
 from themis._generated.handle_operations import HandleOperations
+from themis._generated.models import ChangeType
 from themis.batch_result import PutManyResult
+from themis.changes import AsyncChangeFeed, ChangeFeed
 from themis.collection_methods import CollectionMethods
 from themis.errors import CollectionNotFound, NamespaceNotFound, ThemisError
 from themis.formats import ValueFormats
@@ -117,6 +119,28 @@ class CollectionHandle(CollectionMethods, HandleOperations):
             namespace=self.namespace,
             consistency=consistency,
             max_lag_ms=max_lag_ms,
+            timeout=timeout,
+        )
+
+    def changes(
+        self,
+        *,
+        since: str = "now",
+        types: Sequence[ChangeType] | None = None,
+        key_prefix: str | None = None,
+        filter: Mapping[str, Any] | None = None,
+        follow: bool = True,
+        timeout: float | None = None,
+    ) -> ChangeFeed:
+        """The changes to this collection, as the client's `changes` gives them."""
+        return self._client.changes(
+            self.name,
+            since=since,
+            types=types,
+            key_prefix=key_prefix,
+            filter=filter,
+            follow=follow,
+            namespace=self.namespace,
             timeout=timeout,
         )
 
@@ -237,6 +261,28 @@ class AsyncCollectionHandle(AsyncCollectionMethods, AsyncHandleOperations):
             namespace=self.namespace,
             consistency=consistency,
             max_lag_ms=max_lag_ms,
+            timeout=timeout,
+        )
+
+    def changes(
+        self,
+        *,
+        since: str = "now",
+        types: Sequence[ChangeType] | None = None,
+        key_prefix: str | None = None,
+        filter: Mapping[str, Any] | None = None,
+        follow: bool = True,
+        timeout: float | None = None,
+    ) -> AsyncChangeFeed:
+        """The changes to this collection, as the client's `changes` gives them."""
+        return self._client.changes(
+            self.name,
+            since=since,
+            types=types,
+            key_prefix=key_prefix,
+            filter=filter,
+            follow=follow,
+            namespace=self.namespace,
             timeout=timeout,
         )
 

@@ -24,6 +24,7 @@
         │   ├── AlreadyExists       namespace_exists, collection_exists, graph_exists
         │   ├── ModelMismatch       collection_model_mismatch
         │   └── NamespaceNotEmpty
+        ├── PositionExpired         410: a change feed cannot continue; start over
         ├── PreconditionFailed      412; `version` is the current one, None if there is no entity
         │   └── DuplicateKey        also an AlreadyExists: `insert` of a `key` that is taken
         ├── IdempotencyKeyReused    422
@@ -72,6 +73,7 @@ __all__ = [
     "NamespaceNotFound",
     "NotFound",
     "OutcomeUnknown",
+    "PositionExpired",
     "PreconditionFailed",
     "PutManyError",
     "QueryConflict",
@@ -314,6 +316,10 @@ class QueryConflict(QueryError, Conflict):
     """A query's write hit an existing key or a concurrent change."""
 
 
+class PositionExpired(ApiError):
+    """410: a change feed cannot continue from its position without a gap. Start over with `since="start"`."""
+
+
 class PreconditionFailed(ApiError):
     """412: the entity does not have the expected version."""
 
@@ -482,6 +488,7 @@ _BY_CODE: dict[str, type[ApiError]] = {
     "collection_model_mismatch": ModelMismatch,
     "namespace_not_empty": NamespaceNotEmpty,
     "outcome_unknown": OutcomeUnknown,
+    "position_expired": PositionExpired,
     "lag_exceeded": LagExceeded,
     "session_not_reached": SessionNotReached,
     "schema_violation": SchemaViolation,

@@ -1,0 +1,223 @@
+"""Sync and async iterators over a collection's change feed, fetched by long poll.
+
+A feed keeps no state on the server, so it continues at any node, and leaving a `for` loop early leaks nothing.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections import deque
+from collections.abc import AsyncIterator, Callable, Coroutine, Iterator, Mapping, Sequence
+from typing import Any, Final, Self
+
+import msgspec
+
+from themis._generated.models import ChangeBatch, ChangeRecord, ChangeType
+from themis.arguments import namespace_of
+from themis.calls import Value, call_operation, timeout_of
+from themis.core import Core
+from themis.errors import ApiError, ConfigurationError, TimeoutError, TransportError
+from themis.flow import Flow, Sleep
+from themis.hooks import logger
+from themis.json_codec import encode_document
+from themis.options import check_name
+from themis.urn import Urn
+
+__all__ = ["AsyncChangeFeed", "Change", "ChangeFeed", "ChangeReader"]
+
+_WAIT_S: Final = 5.0
+_RECONNECT_S: Final = 0.25
+
+
+class Change(msgspec.Struct, frozen=True):
+    """A change to one entity.
+
+    Attributes:
+        type: `put` (created, replaced or patched), `delete`, or `leave` (updated, and does not meet the filter).
+        key: The entity's name, or its uuid if it has none.
+        document: For a put, the whole document as this write left it; otherwise None.
+        version: The version of the write.
+        urn: The entity's URN.
+        position: Pass it as `since` to resume after this change.
+    """
+
+    type: ChangeType
+    key: str
+    document: dict[str, Any] | None
+    version: int
+    urn: Urn
+    position: str
+
+
+class ChangeReader:
+    """The state and logic that both iterators share. The arguments are those of `ThemisClient.changes`."""
+
+    def __init__(
+        self,
+        core: Core,
+        collection: str,
+        *,
+        since: str,
+        types: Sequence[ChangeType] | None,
+        key_prefix: str | None,
+        filter: Mapping[str, Any] | None,
+        follow: bool,
+        namespace: str | None,
+        timeout: float | None,
+    ) -> None:
+        given: object = since
+        if not isinstance(given, str) or not since:
+            raise ConfigurationError(f'since must be "start", "now" or a position, not {since!r}')
+        if types is not None and (isinstance(types, str) or not types):
+            raise ConfigurationError(f'types must be a non-empty list such as ["delete"], not {types!r}')
+        condition = None if filter is None else encode_document(filter, "the filter", formats=core.options.formats)
+        self._core = core
+        self._path = {"namespace": namespace_of(core, namespace), "collection": check_name(collection, "collection")}
+        self._filters: dict[str, Value] = {
+            "types": None if types is None else ",".join(types),
+            "key_prefix": key_prefix,
+            "filter": None if condition is None else condition.decode(),
+        }
+        self._follow = follow
+        self._timeout_s = timeout_of(core, timeout)
+        self._buffer: deque[ChangeRecord] = deque()
+        self._taken = self._fetched = self.position = since
+        self.is_open = False
+        self.has_ended = False
+
+    def take(self) -> Change | None:
+        """Return the next buffered change. Asking for it shows that the previous one has been handled."""
+        self.position = self._taken
+        if not self._buffer:
+            return None
+        record = self._buffer.popleft()
+        self._taken = record.position if self._buffer else self._fetched
+        return Change(record.type, record.key, record.document, record.version, Urn.parse(record.urn), record.position)
+
+    def fetch(self) -> Flow[None]:
+        """Fill the empty buffer. Once the feed is open, failures are retried until the timeout."""
+        core = self._core
+        began = core.clock()
+        wait_s = min(_WAIT_S, core.options.retry.attempt_timeout_s / 2) if self.is_open and self._follow else 0
+        query = {"since": self._fetched, **self._filters, "wait_ms": int(wait_s * 1000) or None}
+        timeout_s = self._timeout_s + wait_s
+        while not self.has_ended:
+            try:
+                batch = yield from call_operation(
+                    core, "readChanges", ChangeBatch, timeout_s, path=self._path, query=query, began=began
+                )
+            except (ApiError, TimeoutError, TransportError) as error:
+                is_final = isinstance(error, ApiError) and not error.retryable
+                if is_final or not self.is_open or core.clock() + _RECONNECT_S >= began + timeout_s:
+                    raise
+                logger.debug("readChanges: %s; reconnecting", error)
+                yield Sleep(_RECONNECT_S)
+            else:
+                if not self.has_ended:
+                    self._add(batch)
+                return
+
+    def _add(self, batch: ChangeBatch) -> None:
+        self._buffer.extend(batch.changes)
+        self._fetched = batch.position
+        if not batch.changes:
+            self._taken = self.position = batch.position
+        self.is_open = True
+        self.has_ended = batch.caught_up and not self._follow
+
+    def close(self) -> None:
+        """End the feed, and drop the changes that were not taken."""
+        self.has_ended = True
+        self._buffer = deque()
+
+
+class ChangeFeed(Iterator[Change]):
+    """The changes to a collection. Also a context manager. After an error, iterating again resumes without a gap."""
+
+    def __init__(self, reader: ChangeReader, run: Callable[[Flow[None]], None]) -> None:
+        self._reader = reader
+        self._run = run
+        run(reader.fetch())
+
+    @property
+    def position(self) -> str:
+        """Where to resume; safe to save at any time. It passes a change only when the next one is asked for."""
+        return self._reader.position
+
+    def __iter__(self) -> Self:
+        return self
+
+    def __next__(self) -> Change:
+        while (change := self._reader.take()) is None:
+            if self._reader.has_ended:
+                raise StopIteration
+            self._run(self._reader.fetch())
+        return change
+
+    def close(self) -> None:
+        """End the iteration. A thread that is waiting for a change stops within five seconds."""
+        self._reader.close()
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+
+class AsyncChangeFeed(AsyncIterator[Change]):
+    """The changes to a collection. Also an async context manager, which opens it.
+
+    After an error or a cancellation, iterating again resumes without a gap.
+    """
+
+    def __init__(self, reader: ChangeReader, run: Callable[[Flow[None]], Coroutine[Any, Any, None]]) -> None:
+        self._reader = reader
+        self._run = run
+        self._fetching: asyncio.Task[None] | None = None
+
+    @property
+    def position(self) -> str:
+        """Where to resume; safe to save at any time. It passes a change only when the next one is asked for."""
+        return self._reader.position
+
+    async def open(self) -> Self:
+        """Send the first request, which fixes the moment that `since="now"` means. Iterating does so too."""
+        if not self._reader.is_open:
+            await self._fetch()
+        return self
+
+    def __aiter__(self) -> Self:
+        return self
+
+    async def __anext__(self) -> Change:
+        while (change := self._reader.take()) is None:
+            if self._reader.has_ended:
+                raise StopAsyncIteration
+            await self._fetch()
+        return change
+
+    async def _fetch(self) -> None:
+        if self._fetching is not None:
+            raise RuntimeError("another task is already waiting for this change feed")
+        self._fetching = asyncio.create_task(self._run(self._reader.fetch()))
+        try:
+            await self._fetching
+        except asyncio.CancelledError:
+            caller = asyncio.current_task()
+            if not self._reader.has_ended or caller is None or caller.cancelling():
+                raise
+        finally:
+            self._fetching = None
+
+    async def aclose(self) -> None:
+        """End the iteration, also for a task that is waiting for a change."""
+        self._reader.close()
+        if self._fetching is not None:
+            self._fetching.cancel()
+
+    async def __aenter__(self) -> Self:
+        return await self.open()
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.aclose()
