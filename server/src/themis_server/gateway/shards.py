@@ -30,7 +30,7 @@ from themis_server.shard.read_guard import (
     requirement_for,
 )
 from themis_server.shard.replica import Replica
-from themis_server.shard.snapshot_wire import ReadEvents, SnapshotStep, StepResult
+from themis_server.shard.snapshot_wire import ReadEvents, SnapshotResult, SnapshotStep
 from themis_server.shard.wire import (
     ENTITY_KEY_BYTES,
     CountPart,
@@ -332,7 +332,7 @@ class Shards:
     async def snapshot_events(self, shard_id: str, after: int, consistency: Consistency) -> Sequence[tuple[int, bytes]]:
         """Return the next (version, event) above `after` that a shard has in a snapshot; none after the last."""
         place = self.routing.placement(shard_id)
-        job: Job[SnapshotStep, StepResult] = Job(place, ReadEvents(place.group, after))
+        job: Job[SnapshotStep, SnapshotResult] = Job(place, ReadEvents(place.group, after))
         await self._dispatcher.dispatch([job], _reading(_snapshot, consistency))
         return _response(job).events
 
@@ -401,7 +401,7 @@ def _reading(
     return Operation(call, need.level, need.max_lag_ms, timeout_s=timeout_s, snapshot=consistency.snapshot)
 
 
-async def _snapshot(host: ShardHost, request: ShardRequest[SnapshotStep]) -> list[StepResult | Failure]:
+async def _snapshot(host: ShardHost, request: ShardRequest[SnapshotStep]) -> list[SnapshotResult | Failure]:
     return await host.snapshot(request)
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Protocol
 
-from themis_server.shard.snapshot_wire import SnapshotStep, StepResult
+from themis_server.shard.snapshot_wire import SnapshotResult, SnapshotStep
 from themis_server.shard.wire import (
     ChangePart,
     ChangeResult,
@@ -58,7 +58,7 @@ class ShardHost(Protocol):
         """Look up entities by an index."""
         ...
 
-    async def snapshot(self, request: ShardRequest[SnapshotStep]) -> list[StepResult | Failure]:
+    async def snapshot(self, request: ShardRequest[SnapshotStep]) -> list[SnapshotResult | Failure]:
         """Run steps of a snapshot."""
         ...
 

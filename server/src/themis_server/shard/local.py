@@ -21,7 +21,7 @@ from themis_server.shard.read_guard import Level, ReadGrant, ReadRequirement
 from themis_server.shard.replica import Replica, barrier_timeout_s
 from themis_server.shard.replicas import Replicas
 from themis_server.shard.snapshot_views import SnapshotViews
-from themis_server.shard.snapshot_wire import SnapshotStep, StepResult
+from themis_server.shard.snapshot_wire import SnapshotResult, SnapshotStep
 from themis_server.shard.wire import (
     ENTITY_KEY_BYTES,
     ChangePart,
@@ -267,9 +267,9 @@ class LocalHost:
 
     # Snapshots
 
-    async def snapshot(self, request: ShardRequest[SnapshotStep]) -> list[StepResult | Failure]:
+    async def snapshot(self, request: ShardRequest[SnapshotStep]) -> list[SnapshotResult | Failure]:
         """Run steps of a snapshot."""
-        results: list[StepResult | Failure] = []
+        results: list[SnapshotResult | Failure] = []
         for step in request.parts:
             try:
                 results.append(await self._snapshots.execute(request.snapshot, step))

@@ -11,7 +11,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.peer.errors import PeerLost, PeerRefused, PeerUnreachable
 from themis_server.peer.identity import PeerAddress
 from themis_server.shard.errors import ResponseLost, unreachable
-from themis_server.shard.snapshot_wire import SnapshotStep, StepResult
+from themis_server.shard.snapshot_wire import SnapshotResult, SnapshotStep
 from themis_server.shard.wire import (
     ChangePart,
     ChangeResult,
@@ -61,7 +61,7 @@ _decode_page = msgspec.msgpack.Decoder(ShardResponse[PageResult | Failure]).deco
 _decode_count = msgspec.msgpack.Decoder(ShardResponse[CountResult | Failure]).decode
 _decode_points = msgspec.msgpack.Decoder(ShardResponse[PointsResult | Failure]).decode
 _decode_lookup = msgspec.msgpack.Decoder(ShardResponse[LookupResult | Failure]).decode
-_decode_snapshot = msgspec.msgpack.Decoder(ShardResponse[StepResult | Failure]).decode
+_decode_snapshot = msgspec.msgpack.Decoder(ShardResponse[SnapshotResult | Failure]).decode
 _decode_feed = msgspec.msgpack.Decoder(ShardResponse[FeedResult | Failure]).decode
 _decode_watch = msgspec.msgpack.Decoder(ShardResponse[WatchResult | Failure]).decode
 _decode_write = msgspec.msgpack.Decoder(ShardResponse[WriteResult | Failure]).decode
@@ -104,7 +104,7 @@ class RemoteHost:
         """Look up entities by an index."""
         return await self._call(LOOKUP, request, _decode_lookup)
 
-    async def snapshot(self, request: ShardRequest[SnapshotStep]) -> list[StepResult | Failure]:
+    async def snapshot(self, request: ShardRequest[SnapshotStep]) -> list[SnapshotResult | Failure]:
         """Run steps of a snapshot."""
         return await self._call(SNAPSHOT, request, _decode_snapshot)
 

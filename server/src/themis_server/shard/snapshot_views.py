@@ -26,8 +26,8 @@ from themis_server.shard.snapshot_wire import (
     ReadEvents,
     Release,
     Renew,
+    SnapshotResult,
     SnapshotStep,
-    StepResult,
 )
 from themis_server.shard.write_hold import WriteHold
 from themis_server.statemachine.machine import load_state
@@ -93,7 +93,7 @@ class SnapshotViews:
         """How many views are open."""
         return len(self._views)
 
-    async def execute(self, snapshot: bytes, step: SnapshotStep) -> StepResult:
+    async def execute(self, snapshot: bytes, step: SnapshotStep) -> SnapshotResult:
         """Run a step of a snapshot.
 
         Raises:
@@ -110,11 +110,11 @@ class SnapshotViews:
                 self._use(snapshot)
             case Release():
                 self._release(snapshot)
-        return StepResult()
+        return SnapshotResult()
 
     # Capturing
 
-    def _hold(self, snapshot: bytes, step: Hold) -> StepResult:
+    def _hold(self, snapshot: bytes, step: Hold) -> SnapshotResult:
         if len(self._views) + len(self.hold.holders) >= VIEWS_MAX:
             raise ThemisServerError(
                 ErrorCode.TOO_MANY_REQUESTS,
@@ -128,9 +128,9 @@ class SnapshotViews:
         now_s = asyncio.get_running_loop().time()
         self._origins = {origin: at_s for origin, at_s in self._origins.items() if now_s - at_s < _ORIGIN_S}
         self._origins[step.origin] = now_s
-        return StepResult(origins=len(self._origins))
+        return SnapshotResult(origins=len(self._origins))
 
-    async def _capture(self, snapshot: bytes) -> StepResult:
+    async def _capture(self, snapshot: bytes) -> SnapshotResult:
         try:
             terms = self._held_terms(snapshot)
             replicas = [self._leader(group) for group in terms]
@@ -157,7 +157,7 @@ class SnapshotViews:
             {shard.group: shard.version for shard in shards},
             self._expire_later(snapshot),
         )
-        return StepResult(shards=shards)
+        return SnapshotResult(shards=shards)
 
     def _held_terms(self, snapshot: bytes) -> dict[int, int]:
         if snapshot not in self.hold.holders:
@@ -194,10 +194,10 @@ class SnapshotViews:
         with _reading():
             return read(view.replicas[group]), ReadGrant(ROLES[0], 0, view.versions[group])
 
-    def _events(self, snapshot: bytes, step: ReadEvents) -> StepResult:
+    def _events(self, snapshot: bytes, step: ReadEvents) -> SnapshotResult:
         start, end = keys.event(step.group, step.after + 1), keys.after_prefix(keys.event(step.group, 0)[:-8])
         pairs, _ = self.read(snapshot, step.group, lambda replica: list(replica.engine.scan(start, end, _EVENTS_MAX)))
-        return StepResult(events=tuple([(int.from_bytes(key[-8:]), event) for key, event in pairs]))
+        return SnapshotResult(events=tuple([(int.from_bytes(key[-8:]), event) for key, event in pairs]))
 
     def _use(self, snapshot: bytes) -> _OpenView:
         view = self._views.get(snapshot)

@@ -48,7 +48,7 @@ class CapturedShard(msgspec.Struct, array_like=True, frozen=True):
     horizon: int
 
 
-class StepResult(msgspec.Struct, array_like=True, frozen=True, tag="s"):
+class SnapshotResult(msgspec.Struct, array_like=True, frozen=True, tag="s"):
     """The result of a step."""
 
     origins: int = 0

@@ -23,7 +23,7 @@ from themis_server.shard.errors import Rejected
 from themis_server.shard.read_guard import Consistency, Level
 from themis_server.shard.remote import SNAPSHOT
 from themis_server.shard.snapshot_views import SnapshotViews
-from themis_server.shard.snapshot_wire import Capture, Hold, SnapshotStep, StepResult
+from themis_server.shard.snapshot_wire import Capture, Hold, SnapshotResult, SnapshotStep
 from themis_server.shard.write_hold import WriteHold
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
@@ -56,7 +56,7 @@ def before_capture(node: InProcess, work: Callable[[], object]) -> None:
     """Delay the next capture of a node until `work` is done, as a slow network would."""
     execute = node.views.execute
 
-    async def delayed(snapshot: bytes, step: SnapshotStep) -> StepResult:
+    async def delayed(snapshot: bytes, step: SnapshotStep) -> SnapshotResult:
         if isinstance(step, Capture):
             node.views.execute = execute
             await work()

@@ -21,7 +21,7 @@ from themis_server.errors import ThemisServerError
 from themis_server.gateway.routing import Routing
 from themis_server.shard.errors import Reason, Rejected, ResponseLost, unreachable
 from themis_server.shard.read_guard import SnapshotRef
-from themis_server.shard.snapshot_wire import Capture, CapturedShard, Hold, SnapshotStep, StepResult
+from themis_server.shard.snapshot_wire import Capture, CapturedShard, Hold, SnapshotResult, SnapshotStep
 from themis_server.shard.wire import Failure, ShardRequest
 from themis_server.shard.write_hold import HOLD_MAX_S
 
@@ -63,7 +63,7 @@ class Round:
 
         await asyncio.gather(*map(notify, self._groups))
 
-    async def _call_all(self, steps: Mapping[str, SnapshotStep], timeout_s: float) -> list[StepResult]:
+    async def _call_all(self, steps: Mapping[str, SnapshotStep], timeout_s: float) -> list[SnapshotResult]:
         """Call nodes concurrently. The first failure ends the wait, because the others are holding writes."""
         if len(steps) == 1:  # without a task, a single node does not hold any write at all
             return [await self._call(node_id, step, timeout_s) for node_id, step in steps.items()]
@@ -74,7 +74,7 @@ class Round:
             for call in calls:
                 call.cancel()
 
-    async def _call(self, node_id: str, step: SnapshotStep, timeout_s: float) -> StepResult:
+    async def _call(self, node_id: str, step: SnapshotStep, timeout_s: float) -> SnapshotResult:
         host = self._routing.host(node_id)
         if host is None:
             raise unreachable(node_id, "its address is not known")
