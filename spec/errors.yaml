@@ -622,6 +622,17 @@ errors:
       detail: the position is older than the changes that are kept (storage.change_feed_retention_s); discard what you built from the feed, and start over with since="start"
       parameter: since
       instance: /namespaces/default/collections/users/changes
+  - code: transaction_conflict
+    status: 409
+    title: Transaction conflict
+    meaning: An entity does not have the version that the transaction expects. `urn` names it, and `version` is its current version, or null if there is no entity. Nothing was written.
+    cause: Another client changed the entity after the transaction read it.
+    remedy: Run the whole transaction again, reads included, with a new Idempotency-Key. `run_transaction` in the SDKs does so.
+    retryable: "no"
+    example:
+      detail: accounts/alice was changed after the transaction read it; nothing was written, so run the transaction again
+      urn: urn:themis:document:default:accounts:550e8400-e29b-41d4-a716-446655440000
+      version: 347839217664000
   - code: query_stopped
     status: 410
     title: Query stopped
@@ -664,6 +675,16 @@ errors:
       detail: The batch has 12000 items; the limit is 10000.
       limit: 10000
       instance: /batch/put
+  - code: transaction_too_large
+    status: 413
+    title: Transaction too large
+    meaning: The transaction exceeds `limit`, which is 10,000 writes, 10,000 checks, or 8 MiB of documents (limits.batch_bytes_max). Nothing was written.
+    cause: Too much work in one transaction. Writes that constraints add, such as cascading deletes, count too.
+    remedy: Split the work into several transactions.
+    retryable: "no"
+    example:
+      detail: the transaction has 12000 writes (limit 10000); nothing was written, so split it into smaller ones
+      limit: 10000
   - code: document_too_large
     status: 413
     title: Document too large
@@ -885,6 +906,16 @@ errors:
     example:
       detail: The schema in shard_001 or the document changed after validation; nothing was written.
       revision: 1207
+      retry_after_s: 0
+  - code: lock_timeout
+    status: 503
+    title: Lock timeout
+    meaning: The request gave up waiting for a transaction that has locked one of its entities. Nothing was written.
+    cause: Heavy contention on a few entities, or a transaction whose home shard has no leader.
+    remedy: Retry. Locks of failed transactions are released automatically.
+    retryable: "yes"
+    example:
+      detail: an entity in shard_001 stayed locked by an unfinished transaction; nothing was written, so retry
       retry_after_s: 0
   - code: metadata_outdated
     status: 503

@@ -103,17 +103,17 @@ x-themis-error-groups:
   $body: [invalid_json, invalid_body, json_too_deep, duplicate_key, body_too_large, unsupported_media_type, content_encoding_unsupported]
   $urn: [invalid_urn, collection_model_mismatch, namespace_not_found, collection_not_found, wrong_shard]
   $key: [invalid_name, collection_model_mismatch, namespace_not_found, collection_not_found, wrong_shard]
-  $read: [not_ready, no_leader, node_unreachable]
+  $read: [not_ready, no_leader, node_unreachable, lock_timeout]
   $replica_read: [lag_exceeded, session_not_reached]
   $snapshot_read: [snapshot_lost, too_many_requests]
-  $write: [idempotency_key_reused, too_many_requests, not_ready, no_leader, node_unreachable, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
+  $write: [idempotency_key_reused, too_many_requests, not_ready, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
   $document: [document_not_object, reserved_attribute, integer_out_of_range, document_too_large, schema_violation, schema_changed]
   $catalogue_write: [metadata_conflict]
   $query: [query_syntax, query_invalid, query_unsupported, query_failed, query_limit, query_stopped, namespace_not_found, collection_not_found, too_many_requests, snapshot_lost]
   $import: [import_not_found, node_unreachable]
   $topology_write: [topology_conflict, too_many_requests, not_ready, no_leader, metadata_unavailable, metadata_outdated, node_unreachable, stale_epoch, outcome_unknown, disk_full]
-  $item_read: [invalid_urn, entity_not_found, namespace_not_found, collection_not_found, collection_model_mismatch, wrong_shard, no_leader, node_unreachable, lag_exceeded, session_not_reached, batch_response_limit]
-  $item_write: [invalid_urn, invalid_name, namespace_not_found, collection_not_found, collection_model_mismatch, precondition_failed, wrong_shard, too_many_requests, no_leader, node_unreachable, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
+  $item_read: [invalid_urn, entity_not_found, namespace_not_found, collection_not_found, collection_model_mismatch, wrong_shard, no_leader, node_unreachable, lock_timeout, lag_exceeded, session_not_reached, batch_response_limit]
+  $item_write: [invalid_urn, invalid_name, transaction_too_large, transaction_conflict, namespace_not_found, collection_not_found, collection_model_mismatch, precondition_failed, wrong_shard, too_many_requests, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
 
 paths:
   /entity/{urn}:
@@ -6187,6 +6187,7 @@ components:
           description: With schema_violation, all violations of the document.
           items: {$ref: '#/components/schemas/Violation'}
         key: {type: string, description: "With schema_violation, if only the key is wrong: the key that the document's primary key gives."}
+        urn: {type: string, description: 'For a transaction, the entity whose operation failed.'}
         error_num: {type: integer, format: int32, description: 'For a query, the AQL error number.', minimum: 1, maximum: 99999}
         line: {type: integer, format: int32, description: 'The line in the query, from 1.', minimum: 1, maximum: 2147483647}
         column: {type: integer, format: int32, description: 'The column in that line, in characters, from 1.', minimum: 1, maximum: 2147483647}

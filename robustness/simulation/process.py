@@ -32,6 +32,7 @@ from themis_server.shard.read_guard import Level
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.command import Result
 from themis_server.statemachine.data import DataMachine
+from themis_server.statemachine.intents import Intent
 from themis_server.statemachine.machine import Machine, MachineState
 from themis_server.statemachine.meta import GROUP as METADATA_GROUP
 from themis_server.statemachine.meta import MetadataChange, MetadataMachine
@@ -77,6 +78,11 @@ class CheckedMachine:
     def ownership_epoch(self) -> int:
         """The machine's ownership epoch."""
         return self.machine.ownership_epoch
+
+    @property
+    def intents(self) -> tuple[Intent, ...]:
+        """The machine's write intents."""
+        return self.machine.intents
 
     def apply(self, index: int, term: int, payload: bytes, overlay: Overlay) -> list[Result]:
         """Apply an entry, and show what came of it."""

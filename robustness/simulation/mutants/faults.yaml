@@ -81,7 +81,7 @@
 - name: version clock goes back
   about: A leader whose wall clock is behind gives out versions that are smaller than those before.
   changes:
-    - function: themis_server.statemachine.data:DataMachine._next_version
+    - function: themis_server.statemachine.entities:EntityWriter.next_version
       old: state.last_version = proposed if proposed > state.last_version else state.last_version + 1
       new: state.last_version = proposed
   caught_by: [commands do what they say, versions rise]

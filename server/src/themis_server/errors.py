@@ -135,6 +135,20 @@ def snapshot_lost(why: str) -> ThemisServerError:
     )
 
 
+def key_reused() -> ThemisServerError:
+    """Return the error for an idempotency key that another request has used."""
+    return ThemisServerError(ErrorCode.IDEMPOTENCY_KEY_REUSED, "the Idempotency-Key was used by a different request")
+
+
+def lock_timeout(shard_id: str) -> ThemisServerError:
+    """Return the error for a request that gave up waiting for a transaction."""
+    return ThemisServerError(
+        ErrorCode.LOCK_TIMEOUT,
+        f"an entity in {shard_id} stayed locked by an unfinished transaction; nothing was written, so retry",
+        retry_after_s=0,
+    )
+
+
 def wrong_shard(owner: str | None, epoch: int) -> ThemisServerError:
     """Return the error for a key owned by another node (`owner`: its endpoint, if known) as of topology `epoch`."""
     whom = "another node" if owner is None else owner

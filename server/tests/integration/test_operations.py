@@ -79,6 +79,7 @@ NOT_PROVOKED = {
     "outcome_unknown": "needs a disk that stands still; crash/test_faults.py has a full one",
     "schema_changed": "a node that is alone knows every schema; cluster/test_schemas.py has one that lags behind",
     "metadata_conflict": "needs two changes at once; see test_two_changes_of_the_catalogue_at_once",
+    "lock_timeout": "needs a transaction that stalls; unit/gateway/test_transactions.py has one",
 }
 
 NEEDS_OTHER_NODES = {

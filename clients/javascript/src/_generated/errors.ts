@@ -374,6 +374,15 @@ export const ErrorCode = {
    */
   POSITION_EXPIRED: "position_expired",
   /**
+   * 409: An entity does not have the version that the transaction expects.
+   * `urn` names it, and `version` is its current version, or null if there is
+   * no entity. Nothing was written.
+   *
+   * What to do: Run the whole transaction again, reads included, with a new
+   * Idempotency-Key. `run_transaction` in the SDKs does so.
+   */
+  TRANSACTION_CONFLICT: "transaction_conflict",
+  /**
    * 410: The query was cancelled.
    *
    * What to do: Run it again if needed.
@@ -402,6 +411,14 @@ export const ErrorCode = {
    * What to do: Split it; the SDKs do so automatically.
    */
   TOO_MANY_ITEMS: "too_many_items",
+  /**
+   * 413: The transaction exceeds `limit`, which is 10,000 writes, 10,000
+   * checks, or 8 MiB of documents (limits.batch_bytes_max). Nothing was
+   * written.
+   *
+   * What to do: Split the work into several transactions.
+   */
+  TRANSACTION_TOO_LARGE: "transaction_too_large",
   /**
    * 413: The document, or the document that a merge patch would result in, is
    * larger than `limit` bytes.
@@ -550,6 +567,13 @@ export const ErrorCode = {
    * What to do: Retry.
    */
   SCHEMA_CHANGED: "schema_changed",
+  /**
+   * 503: The request gave up waiting for a transaction that has locked one of
+   * its entities. Nothing was written.
+   *
+   * What to do: Retry. Locks of failed transactions are released automatically.
+   */
+  LOCK_TIMEOUT: "lock_timeout",
   /**
    * 503: The metadata store has an older topology epoch than this node has
    * seen, or a different topology with the same epoch. Topology changes are
@@ -987,6 +1011,13 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     retryable: "no",
     itemOnly: false,
   },
+  transaction_conflict: {
+    code: "transaction_conflict",
+    status: 409,
+    title: "Transaction conflict",
+    retryable: "no",
+    itemOnly: false,
+  },
   query_stopped: {
     code: "query_stopped",
     status: 410,
@@ -1012,6 +1043,13 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     code: "too_many_items",
     status: 413,
     title: "Too many items",
+    retryable: "no",
+    itemOnly: false,
+  },
+  transaction_too_large: {
+    code: "transaction_too_large",
+    status: 413,
+    title: "Transaction too large",
     retryable: "no",
     itemOnly: false,
   },
@@ -1159,6 +1197,13 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     code: "schema_changed",
     status: 503,
     title: "Schema has just changed",
+    retryable: "yes",
+    itemOnly: false,
+  },
+  lock_timeout: {
+    code: "lock_timeout",
+    status: 503,
+    title: "Lock timeout",
     retryable: "yes",
     itemOnly: false,
   },

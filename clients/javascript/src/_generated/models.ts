@@ -2790,6 +2790,9 @@ export interface Problem {
    */
   readonly key?: string;
 
+  /** For a transaction, the entity whose operation failed. */
+  readonly urn?: string;
+
   /** For a query, the AQL error number. */
   readonly error_num?: number;
 

@@ -189,6 +189,9 @@ class ErrorCode(StrEnum):
     POSITION_EXPIRED = "position_expired"
     """410: Position expired"""
 
+    TRANSACTION_CONFLICT = "transaction_conflict"
+    """409: Transaction conflict"""
+
     QUERY_STOPPED = "query_stopped"
     """410: Query stopped"""
 
@@ -200,6 +203,9 @@ class ErrorCode(StrEnum):
 
     TOO_MANY_ITEMS = "too_many_items"
     """413: Too many items"""
+
+    TRANSACTION_TOO_LARGE = "transaction_too_large"
+    """413: Transaction too large"""
 
     DOCUMENT_TOO_LARGE = "document_too_large"
     """413: Document too large"""
@@ -263,6 +269,9 @@ class ErrorCode(StrEnum):
 
     SCHEMA_CHANGED = "schema_changed"
     """503: Schema has just changed"""
+
+    LOCK_TIMEOUT = "lock_timeout"
+    """503: Lock timeout"""
 
     METADATA_OUTDATED = "metadata_outdated"
     """503: Metadata store is outdated"""
@@ -823,6 +832,15 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         remedy="Discard what was built from the feed, and read it again with `since=start`.",
         retryable="no",
     ),
+    ErrorCode.TRANSACTION_CONFLICT: ErrorInfo(
+        code=ErrorCode.TRANSACTION_CONFLICT,
+        status=409,
+        title="Transaction conflict",
+        meaning="An entity does not have the version that the transaction expects. `urn` names it, and `version` is its current version, or null if there is no entity. Nothing was written.",
+        cause="Another client changed the entity after the transaction read it.",
+        remedy="Run the whole transaction again, reads included, with a new Idempotency-Key. `run_transaction` in the SDKs does so.",
+        retryable="no",
+    ),
     ErrorCode.QUERY_STOPPED: ErrorInfo(
         code=ErrorCode.QUERY_STOPPED,
         status=410,
@@ -857,6 +875,15 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         meaning="The batch has more than `limit` items (10,000 by default). None was executed.",
         cause="A batch that was not split.",
         remedy="Split it; the SDKs do so automatically.",
+        retryable="no",
+    ),
+    ErrorCode.TRANSACTION_TOO_LARGE: ErrorInfo(
+        code=ErrorCode.TRANSACTION_TOO_LARGE,
+        status=413,
+        title="Transaction too large",
+        meaning="The transaction exceeds `limit`, which is 10,000 writes, 10,000 checks, or 8 MiB of documents (limits.batch_bytes_max). Nothing was written.",
+        cause="Too much work in one transaction. Writes that constraints add, such as cascading deletes, count too.",
+        remedy="Split the work into several transactions.",
         retryable="no",
     ),
     ErrorCode.DOCUMENT_TOO_LARGE: ErrorInfo(
@@ -1047,6 +1074,15 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         meaning="The document was validated against a replaced schema, or a patch against a replaced version, on every internal retry. Nothing was written.",
         cause="Very many writers of one document, or a node with stale metadata.",
         remedy="Retry.",
+        retryable="yes",
+    ),
+    ErrorCode.LOCK_TIMEOUT: ErrorInfo(
+        code=ErrorCode.LOCK_TIMEOUT,
+        status=503,
+        title="Lock timeout",
+        meaning="The request gave up waiting for a transaction that has locked one of its entities. Nothing was written.",
+        cause="Heavy contention on a few entities, or a transaction whose home shard has no leader.",
+        remedy="Retry. Locks of failed transactions are released automatically.",
         retryable="yes",
     ),
     ErrorCode.METADATA_OUTDATED: ErrorInfo(

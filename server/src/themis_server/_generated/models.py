@@ -8,7 +8,7 @@ UNSET, never empty: empty bytes would be written as they are.
 from __future__ import annotations
 
 import datetime
-from typing import Annotated, Literal, TypeAlias
+from typing import Annotated, Any, Literal, TypeAlias
 
 import msgspec
 
@@ -2752,6 +2752,9 @@ class Problem(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     key: str | None = None
     """With schema_violation, if only the key is wrong: the key that the document's primary key gives."""
+
+    urn: str | None = None
+    """For a transaction, the entity whose operation failed."""
 
     error_num: int | None = None
     """For a query, the AQL error number."""

@@ -10,7 +10,8 @@ again only if it is idempotent. Must not know: HTTP, query plans.
     context, resolve, catalog_sync      the request; names to collections, in a catalog that may lag
     write, validation, commands         the write path and its one retry loop
     entities, batch, scan, records      operations on single entities, batches, whole collections, CAS records
-    read_session, local_state           the reads of one query; direct reads of this node's files
+    read_session, local_state              the reads of one query; direct reads of this node's files
+    transactions/                       two-phase commit, and the enforcement of constraints
     series/                             time series
     snapshots/                          one state of all shards, for snapshot reads and backups
     feed/                               the change feed

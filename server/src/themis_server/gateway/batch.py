@@ -31,7 +31,6 @@ SLICE: Final = 500
 
 
 _UUID_CHARACTERS: Final = 36
-_STRONG: Final = ReadRequirement()
 _INVALID_DOCUMENT: Final = (ErrorCode.SCHEMA_VIOLATION, ErrorCode.DOCUMENT_TOO_LARGE)
 """Errors of items that were never proposed, and so say nothing about a replay."""
 
@@ -214,7 +213,7 @@ class Batches:
         for shard_id, replica in used.items():
             if replica.view.lease_until_s <= now_s:
                 with suppress(Rejected):  # deposed since the items were routed
-                    proofs[shard_id] = replica.begin_barrier(_STRONG)
+                    proofs[shard_id] = replica.begin_barrier(ReadRequirement(collections=local.collections.values()))
         if proofs:
             await wait_for_barriers(list(proofs.values()), None)
         proven = {shard_id for shard_id, proof in proofs.items() if not proof.cancelled() and not proof.exception()}
@@ -241,8 +240,9 @@ class Batches:
             results[local.positions[at]] = (local.names[at], None, batch_response_limit(self._response_bytes_max))
         # The read guard runs after the read: a lease may have expired meanwhile.
         invalid: set[str] = set()
+        need = ReadRequirement(collections=local.collections.values())
         for shard_id, replica in used.items():
-            verdict = replica.check_read(_STRONG, before[shard_id])
+            verdict = replica.check_read(need, before[shard_id])
             if isinstance(verdict, ReadGrant):
                 provenance.add(ServedBy(self._me, shard_id, verdict.role, verdict.lag_ms, verdict.version))
             else:

@@ -10,9 +10,9 @@ from typing import NamedTuple
 import msgspec
 
 from themis_server.clock import Clock
-from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.errors import ErrorCode, ThemisServerError, key_reused
 from themis_server.gateway.catalog_sync import STALE_CATALOG_ERRORS, CatalogSync
-from themis_server.gateway.commands import digest, key_reused
+from themis_server.gateway.commands import digest
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import NO_EXTRAS, Catalog, TransactionExtras
 from themis_server.metadata.store import Delete, MetadataStore, Put, Value

@@ -62,6 +62,7 @@ class CommandBuilder:
         atomic: bool = False,
         table_epoch: int = 0,
         validation: Validation = UNVALIDATED,
+        catalog_revision: int = 0,
     ) -> Mutate:
         """Return the command for writes to one shard.
 
@@ -75,6 +76,7 @@ class CommandBuilder:
             table_epoch: `Router.table_epoch` from before the shard was looked up; without it the shard checks every
                 key.
             validation: the schema revision that the writes were validated against.
+            catalog_revision: `CollectionHandle.catalog_revision`, as of which the collection has no constraints.
         """
         limits = self.limits
         if any([write.name and len(write.name.encode()) > NAME_BYTES_MAX for write in writes]):
@@ -88,6 +90,7 @@ class CommandBuilder:
                 table_epoch=table_epoch,
                 schema=validation.schema,
                 merged_with=validation.merged_with,
+                catalog_revision=catalog_revision,
             )
         return Mutate(
             stored,
@@ -100,6 +103,7 @@ class CommandBuilder:
             table_epoch,
             schema=validation.schema,
             merged_with=validation.merged_with,
+            catalog_revision=catalog_revision,
         )
 
 
@@ -131,11 +135,6 @@ def fingerprint(writes: tuple[Write, ...], *, atomic: bool = False) -> bytes:
     return blake2b(_encode(fields), digest_size=_DIGEST_BYTES).digest()
 
 
-def key_reused() -> ThemisServerError:
-    """Return the error for an idempotency key that another request has used."""
-    return ThemisServerError(ErrorCode.IDEMPOTENCY_KEY_REUSED, "the Idempotency-Key was used by a different request")
-
-
 def rules_too_old() -> ThemisServerError:
     """Return the error for a write that needs a newer rules version than the shard has."""
     return not_ready("the shard has not switched to the rules of the new release yet; nothing was written, so retry")
@@ -163,6 +162,8 @@ def outcome_error(
             limit=limits.document_bytes_max,
             version=outcome.version,
         )
+    if status == Status.ABORTED:
+        return ThemisServerError(ErrorCode.PRECONDITION_FAILED, f"{urn} was not written: its transaction failed")
     if status == Status.RULES_TOO_OLD:
         return rules_too_old()
     raise AssertionError(f"the state machine answered an unknown status {status}")

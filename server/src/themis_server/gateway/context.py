@@ -18,8 +18,6 @@ class RequestContext(msgspec.Struct, frozen=True, gc=False):
     """No write is retried after this reading of the monotonic clock."""
     principal: str | None = None
     """The authenticated caller; None is anonymous, as all requests are while the server has no users."""
-    transaction: None = None
-    """Always None: every write commits on its own."""
 
 
 BACKGROUND = RequestContext()

@@ -11,7 +11,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.commands import key_in_collection, outcome_error
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.features import Feature
-from themis_server.gateway.provenance import ServedBy
+from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.resolve import Action, CollectionHandle, Resolver
 from themis_server.gateway.router import Router
 from themis_server.gateway.shards import Shards
@@ -23,7 +23,7 @@ from themis_server.gateway.validation import (
     validate_patch,
     validate_put,
 )
-from themis_server.gateway.write import WritePath, is_rejection
+from themis_server.gateway.write import EntityWrite, WriteOptions, WritePath, is_rejection
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.read_guard import ROLES, STRONG, Consistency, ReadRequirement
 from themis_server.statemachine.command import Status, Write, WriteOp
@@ -133,6 +133,9 @@ class Entities:
             collection, target = handle.collection, uuid
             if is_new and collection.schema is not None and (own := collection.schema.key(document)) is not None:
                 target = own.uuid
+            if self._writes.constrained.covers(collection):
+                mutation = EntityWrite(op, uuid_to_bytes(target), document, expect, name)
+                return await self._write_constrained(handle, target, mutation, key), None
             change_feed = collection.record.options.change_feed
             write = Write(op, collection.id, uuid_to_bytes(target), document, expect, change_feed, name)
             return await self._attempt(handle, target, write, key, table_epoch)
@@ -157,7 +160,13 @@ class Entities:
                 # An earlier request with this key may have been applied under an earlier schema.
                 validation, violation = replay_only(write), error
         scoped_key = key_in_collection(key, collection.id)
-        command = commands.command((write,), scoped_key, table_epoch=table_epoch, validation=validation)
+        command = commands.command(
+            (write,),
+            scoped_key,
+            table_epoch=table_epoch,
+            validation=validation,
+            catalog_revision=handle.catalog_revision,
+        )
         proposed = await self._writes.propose_one(shard_id, command)
         if isinstance(proposed, ThemisServerError):
             if violation is not None and proposed.code == ErrorCode.SCHEMA_CHANGED:
@@ -170,6 +179,20 @@ class Entities:
         if failure is None:
             return Written(outcome.version, outcome.status == Status.CREATED, result.replayed, served, uuid), None
         return NotWritten(failure, served, replayed=result.replayed), failure if is_rejection(failure) else None
+
+    async def _write_constrained(
+        self, handle: CollectionHandle, uuid: str, mutation: EntityWrite, key: str | None
+    ) -> Written | ThemisServerError:
+        provenance, shard_id = Provenance(self._shards.routing.me), self._router.shard_of(uuid)
+        (result,) = await self._writes.constrained.write(handle, [mutation], WriteOptions(key), provenance)
+        if isinstance(result, ThemisServerError):
+            return result
+        outcome, write, collection, replayed = result
+        served = ServedBy(provenance.node_id, shard_id, ROLES[0], None, provenance.session.get(shard_id, 0))
+        failure = outcome_error(outcome, collection, collection.prefix.text + uuid, self._writes.commands.limits, write)
+        if failure is not None:
+            return NotWritten(failure, served, replayed=replayed)
+        return Written(outcome.version, outcome.status == Status.CREATED, replayed, served, uuid)
 
     async def _validate(self, handle: CollectionHandle, uuid: str, requested: Write) -> tuple[Write, Validation]:
         """Return the write with the schema's defaults, and what it was validated against."""

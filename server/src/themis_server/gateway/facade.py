@@ -18,6 +18,9 @@ from themis_server.gateway.scan import Scanner
 from themis_server.gateway.schemas import SchemaMonitor
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.snapshots.manager import Snapshots
+from themis_server.gateway.transactions.operations import Transactions
+from themis_server.gateway.transactions.recovery import TransactionRecovery
+from themis_server.gateway.transactions.service import TransactionService
 from themis_server.gateway.write import WritePath
 from themis_server.shard.read_guard import STRONG, Consistency
 
@@ -42,7 +45,11 @@ class Gateway:
         self.routing = shards.routing
         self.router = router = Router(shards.routing.topology)
         self.resolver = resolver = Resolver(catalog_sync, clock)
-        self.writes = WritePath(resolver, router, shards, CommandBuilder(clock, limits), clock)
+        commands = CommandBuilder(clock, limits)
+        self.transaction_service = service = TransactionService(resolver, router, shards, commands, clock)
+        self.transactions = Transactions(resolver, service, shards.routing.me)
+        self.transaction_recovery = TransactionRecovery(shards, service.driver, clock)
+        self.writes = WritePath(resolver, router, shards, commands, service, clock)
         self.entities = Entities(resolver, router, shards, self.writes)
         self.batches = Batches(resolver, router, shards, self.writes, clock, response_bytes_max=response_bytes_max)
         self.scanner = Scanner(resolver, shards, page_bytes_max=response_bytes_max)

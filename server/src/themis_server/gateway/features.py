@@ -29,6 +29,7 @@ class Feature(Enum):
     SCHEMA_SYNTAX = "schemas with references by $id, or with lookarounds and other ECMA-262 syntax in patterns", "0.4"
     SNAPSHOTS = "snapshot reads and backups", "0.4"
     RECORDS = "queries with an Idempotency-Key or the option exclusive", "0.4"
+    TRANSACTIONS = "transactions", "0.4"
 
 
 def is_enabled(feature: Feature, topology: Topology) -> bool:

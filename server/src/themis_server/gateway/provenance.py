@@ -47,6 +47,14 @@ class Provenance:
         """Record a leader's response to a write."""
         self.add(ServedBy(node_id, shard_id, ROLES[0], 0, version))
 
+    def merge(self, other: Provenance) -> None:
+        """Record the responses that another part of the request got."""
+        self._nodes |= other._nodes
+        self._role = max(self._role, other._role)
+        self._lag_ms = None if self._lag_ms is None or other._lag_ms is None else max(self._lag_ms, other._lag_ms)
+        for shard_id, version in other.session.items():
+            self.session[shard_id] = max(version, self.session.get(shard_id, 0))
+
     @property
     def empty(self) -> bool:
         """Whether no replica has responded."""

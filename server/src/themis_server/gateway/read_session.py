@@ -66,6 +66,8 @@ class ReadSession:
         self.session = dict(requested.session)
         """The versions that later reads must include."""
         self._synced: set[str] = set()
+        self._awaited_intents: set[str] = set()
+        """The shards in which it has waited for all write intents. Later ones belong to concurrent transactions."""
         self.provenance = Provenance(shards.routing.me)
         """Which replicas served the query, and the versions for the client's session token."""
 
@@ -80,6 +82,7 @@ class ReadSession:
         """Make all later reads include every write acknowledged so far, whatever the requested level."""
         self._requested, self._is_strong = STRONG, True
         self._synced.clear()
+        self._awaited_intents.clear()
 
     def observe(self, served: ServedBy) -> None:
         """Record a response."""
@@ -94,9 +97,10 @@ class ReadSession:
         found: list[bytes] = []
         for uuid in uuids:
             shard_id = self._router.shard_of(uuid_from_bytes(uuid))
-            hit = self._shards.get_local(
-                shard_id, collection.id, uuid, requirement_for(shard_id, self.consistency(shard_id))
-            )
+            need = requirement_for(shard_id, self.consistency(shard_id))
+            if shard_id in self._awaited_intents:
+                need = need._replace(collections=())
+            hit = self._shards.get_local(shard_id, collection.id, uuid, need)
             if hit is None:
                 return None
             found.append(hit[0])
@@ -119,6 +123,8 @@ class ReadSession:
             before = replica.begin_read(need)
             if before is None:
                 raise BarrierRequired
+            if before.intents:
+                need = need._replace(collections=() if replica.shard_id in self._awaited_intents else (collection.id,))
             begun.append((replica, need, before))
         view = LocalView(replicas[0].engine, tuple([(one.group, before.installs) for one, _, before in begun]))
         found, seen = read_all(view), list[ServedBy]()
@@ -149,6 +155,7 @@ class ReadSession:
         found = await local_state.readable(wanted, timeout_s)
         for served in found.values():
             self.observe(served)
+            self._awaited_intents.add(served.shard_id)
         self._snapshot = tuple(found)
         return len(found)
 
@@ -225,6 +232,7 @@ class ReadSession:
 
     def advance(self, provenance: Provenance) -> None:
         """Make later reads include the versions that another read or a write has seen."""
+        self._awaited_intents.clear()
         for shard_id, version in provenance.session.items():
             self.session[shard_id] = max(version, self.session.get(shard_id, 0))
 

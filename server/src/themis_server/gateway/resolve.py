@@ -45,6 +45,8 @@ class CollectionHandle(msgspec.Struct, frozen=True, gc=False):
     name: CollectionName
     action: Action
     collection: Collection
+    catalog_revision: int = 0
+    """The collection is as of this catalog revision, or a later one."""
 
 
 class Resolver:
@@ -66,7 +68,9 @@ class Resolver:
             collection = self._catalog.by_prefix.get(name)
         else:
             collection = self._catalog.collections.get(name.namespace, {}).get(name.collection)
-        return None if collection is None else CollectionHandle(context, name, action, collection)
+        if collection is None:
+            return None
+        return CollectionHandle(context, name, action, collection, self._catalog.revision)
 
     async def resolve(self, context: RequestContext, name: CollectionName, action: Action) -> CollectionHandle:
         """Resolve a name.
@@ -80,6 +84,7 @@ class Resolver:
         handle = self.resolve_cached(context, name, action)
         if handle is not None:
             return handle
+        revision = self._catalog.revision
         try:
             collection = await self._look_up(name, action)
         except ThemisServerError as error:
@@ -88,7 +93,7 @@ class Resolver:
             parsed = parse_prefix(name) if isinstance(name, str) else name
             await self._catalog_sync.confirm(parsed.namespace, parsed.collection)
             collection = await self._look_up(name, action)
-        return CollectionHandle(context, name, action, collection)
+        return CollectionHandle(context, name, action, collection, revision)
 
     async def resolve_all(self, context: RequestContext, namespace: str, action: Action) -> list[CollectionHandle]:
         """Resolve every collection of a namespace, sorted by name; raises namespace_not_found."""
@@ -115,6 +120,10 @@ class Resolver:
     async def await_revision(self, revision: int) -> None:
         """Wait until this node's catalog includes a revision."""
         await self._catalog.wait_for_revision(revision)
+
+    async def await_current(self) -> None:
+        """Wait until this node's catalog includes every acknowledged change."""
+        await self._catalog_sync.confirm_all()
 
     def _has(self, collection: Collection) -> bool:
         current = self._catalog.by_prefix.get(collection.prefix.text)

@@ -5,6 +5,7 @@ A local replica is used directly, without a message or a task. Everything else g
 
 from __future__ import annotations
 
+import asyncio
 import math
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
@@ -18,6 +19,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, batch_response_li
 from themis_server.gateway.dispatcher import Dispatcher, Job, Operation
 from themis_server.gateway.provenance import ServedBy
 from themis_server.gateway.routing import Placement, Routing
+from themis_server.metadata.topology import shard_id as shard_name
 from themis_server.shard.errors import Rejected
 from themis_server.shard.host import ShardHost
 from themis_server.shard.read_guard import (
@@ -54,7 +56,16 @@ from themis_server.shard.wire import (
     WriteResult,
     add_lag,
 )
-from themis_server.statemachine.command import KeyReused, Mutate, MutateResult, Outcome, encode_command
+from themis_server.statemachine.command import (
+    Commit,
+    KeyReused,
+    Mutate,
+    MutateResult,
+    Outcome,
+    StepResult,
+    TransactionCommand,
+    encode_command,
+)
 
 P = TypeVar("P")
 R = TypeVar("R")
@@ -115,6 +126,8 @@ class Shards:
         replica = self._replicas.by_shard.get(shard_id)
         if replica is None or (before := replica.begin_read(need)) is None:
             return None
+        if before.intents and need.collections is None:
+            need = need._replace(entity_keys=collection.to_bytes(4) + uuid)
         stored = replica.get(collection, uuid)
         try:
             served = None if stored is None else replica.end_read(need, before)
@@ -133,6 +146,7 @@ class Shards:
         need = requirement_for(shard_id, consistency)
         replica = self._replicas.by_shard.get(shard_id)
         if replica is not None and (replica.view.is_leader or need.level != Level.STRONG):
+            need = ReadRequirement(need.level, need.max_lag_ms, need.version, None, place)
             get = partial(replica.get, int.from_bytes(place[:4]), place[4:])
             try:
                 if need.level == Level.STRONG:
@@ -251,6 +265,56 @@ class Shards:
             if subset:
                 await self._dispatcher.dispatch(subset, Operation(_mutate, read=False, repeatable=repeatable))
         return [_written(job) for job in jobs]
+
+    async def transact(
+        self, commands: Mapping[int, TransactionCommand], timeout_s: float = math.inf
+    ) -> dict[int, tuple[StepResult, str] | ThemisServerError]:
+        """Send transaction commands to Raft groups concurrently; return each result with the node that led.
+
+        A command whose error is not outcome_unknown had no effect.
+        """
+        results: dict[int, tuple[StepResult, str] | ThemisServerError] = {}
+
+        async def run_local(replica: Replica) -> None:
+            try:
+                results[replica.group] = await replica.transact(commands[replica.group]), self.routing.me
+            except ThemisServerError as error:
+                if isinstance(error, Rejected) or error.code == ErrorCode.DISK_FULL:
+                    await run_remote([replica.group])  # nothing happened, and another node may lead soon
+                else:
+                    results[replica.group] = error
+
+        async def run_remote(groups: list[int]) -> None:
+            jobs: list[Job[MutatePart, StepResult]] = [
+                Job(self.routing.placement(shard_name(group)), MutatePart(group, encode_command(commands[group])))
+                for group in groups
+            ]
+            repeatable = all(_is_repeatable(commands[group]) for group in groups)
+            await self._dispatcher.dispatch(
+                jobs, Operation(_transact, read=False, repeatable=repeatable, timeout_s=timeout_s)
+            )
+            for job in jobs:
+                results[job.part.group] = job.error or (_response(job), job.node_id)
+
+        by_group = self._replicas.by_group
+        led = {group: by_group[group] for group in commands if group in by_group and by_group[group].view.is_leader}
+        runs = [run_local(replica) for replica in led.values()]
+        if len(led) < len(commands):
+            runs.append(run_remote([group for group in commands if group not in led]))
+        await (runs[0] if len(runs) == 1 else asyncio.gather(*runs))
+        return results
+
+    async def await_intents(self) -> None:
+        """Wait until every write intent that exists now, in any shard, is resolved.
+
+        Raises:
+            ThemisServerError: some shards cannot be read, or their intents remain; it names them.
+        """
+        jobs: list[Job[CountPart, CountResult]] = [
+            Job(place, CountPart(place.group, 0, (), awaits_all_intents=True)) for place in self.routing.placements()
+        ]
+        await self._dispatcher.dispatch(jobs, Operation(_count))
+        _require_complete(jobs)
 
     async def drop_collections(self, collections: Sequence[int]) -> None:
         """Remove collections from every shard.
@@ -433,6 +497,15 @@ async def _mutate(host: ShardHost, request: ShardRequest[MutatePart]) -> list[Wr
     return await host.mutate(request)
 
 
+async def _transact(host: ShardHost, request: ShardRequest[MutatePart]) -> list[StepResult | Failure]:
+    return await host.transact(request)
+
+
+def _is_repeatable(command: TransactionCommand) -> bool:
+    """Whether a command may be sent again after a lost response. The coordinator follows up on a lost commit itself."""
+    return not isinstance(command, Commit) or (not command.transaction and command.receipt is not None)
+
+
 async def _drop(host: ShardHost, request: ShardRequest[DropPart]) -> list[DropResult | Failure]:
     return await host.drop(request)
 
@@ -444,7 +517,7 @@ def _page_local(
     try:
         return replica.read_now(
             lambda: replica.page(part.collection, part.after, part.limit, part.bytes_max),
-            need._replace(version=part.version),
+            need._replace(version=part.version, collections=(part.collection,)),
         )
     except Rejected:
         return None

@@ -1,22 +1,25 @@
 """The write path: validate, encode, route, propose, and retry what a shard rejects because this node was stale.
 
-A shard applies nothing of a command that it rejects. There are three such rejections, each with one remedy:
+A shard applies nothing of a command that it rejects. There are four such rejections, each with one remedy:
 
     stale_epoch             the shard does not own a key        wait for a newer token table
     schema_changed          validated against an old schema     wait for the catalog, validate again
     collection_not_found    the collection was dropped          resolve its name again
+    lock_timeout            a transaction holds a lock          wait in the shard's lock queue again
+
+Writes to a collection with constraints are handed to `gateway.transactions`.
 """
 
 from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
-from typing import Final, NamedTuple, TypeVar
+from typing import Final, NamedTuple, Protocol, TypeVar
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.clock import Clock
-from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.commands import CommandBuilder, key_in_collection, key_reused, outcome_error
+from themis_server.errors import ErrorCode, ThemisServerError, key_reused
+from themis_server.gateway.commands import CommandBuilder, key_in_collection, outcome_error
 from themis_server.gateway.features import Feature
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.resolve import CollectionHandle, Resolver
@@ -40,7 +43,12 @@ T = TypeVar("T")
 
 ATTEMPTS_MAX: Final = 20
 """A patch of a document with a schema is validated again whenever another write to it comes first."""
-_REJECTIONS: Final = (ErrorCode.STALE_EPOCH, ErrorCode.SCHEMA_CHANGED, ErrorCode.COLLECTION_NOT_FOUND)
+_REJECTIONS: Final = (
+    ErrorCode.STALE_EPOCH,
+    ErrorCode.SCHEMA_CHANGED,
+    ErrorCode.COLLECTION_NOT_FOUND,
+    ErrorCode.LOCK_TIMEOUT,
+)
 _SHARD_LEVEL: Final = (Status.COLLECTION_DROPPED, Status.RULES_TOO_OLD)
 """Statuses that describe the shard and not the document."""
 _ENTRY_BYTES: Final = 64
@@ -54,7 +62,7 @@ Proposed = tuple[MutateResult, str] | ThemisServerError
 
 
 class EntityWrite(NamedTuple):
-    """A put or a delete of one entity."""
+    """A write to one entity; in a transaction it may be a check."""
 
     op: WriteOp
     uuid: bytes
@@ -85,6 +93,20 @@ class WriteOptions(NamedTuple):
     """Each shard applies all of its mutations or none."""
 
 
+class ConstrainedWrites(Protocol):
+    """Writes to collections with constraints (see `gateway.transactions.service`)."""
+
+    def covers(self, collection: Collection) -> bool:
+        """Whether a collection has constraints."""
+        ...
+
+    async def write(
+        self, handle: CollectionHandle, mutations: Sequence[EntityWrite], options: WriteOptions, provenance: Provenance
+    ) -> list[Applied | ThemisServerError]:
+        """Apply mutations as `WritePath.write` does. Their errors are final."""
+        ...
+
+
 class _Chunk(NamedTuple):
     """The mutations of one command."""
 
@@ -99,12 +121,19 @@ class WritePath:
     """Brings writes to their shards. Runs on the event loop."""
 
     def __init__(
-        self, resolver: Resolver, router: Router, shards: Shards, commands: CommandBuilder, clock: Clock
+        self,
+        resolver: Resolver,
+        router: Router,
+        shards: Shards,
+        commands: CommandBuilder,
+        constrained: ConstrainedWrites,
+        clock: Clock,
     ) -> None:
         self._resolver = resolver
         self._router = router
         self._shards = shards
         self.commands = commands
+        self.constrained = constrained
         self._now_s = clock.monotonic_s
 
     async def retry(self, handle: CollectionHandle, attempt: Attempt[T]) -> tuple[T, ThemisServerError | None]:
@@ -171,10 +200,14 @@ class WritePath:
 
         async def attempt(handle: CollectionHandle, table_epoch: int) -> tuple[None, ThemisServerError | None]:
             nonlocal pending
+            if self.constrained.covers(handle.collection):
+                written = await self.constrained.write(handle, [mutations[at] for at in pending], options, provenance)
+                results.update(zip(pending, written, strict=True))
+                return None, None
             # With a key everything is sent again: chunks are numbered, and the applied ones are replayed.
             positions = pending if options.idempotency_key is None else range(len(mutations))
             waves = await self._partition(handle.collection, mutations, positions, options, results)
-            await self._propose_waves(handle.collection, waves, table_epoch, options, results, provenance)
+            await self._propose_waves(handle, waves, table_epoch, options, results, provenance)
             rejections = {at: error for at in positions if (error := _rejection(results[at])) is not None}
             pending = list(rejections)
             rejection = next(iter(rejections.values()), None)
@@ -235,13 +268,14 @@ class WritePath:
 
     async def _propose_waves(
         self,
-        collection: Collection,
+        handle: CollectionHandle,
         waves: list[list[_Chunk]],
         table_epoch: int,
         options: WriteOptions,
         results: dict[int, Applied | ThemisServerError],
         provenance: Provenance,
     ) -> None:
+        collection = handle.collection
         key = key_in_collection(options.idempotency_key, collection.id)
         # A shard gets nothing more after a rejection: the retry would overwrite later mutations with earlier ones.
         rejected: dict[str, ThemisServerError] = {}
@@ -260,6 +294,7 @@ class WritePath:
                     atomic=options.atomic,
                     table_epoch=table_epoch,
                     validation=validation,
+                    catalog_revision=handle.catalog_revision,
                 )
                 chunks.append(chunk)
                 commands.append((chunk.shard_id, command))
@@ -304,7 +339,7 @@ def _proposed(result: tuple[MutateResult | KeyReused, str] | ThemisServerError) 
 
 
 def is_rejection(error: ThemisServerError) -> bool:
-    """Whether a shard applied nothing of a command because this node's topology or catalog was stale."""
+    """Whether a shard applied nothing of a command because of a lock, or a stale topology or catalog here."""
     return error.code in _REJECTIONS
 
 

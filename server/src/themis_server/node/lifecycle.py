@@ -459,7 +459,7 @@ class Node:
         maintenance = ShardMaintenance(
             self._replicas, self._view, self._catalog, self._clock, self._stores.state, self.config.storage
         )
-        jobs = maintenance.tasks() | {"import-sweep": services.imports.sweep}
+        jobs = {**maintenance.tasks(), **services.jobs}
         indexing = IndexBuilder(self._replicas, self._catalog, self._groups.step_sizes)
         jobs["indexing"] = partial(build_indexes, indexing, self._clock)
         for name, work in jobs.items():

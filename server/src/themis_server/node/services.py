@@ -125,6 +125,8 @@ class Services:
     feeds: ChangeHandlers
     derived_files: Sequence[DerivedFileRecovery]
     snapshots: Snapshots
+    jobs: Mapping[str, Callable[[], Awaitable[None]]]
+    """Background jobs that run as long as the node, by name."""
 
     async def stop_work(self, grace_s: float) -> None:
         """Stop feeds and imports now and queries after `grace_s`; save the manifests of the derived files."""
@@ -252,17 +254,13 @@ def build_services(components: Components) -> Services:
         **admin.methods(),
         **imports.handlers(),
     }
-    return Services(
-        edge,
-        changes,
-        operations,
-        methods,
-        queries,
-        imports,
-        feeds,
-        _recover_derived_files(components, data),
-        gateway.snapshots,
-    )
+    jobs = {
+        "import-sweep": imports.sweep,
+        "intent-recovery": gateway.transaction_recovery.resolve_intents,
+        "transaction-expiry": gateway.transaction_recovery.expire_records,
+    }
+    derived_files = _recover_derived_files(components, data)
+    return Services(edge, changes, operations, methods, queries, imports, feeds, derived_files, gateway.snapshots, jobs)
 
 
 def _build_file_services(

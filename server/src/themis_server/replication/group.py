@@ -480,6 +480,7 @@ class Group:
     def publish_applied(self) -> None:
         """Publish the applied index and version, after the state write."""
         state = self.machine.state
+        self.view.intents = self.machine.intents
         self.view.applied, self.view.version, self.view.rules = state.applied_index, state.last_version, state.rules
         self.view.ownership_epoch = self.machine.ownership_epoch
 

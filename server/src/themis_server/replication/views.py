@@ -12,6 +12,7 @@ from math import inf
 import msgspec
 
 from themis_server.replication.membership import NO_MEMBERS, Members
+from themis_server.statemachine.intents import Intent
 
 
 class GroupView:
@@ -24,6 +25,7 @@ class GroupView:
         "group",
         "has_lost_entries",
         "installs",
+        "intents",
         "interim_members",
         "is_leader",
         "leader",
@@ -57,6 +59,8 @@ class GroupView:
         """An upper bound on the versions in the state. It is raised before a state write becomes visible, so a value
         read after reading the state covers everything that was seen.
         """
+        self.intents: tuple[Intent, ...] = ()
+        """The unresolved write intents. Published before `version`, so it has all that are open up to that version."""
         self.ownership_epoch = 0
         """The token table epoch as of which the shard owns its key ranges."""
         self.rules = 0

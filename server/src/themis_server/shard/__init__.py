@@ -9,6 +9,9 @@ or rejects a peer's request itself and never forwards it. Reads and writes here 
     barriers, freshness    shared read barriers; periodic barriers that keep the reported lag low
     pending                in-flight proposals and their limits
     snapshot_views         this node's part of a snapshot of all shards, with `write_hold` and `snapshot_wire`
+    lock_queue             where commands wait for the locks of transactions
+    apply_notifier         wakes requests when a replica has applied entries
+    command_checks         validates the commands that peers send
     wire, host, errors     the shard RPC messages, interface and errors
     local, remote          that interface for this node, and for another over the peer port
     service, points        the RPC handlers; reads of time-series points

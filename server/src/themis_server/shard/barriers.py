@@ -10,7 +10,7 @@ from __future__ import annotations
 import asyncio
 import math
 import sys
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from typing import TYPE_CHECKING, Final
 
@@ -30,6 +30,10 @@ usually sends another request. With fewer reads, barriers start as soon as one w
 _GATHER_S: Final = 0.005
 """The longest that wait lasts."""
 _NEVER: Final = sys.maxsize
+
+Finish = Callable[[asyncio.Future[float], float], None]
+"""Completes the future of a read, at once or later, with the time at which its successful barrier began."""
+_Read = tuple[asyncio.Future[float], Finish]
 
 
 class BarrierScheduler:
@@ -108,7 +112,7 @@ class BarrierBatcher:
         self._pending = pending
         self._scheduler = pending.barrier_scheduler
         self._clock = clock
-        self._gathering: list[asyncio.Future[float]] | None = None
+        self._gathering: list[_Read] | None = None
         self._in_flight = False
         self.confirmed_s = -math.inf
         """The state includes everything that was acknowledged before this reading of the monotonic clock."""
@@ -126,15 +130,15 @@ class BarrierBatcher:
         async with asyncio.timeout(timeout_s):
             return await waiting
 
-    def join(self) -> asyncio.Future[float]:
+    def join(self, finish: Finish = asyncio.Future.set_result) -> asyncio.Future[float]:
         """Join the next barrier and return its future, which can be passed to `wait_for_barriers`."""
         waiting: asyncio.Future[float] = asyncio.get_running_loop().create_future()
         if self._gathering is None:
-            self._gathering = [waiting]
+            self._gathering = [(waiting, finish)]
             if not self._in_flight:
                 self._scheduler.add(self)
         else:
-            self._gathering.append(waiting)
+            self._gathering.append((waiting, finish))
         self._scheduler.joined()
         return waiting
 
@@ -152,7 +156,7 @@ class BarrierBatcher:
             barrier.add_done_callback(lambda ended: self._end(ended, gathered, began_s))
         return len(gathered)
 
-    def _end(self, ended: asyncio.Future[Result | None], gathered: list[asyncio.Future[float]], began_s: float) -> None:
+    def _end(self, ended: asyncio.Future[Result | None], gathered: list[_Read], began_s: float) -> None:
         self._in_flight = False
         self._scheduler.ended(len(gathered))
         if self._gathering is not None:
@@ -162,9 +166,9 @@ class BarrierBatcher:
             _fail(gathered, error)
             return
         self.confirmed_s = max(self.confirmed_s, began_s)
-        for waiting in gathered:
+        for waiting, finish in gathered:
             if not waiting.done():
-                waiting.set_result(began_s)
+                finish(waiting, began_s)
 
 
 async def wait_for_barriers(barriers: Sequence[asyncio.Future[float]], timeout_s: float | None) -> None:
@@ -182,7 +186,7 @@ async def wait_for_barriers(barriers: Sequence[asyncio.Future[float]], timeout_s
                 barrier.exception()  # mark it as retrieved
 
 
-def _fail(gathered: list[asyncio.Future[float]], error: BaseException) -> None:
-    for waiting in gathered:
+def _fail(gathered: list[_Read], error: BaseException) -> None:
+    for waiting, _ in gathered:
         if not waiting.done():
             waiting.set_exception(error)

@@ -29,6 +29,7 @@ from themis_server.shard.wire import (
     WatchResult,
     WriteResult,
 )
+from themis_server.statemachine.command import StepResult
 
 
 class ShardHost(Protocol):
@@ -72,6 +73,10 @@ class ShardHost(Protocol):
 
     async def mutate(self, request: ShardRequest[MutatePart]) -> list[WriteResult | Failure]:
         """Write entities."""
+        ...
+
+    async def transact(self, request: ShardRequest[MutatePart]) -> list[StepResult | Failure]:
+        """Run steps of transactions."""
         ...
 
     async def drop(self, request: ShardRequest[DropPart]) -> list[DropResult | Failure]:

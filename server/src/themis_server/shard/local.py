@@ -8,14 +8,14 @@ from functools import partial
 from typing import Any, Final, Protocol, TypeVar
 
 import msgspec
-import orjson
 
 from themis_server.clock import Clock
-from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
+from themis_server.errors import ThemisServerError, outcome_unknown
 from themis_server.indexes.secondary.lookup import lookup_keys
 from themis_server.metadata.topology import TopologyView
 from themis_server.shard import feed_reads, points
 from themis_server.shard.barriers import wait_for_barriers
+from themis_server.shard.command_checks import check_change, checked_mutate, checked_step
 from themis_server.shard.errors import Reason, Rejected
 from themis_server.shard.read_guard import Level, ReadGrant, ReadRequirement
 from themis_server.shard.replica import Replica, barrier_timeout_s
@@ -53,15 +53,9 @@ from themis_server.shard.wire import (
 from themis_server.statemachine.collection_stats import CollectionStats
 from themis_server.statemachine.command import (
     KeyReused,
-    LeaseEnd,
-    LeaseGrant,
-    MetadataTransaction,
-    Mutate,
-    WriteOp,
-    encode_command,
+    StepResult,
 )
 from themis_server.storage.pages import STEP
-from themis_server.storage.values import NAME_BYTES_MAX
 
 T = TypeVar("T")
 A = TypeVar("A")
@@ -85,17 +79,8 @@ ReadingT = TypeVar("ReadingT", bound=_ReadingPart)
 
 _COLLECTION_BYTES: Final = 4
 _UUID_BYTES: Final = 16
-_COLLECTION_MAX: Final = 0xFFFF_FFFF
-_SIGNED_64_MAX: Final = (1 << 63) - 1
 _PARTS_AT_ONCE: Final = 2
 """Yield to the event loop after this many parts of a request."""
-_SAFE_DEPTH: Final = 200
-"""orjson may be unable to encode documents that nest deeper."""
-_OPS: Final = {int(op) for op in WriteOp}
-_WITH_DOCUMENT: Final = (WriteOp.PUT, WriteOp.PATCH)
-
-_decode_mutate = msgspec.msgpack.Decoder(Mutate).decode
-_decode_change = msgspec.msgpack.Decoder(MetadataTransaction | LeaseGrant | LeaseEnd).decode
 
 
 class LocalHost:
@@ -237,7 +222,10 @@ class LocalHost:
             try:
                 replica = self._replica(part.group)
                 self._check_table(request.epoch)
-                read_storage, need = make_reader(replica, part), ReadRequirement(level, max_lag_ms, part.version)
+                read_storage, need = (
+                    make_reader(replica, part),
+                    ReadRequirement(level, max_lag_ms, part.version, *_footprint(part)),
+                )
                 done = replica.read_now(read_storage, need)
                 if done is None:
                     waiting.append((at, replica, read_storage, need, replica.begin_barrier(need)))
@@ -302,18 +290,27 @@ class LocalHost:
         """Write entities."""
 
         async def write(replica: Replica, part: MutatePart) -> WriteResult:
-            command, mutate = part.command, _checked_mutate(part.command, self._command_bytes_max)
+            encoded, mutate = part.command, checked_mutate(part.command, self._command_bytes_max)
             if mutate.digest:
                 # Use this node's clock, as the entry does. By the caller's clock the key might expire at once.
                 expires_ms = self._clock.unix_ms() + self._idempotency_retention_ms
-                command = encode_command(msgspec.structs.replace(mutate, expires_ms=expires_ms))
-            result = await replica.mutate_encoded(command)
+                encoded, mutate = b"", msgspec.structs.replace(mutate, expires_ms=expires_ms)
+            result = await replica.mutate(mutate, encoded)
             if isinstance(result, KeyReused):
                 return WriteResult([], reused=True)
             outcomes = [(int(status), version) for status, version in result.outcomes]
             return WriteResult(outcomes, result.replayed, version=result.version, value=result.value)
 
         return await self._each_write(request, write)
+
+    async def transact(self, request: ShardRequest[MutatePart]) -> list[StepResult | Failure]:
+        """Run steps of transactions."""
+
+        async def transact(replica: Replica, part: MutatePart) -> StepResult:
+            # Constraints add checks and writes to those that the client sent.
+            return await replica.transact(checked_step(part.command, 2 * self._command_bytes_max), part.command)
+
+        return await self._each_write(request, transact)
 
     async def drop(self, request: ShardRequest[DropPart]) -> list[DropResult | Failure]:
         """Remove collections from shards."""
@@ -328,7 +325,7 @@ class LocalHost:
         """Change the metadata."""
 
         async def change(replica: Replica, part: ChangePart) -> ChangeResult:
-            _check_change(part.command, self._command_bytes_max)
+            check_change(part.command, self._command_bytes_max)
             return ChangeResult(*await replica.change(part.command))
 
         return await self._each_write(request, change)
@@ -375,6 +372,15 @@ class LocalHost:
             )
 
 
+def _footprint(part: _ReadingPart) -> tuple[Sequence[int] | None, bytes]:
+    """Return the collections and the entities that a part reads, as `ReadRequirement` has them."""
+    if isinstance(part, ReadPart):
+        return None, part.entity_keys
+    if isinstance(part, CountPart):
+        return None if part.awaits_all_intents else part.collections, b""
+    return (part.collection,) if isinstance(part, PagePart | PointsPart | LookupPart) else None, b""
+
+
 def _read_up_to(replica: Replica, entity_keys: bytes, room: int) -> tuple[list[bytes | None], tuple[int, ...]]:
     """Read entities up to `room` bytes, at least one; return them, and the dropped collections among the misses."""
     values: list[bytes | None] = []
@@ -398,52 +404,6 @@ def _read_up_to(replica: Replica, entity_keys: bytes, room: int) -> tuple[list[b
 def _uuids_within(replica: Replica, part: LookupPart) -> bytes | None:
     found = lookup_keys(replica.engine, [replica.group], part.collection, part.index, part.spans, part.count_max)
     return None if found is None else b"".join([key[-_UUID_BYTES:] for key in found])
-
-
-def _checked_mutate(command: bytes, bytes_max: int) -> Mutate:
-    """Decode and validate a `Mutate`. A command that cannot be applied would be committed and stop every replica."""
-    if len(command) > bytes_max:
-        raise _invalid_request(f"a command of {len(command)} bytes (limit {bytes_max})")
-    try:
-        mutate = _decode_mutate(command)
-    except (msgspec.MsgspecError, UnicodeDecodeError, RecursionError) as error:
-        raise _invalid_request(str(error)) from error
-    if len(mutate.digest) not in (0, _UUID_BYTES) or not 0 <= mutate.expires_ms <= _SIGNED_64_MAX:
-        raise _invalid_request("an invalid digest or expiry")
-    if mutate.swap is not None and not mutate.digest:
-        raise _invalid_request("a swap without a digest")
-    points.check_rows(mutate.points)
-    for write in mutate.writes:
-        if write.op not in _OPS or len(write.uuid) != _UUID_BYTES or not 0 <= write.collection <= _COLLECTION_MAX:
-            raise _invalid_request("an invalid write")
-        if len(write.name.encode()) > NAME_BYTES_MAX:
-            raise _invalid_request("a name that is too long")
-        if write.op in _WITH_DOCUMENT:
-            _check_document(write.document)
-    return mutate
-
-
-def _check_document(document: bytes) -> None:
-    """Reject a document that cannot be merged: the state machine parses both a patch and its target."""
-    try:
-        parsed = orjson.loads(document)
-        if document.count(b"{") + document.count(b"[") > _SAFE_DEPTH:
-            orjson.dumps(parsed)
-    except (ValueError, TypeError) as error:
-        raise _invalid_request("a document that is not JSON, or nests too deeply") from error
-
-
-def _check_change(command: bytes, bytes_max: int) -> None:
-    if len(command) > bytes_max:
-        raise _invalid_request(f"a command of {len(command)} bytes (limit {bytes_max})")
-    try:
-        _decode_change(command)
-    except (msgspec.MsgspecError, UnicodeDecodeError, RecursionError) as error:
-        raise _invalid_request(str(error)) from error
-
-
-def _invalid_request(what: str) -> ThemisServerError:
-    return ThemisServerError(ErrorCode.INTERNAL, f"another node sent {what}")
 
 
 async def _all(coroutines: Sequence[Coroutine[Any, Any, None]]) -> None:

@@ -13,19 +13,23 @@ Another thread applies writes concurrently, so the order of the steps matters:
     3  `check_read`   check the lease: if it still holds now, no other leader can have acknowledged a write; and
                       take `version_ahead`, which covers writes that became visible during the read
 
+A write intent may belong to a transaction that has committed, so a read waits for the intents on its data that exist
+once the replica is fresh. Later intents belong to concurrent transactions and are ignored.
+
 Source: Ongaro, "Consensus: Bridging Theory and Practice" (2014), section 6.4, for reads by ReadIndex and by lease.
 """
 
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping, Sequence
 from enum import Enum, IntEnum
 from typing import Final, Literal, NamedTuple, Protocol
 
 import msgspec
 
 from themis_server.replication.membership import Members
+from themis_server.statemachine.intents import Intent
 
 Role = Literal["leader", "follower", "learner"]
 
@@ -33,6 +37,7 @@ ROLES: Final[tuple[Role, ...]] = ("leader", "follower", "learner")
 """In order of preference for reads."""
 
 _MS_PER_S: Final = 1000
+_ENTITY_KEY_BYTES: Final = 20
 
 
 class Level(IntEnum):
@@ -73,6 +78,10 @@ class ReadRequirement(NamedTuple):
     level: Level = Level.STRONG
     max_lag_ms: int = 0
     version: int = 0
+    collections: Collection[int] | None = None
+    """The collections that are read; None for any."""
+    entity_keys: bytes = b""
+    """If not empty, only these entities are read: 4 bytes of collection and 16 of uuid each."""
 
 
 def is_strong(consistency: Consistency) -> bool:
@@ -121,6 +130,11 @@ class View(Protocol):
         ...
 
     @property
+    def intents(self) -> tuple[Intent, ...]:
+        """The unresolved write intents."""
+        ...
+
+    @property
     def ownership_epoch(self) -> int:
         """The token table epoch as of which the shard owns its key ranges."""
         ...
@@ -154,7 +168,7 @@ class View(Protocol):
 class ReadStart(msgspec.Struct, frozen=True, gc=False):
     """The replica's state as captured before storage was read.
 
-    `confirmed`: a read barrier that began after the request arrived has completed.
+    `confirmed`: a read barrier that began after the request arrived has completed, and so has the wait for intents.
     """
 
     version: int
@@ -163,6 +177,7 @@ class ReadStart(msgspec.Struct, frozen=True, gc=False):
     confirmed: bool = False
     table_epoch: int = 0
     """Of this node's token table."""
+    intents: tuple[Intent, ...] = ()
 
 
 class ReadGrant(msgspec.Struct, frozen=True, gc=False):
@@ -177,7 +192,7 @@ class Verdict(Enum):
     """Why the data just read may not be served."""
 
     NEEDS_BARRIER = "needs_barrier"
-    """A read barrier must confirm the replica's freshness, and storage must be read again."""
+    """A read barrier must confirm the replica's freshness and wait for intents, and storage must be read again."""
     TOO_OLD = "too_old"
     """The replica cannot confirm that it is fresh enough."""
     UNSEEN = "unseen"
@@ -203,6 +218,8 @@ def check_read(raft_id: int, view: View, need: ReadRequirement, before: ReadStar
         return Verdict.NO_STATE
     if view.ownership_epoch > before.table_epoch:
         return Verdict.MOVED
+    if before.intents and not before.confirmed and blocking_intents(before.intents, need):
+        return Verdict.NEEDS_BARRIER
     leased = view.lease_until_s > now_s
     if need.level == Level.STRONG:
         if not leased and not before.confirmed:
@@ -220,6 +237,18 @@ def check_read(raft_id: int, view: View, need: ReadRequirement, before: ReadStar
     if need.level == Level.BOUNDED and (lag_ms is None or lag_ms > need.max_lag_ms):
         return Verdict.TOO_OLD if before.confirmed else Verdict.NEEDS_BARRIER
     return ReadGrant(role_of(raft_id, view), lag_ms, view.version_ahead)
+
+
+def blocking_intents(intents: Sequence[Intent], need: ReadRequirement) -> list[Intent]:
+    """Return the intents that must be resolved before a read. An eventual read waits only for those in its session."""
+    found = [one for one in intents if one.written and (need.level != Level.EVENTUAL or one.version <= need.version)]
+    if found and need.entity_keys:
+        size, keys = _ENTITY_KEY_BYTES, need.entity_keys
+        wanted = {keys[at : at + size] for at in range(0, len(keys), size)}
+        return [intent for intent in found if not intent.written.isdisjoint(wanted)]
+    if need.collections is None:
+        return found
+    return [intent for intent in found if not intent.collections.isdisjoint(need.collections)]
 
 
 def is_state_intact(view: View, installs: int) -> bool:

@@ -38,6 +38,7 @@ from themis_server.shard.wire import (
     WriteResult,
     encode,
 )
+from themis_server.statemachine.command import StepResult
 
 T = TypeVar("T")
 
@@ -50,6 +51,7 @@ SNAPSHOT: Final = "shard.snapshot"
 FEED: Final = "shard.feed"
 WATCH: Final = "shard.watch"
 MUTATE: Final = "shard.mutate"
+TRANSACT: Final = "shard.transact"
 DROP: Final = "shard.drop"
 CHANGE: Final = "meta.change"
 
@@ -65,6 +67,7 @@ _decode_snapshot = msgspec.msgpack.Decoder(ShardResponse[SnapshotResult | Failur
 _decode_feed = msgspec.msgpack.Decoder(ShardResponse[FeedResult | Failure]).decode
 _decode_watch = msgspec.msgpack.Decoder(ShardResponse[WatchResult | Failure]).decode
 _decode_write = msgspec.msgpack.Decoder(ShardResponse[WriteResult | Failure]).decode
+_decode_step = msgspec.msgpack.Decoder(ShardResponse[StepResult | Failure]).decode
 _decode_drop = msgspec.msgpack.Decoder(ShardResponse[DropResult | Failure]).decode
 _decode_change = msgspec.msgpack.Decoder(ShardResponse[ChangeResult | Failure]).decode
 
@@ -119,6 +122,10 @@ class RemoteHost:
     async def mutate(self, request: ShardRequest[MutatePart]) -> list[WriteResult | Failure]:
         """Write entities."""
         return await self._call(MUTATE, request, _decode_write)
+
+    async def transact(self, request: ShardRequest[MutatePart]) -> list[StepResult | Failure]:
+        """Run steps of transactions."""
+        return await self._call(TRANSACT, request, _decode_step)
 
     async def drop(self, request: ShardRequest[DropPart]) -> list[DropResult | Failure]:
         """Remove collections from shards."""

@@ -5,14 +5,16 @@ from __future__ import annotations
 import asyncio
 import copy
 from collections.abc import Callable
+from functools import partial
 from typing import Final, TypeVar
 
 from themis_server.clock import Clock
-from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
+from themis_server.errors import ErrorCode, ThemisServerError, key_reused, lock_timeout, outcome_unknown
 from themis_server.indexes.secondary import layouts
 from themis_server.indexes.secondary.layouts import IndexLayout
 from themis_server.shard.barriers import BarrierBatcher, wait_for_barriers
 from themis_server.shard.errors import Reason, Rejected
+from themis_server.shard.lock_queue import LockQueue
 from themis_server.shard.pending import PendingRequests
 from themis_server.shard.read_guard import (
     Level,
@@ -21,6 +23,7 @@ from themis_server.shard.read_guard import (
     ReadStart,
     Verdict,
     View,
+    blocking_intents,
     check_read,
     lag_between,
     role_of,
@@ -29,12 +32,17 @@ from themis_server.shard.wire import ENTITY_KEY_BYTES, SchemaReport
 from themis_server.statemachine import collection_stats
 from themis_server.statemachine.collection_stats import CollectionStats
 from themis_server.statemachine.command import (
+    Commit,
     DropCollection,
     KeyReused,
+    Locked,
     Mutate,
     MutateResult,
+    Prepare,
     Result,
     StaleSchema,
+    StepResult,
+    TransactionCommand,
     TransactionResult,
     WrongShard,
     encode_command,
@@ -49,6 +57,8 @@ _COLLECTION_MAX: Final = 0xFFFF_FFFF
 
 BARRIER_WAIT_S: Final = 0.25
 """How long a read that another replica could also serve waits for a read barrier here."""
+INTENT_WAIT_S: Final = 5.0
+"""How long a read waits for write intents: enough for an election in a transaction's home shard, and its recovery."""
 
 
 def barrier_timeout_s(level: Level, timeout_s: float | None) -> float | None:
@@ -84,6 +94,7 @@ class Replica:
         self._raft_id = raft_id
         self._table_epoch = table_epoch
         self._barriers = BarrierBatcher(group, pending, clock)
+        self._lock_queue = LockQueue(shard_id, view, pending.applied, clock)
         self._prefixes: dict[int, bytes] = {}
         self.schema_reports: dict[int, SchemaReport] = {}
         """The results of this node's schema validation scans, by collection (see `shard.schema_validation`)."""
@@ -91,34 +102,50 @@ class Replica:
 
     # Writing
 
-    async def mutate(self, command: Mutate) -> MutateResult | KeyReused:
-        """Propose writes and return their outcomes, in order; raises as `mutate_encoded`."""
-        return await self.mutate_encoded(encode_command(command))
-
-    async def mutate_encoded(self, command: bytes) -> MutateResult | KeyReused:
-        """Propose an encoded `Mutate` and return its outcomes.
+    async def mutate(self, command: Mutate, encoded: bytes = b"") -> MutateResult | KeyReused:
+        """Propose writes and return their outcomes, in order. `encoded` is the command, if it is at hand.
 
         Raises:
             ThemisServerError: stale_epoch, if a key belongs to another shard; schema_changed, if the documents must be
-                validated again. In both cases nothing was written.
+                validated again; lock_timeout. In these cases nothing was written.
         """
-        result = await self._pending.propose(self.group, command)
+        encoded = encoded or encode_command(command)
+        result = await self._pending.propose(self.group, encoded)
+        if isinstance(result, Locked):
+            result = await self._lock_queue.propose_when_free(
+                command, partial(self._pending.propose, self.group, encoded)
+            )
+        if isinstance(result, MutateResult | KeyReused):
+            return result
+        raise self._write_error(result)
+
+    async def transact(self, command: TransactionCommand, encoded: bytes = b"") -> StepResult:
+        """Propose a transaction command; raises as `mutate` does, and idempotency_key_reused."""
+        propose = partial(self._pending.propose, self.group, encoded or encode_command(command))
+        must_queue = isinstance(command, Prepare) and self._lock_queue.must_queue(command)
+        result = Locked() if must_queue else await propose()
+        if isinstance(result, Locked):
+            assert isinstance(command, Prepare | Commit)
+            result = await self._lock_queue.propose_when_free(command, propose)
+        if isinstance(result, StepResult):
+            return result
+        raise key_reused() if isinstance(result, KeyReused) else self._write_error(result)
+
+    def _write_error(self, result: Result | None) -> ThemisServerError:
         if isinstance(result, WrongShard):
-            raise ThemisServerError(
+            return ThemisServerError(
                 ErrorCode.STALE_EPOCH,
                 f"a key has not belonged to {self.shard_id} since epoch {result.epoch}; nothing was written",
                 epoch=result.epoch,
                 retry_after_s=1,
             )
-        if isinstance(result, StaleSchema):
-            raise ThemisServerError(
-                ErrorCode.SCHEMA_CHANGED,
-                f"the schema in {self.shard_id} or the document changed after validation; nothing was written",
-                revision=result.revision,
-                retry_after_s=0,
-            )
-        assert isinstance(result, MutateResult | KeyReused)
-        return result
+        assert isinstance(result, StaleSchema)
+        return ThemisServerError(
+            ErrorCode.SCHEMA_CHANGED,
+            f"the schema in {self.shard_id} or the document changed after validation; nothing was written",
+            revision=result.revision,
+            retry_after_s=0,
+        )
 
     async def drop_collection(self, collection: int) -> None:
         """Permanently remove a collection's entities from this shard."""
@@ -207,7 +234,32 @@ class Replica:
                 self.view.leader,
                 retry_after_s=1,
             )
-        return self._barriers.join()
+        now_s = self._now_s()
+        if not self.view.intents or self.view.lease_until_s <= now_s:
+            return self._barriers.join(partial(self._await_intents, need))
+        barrier: asyncio.Future[float] = asyncio.get_running_loop().create_future()
+        self._await_intents(need, barrier, now_s)  # the lease already shows that the replica is fresh
+        return barrier
+
+    def _await_intents(self, need: ReadRequirement, barrier: asyncio.Future[float], fresh_at_s: float) -> None:
+        """Complete a barrier once the intents that block the read right now are resolved."""
+        view = self.view
+        blocking = {intent.version for intent in blocking_intents(view.intents, need)} if view.intents else None
+        if not blocking:
+            barrier.set_result(fresh_at_s)
+            return
+
+        def finish(resolved: asyncio.Future[bool]) -> None:
+            if barrier.done():
+                return
+            if resolved.result():
+                barrier.set_result(fresh_at_s)
+            else:
+                barrier.set_exception(lock_timeout(self.shard_id))
+
+        resolved = self.applied.watch(lambda: all(one.version not in blocking for one in view.intents), INTENT_WAIT_S)
+        resolved.add_done_callback(finish)
+        barrier.add_done_callback(lambda _: resolved.cancel())
 
     def read_after(
         self, barrier: asyncio.Future[float], read_storage: Callable[[], T], need: ReadRequirement
@@ -246,6 +298,7 @@ class Replica:
             view.installs,
             confirmed,
             self._table_epoch(),
+            view.intents,  # last: it then covers the version and the freshness above
         )
 
     def check_read(self, need: ReadRequirement, before: ReadStart) -> ReadGrant | Verdict:

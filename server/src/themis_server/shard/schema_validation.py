@@ -42,6 +42,8 @@ class _Scan(msgspec.Struct):
     revision: int
     version: int
     """The collection's version when the scan began."""
+    shard_version: int
+    """Intents up to this version may have been validated against an earlier schema, so the scan waits for them."""
     after: bytes = b""
     violations: int = 0
     first: list[bytes] = []
@@ -91,9 +93,13 @@ class SchemaScanner:
         scan_key = replica.group, number
         scan = self._scans.get(scan_key)
         if scan is None or scan.revision != schema.revision or _needs_rescan(scan, replica, number, now_s):
-            scan = self._scans[scan_key] = _Scan(schema.revision, replica.stats(number).version, first=[])
+            scan = self._scans[scan_key] = _Scan(
+                schema.revision, replica.stats(number).version, replica.view.version, first=[]
+            )
         if scan.ended_s is not None:
             return False
+        if any(one.version <= scan.shard_version and number in one.collections for one in replica.view.intents):
+            return True
         start, end = keys.entity_range(replica.group, number)
         scanned = size = 0
         for key, stored in islice(replica.engine.scan(start + scan.after, end, _ENTITIES), _ENTITIES):

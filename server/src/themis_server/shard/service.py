@@ -10,7 +10,20 @@ import msgspec
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.peer.identity import Identity
 from themis_server.shard.host import ShardHost
-from themis_server.shard.remote import CHANGE, COUNT, DROP, FEED, LOOKUP, MUTATE, PAGE, POINTS, READ, SNAPSHOT, WATCH
+from themis_server.shard.remote import (
+    CHANGE,
+    COUNT,
+    DROP,
+    FEED,
+    LOOKUP,
+    MUTATE,
+    PAGE,
+    POINTS,
+    READ,
+    SNAPSHOT,
+    TRANSACT,
+    WATCH,
+)
 from themis_server.shard.snapshot_wire import SnapshotStep
 from themis_server.shard.wire import (
     ChangePart,
@@ -45,6 +58,7 @@ def handlers(host: ShardHost) -> Mapping[str, Handler]:
         FEED: _handler(msgspec.msgpack.Decoder(ShardRequest[FeedPart]).decode, host.feed),
         WATCH: _handler(msgspec.msgpack.Decoder(ShardRequest[WatchPart]).decode, host.watch),
         MUTATE: _handler(msgspec.msgpack.Decoder(ShardRequest[MutatePart]).decode, host.mutate),
+        TRANSACT: _handler(msgspec.msgpack.Decoder(ShardRequest[MutatePart]).decode, host.transact),
         DROP: _handler(msgspec.msgpack.Decoder(ShardRequest[DropPart]).decode, host.drop),
         CHANGE: _handler(msgspec.msgpack.Decoder(ShardRequest[ChangePart]).decode, host.change),
     }

@@ -92,6 +92,8 @@ class CountPart(msgspec.Struct, array_like=True, frozen=True):
     """Whether to also return the build progress of their indexes."""
     with_schemas: bool = False
     """Whether to also return their schema revisions and validation results."""
+    awaits_all_intents: bool = False
+    """Whether to wait for the write intents of all collections, not only of these."""
 
 
 class PointsPart(msgspec.Struct, array_like=True, frozen=True):
@@ -163,7 +165,7 @@ class WatchPart(msgspec.Struct, array_like=True, frozen=True):
 
 
 class MutatePart(msgspec.Struct, array_like=True, frozen=True):
-    """Writes to one shard: an encoded statemachine.command.Mutate."""
+    """Writes to one shard: an encoded `Mutate` or `TransactionCommand` (see `statemachine.command`)."""
 
     group: _Group
     command: bytes

@@ -15,7 +15,9 @@ class EntityChange(NamedTuple):
     before: bytes | None
     after: bytes | None
     version: int
-    """The version of the write. It is also the entity's new version and the key of its change event."""
+    """The key of the change event. It is also the entity's new version, except for a resolved write intent, whose
+    entity got an earlier one when it was prepared.
+    """
 
 
 class ChangeListener(Protocol):

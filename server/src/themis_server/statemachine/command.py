@@ -46,6 +46,16 @@ class Write(msgspec.Struct, array_like=True, frozen=True, gc=False):
     emit_event: bool = True
     name: str = ""
 
+    @property
+    def entity_key(self) -> bytes:
+        """4 bytes of collection id and 16 of uuid."""
+        return self.collection.to_bytes(4) + self.uuid
+
+    def accepts(self, version: int) -> bool:
+        """Whether the precondition holds for an entity in this version; 0 if it does not exist."""
+        expect = self.expect
+        return expect is None or version in expect or (version != 0 and -1 in expect)
+
 
 class PointRow(msgspec.Struct, array_like=True, frozen=True, gc=False):
     """One bucket's points for one or more series of a collection, encoded as in `timeseries.rows`."""
@@ -97,6 +107,8 @@ class Mutate(msgspec.Struct, array_like=True, frozen=True, tag="m"):
     """Instead of writing, compare and swap the record under `digest`. The single outcome is `CHECKED`, or
     `PRECONDITION_FAILED` with the record's current value in the result.
     """
+    catalog_revision: int = 0
+    """The catalog revision that the sender had seen (see `SetWriteFence`)."""
 
 
 class DropCollection(msgspec.Struct, array_like=True, frozen=True, tag="d"):
@@ -201,6 +213,113 @@ class ActivateRules(msgspec.Struct, array_like=True, frozen=True, tag="r"):
     rules: int
 
 
+class Outcome(NamedTuple):
+    """The outcome of one write: its `Status`, and the entity's version after it (0 if there is no entity)."""
+
+    status: int
+    version: int
+
+
+class WriteSet(msgspec.Struct, array_like=True, frozen=True):
+    """A transaction's writes and checks in one shard, at most one per entity. They succeed or fail together.
+
+    Deleting an absent entity reports `NOT_FOUND` without failing the others.
+    """
+
+    writes: tuple[Write, ...]
+    document_bytes_max: int
+    patched_bytes_max: int
+    """The limit on the total size of the documents that patches produce."""
+    table_epoch: int
+    catalog_revision: int
+    """The documents were validated against the schemas and constraints of this catalog revision, or a later one."""
+
+
+class Prepare(msgspec.Struct, array_like=True, frozen=True, tag="P"):
+    """Validate a write set, store it as an intent, and lock its entities until `Resolve`. Idempotent.
+
+    A transaction may prepare in several numbered steps; its own locks never block it.
+    """
+
+    transaction: bytes
+    """16 bytes: the start time (see `started_us`) and 8 random bytes."""
+    step: int
+    home: int
+    """The shard that decides the transaction."""
+    priority: bytes
+    """The id of the transaction's first attempt. The lower one wins a lock conflict."""
+    lease_ms: int
+    """After holding the intent this long, the shard may have the transaction aborted."""
+    write_set: WriteSet
+    exclusive: bool = False
+    """Whether checks lock exclusively, as SELECT FOR UPDATE does. Otherwise their locks are shared."""
+    holds_locks: bool = True
+    """Whether the transaction may hold other locks while this command waits."""
+
+
+class Receipt(msgspec.Struct, array_like=True, frozen=True):
+    """The idempotency record that a `Commit` stores; `digest` and `fingerprint` are as in `Mutate`."""
+
+    digest: bytes
+    fingerprint: bytes
+    anchor: bytes
+    """The uuid whose owner holds the record."""
+    retention_ms: int
+    records_max: int
+    outcomes: tuple[Outcome | int, ...]
+    """The outcomes to record. A number stands for the outcome of that write of the `Commit`."""
+    value: bytes = b""
+
+
+class Commit(msgspec.Struct, array_like=True, frozen=True, tag="C"):
+    """The commit point: apply the home shard's writes and record the transaction as committed, in one entry.
+
+    A transaction without intents has an empty id and leaves no transaction record.
+    """
+
+    transaction: bytes
+    priority: bytes
+    write_set: WriteSet
+    intents: tuple[tuple[int, int], ...] = ()
+    """The transaction's intents, as (shard, version)."""
+    receipt: Receipt | None = None
+
+
+class Resolve(msgspec.Struct, array_like=True, frozen=True, tag="R"):
+    """Apply the intents of a transaction that have the `committed` versions, and discard its others. Idempotent."""
+
+    transaction: bytes
+    committed: tuple[int, ...] = ()
+
+
+class Push(msgspec.Struct, array_like=True, frozen=True, tag="U"):
+    """Ask a transaction's home shard for the decision. With `abort`, an undecided transaction is aborted."""
+
+    transaction: bytes
+    abort: bool
+
+
+class ExpireTransactions(msgspec.Struct, array_like=True, frozen=True, tag="X"):
+    """Advance the horizon, and delete the records of expired transactions that started up to `delete_until_us`."""
+
+    delete_until_us: int
+
+
+class SetWriteFence(msgspec.Struct, array_like=True, frozen=True, tag="W"):
+    """Reject writes to a collection from gateways whose catalog is older than `revision` and so lacks a constraint."""
+
+    collection: int
+    revision: int
+
+
+TransactionCommand = Prepare | Commit | Resolve | Push | ExpireTransactions | SetWriteFence
+
+
+def started_us(transaction: bytes) -> int:
+    """Return when a transaction started, in Unix microseconds on its coordinator's clock."""
+    return int.from_bytes(transaction[:8])
+
+
 class Compare(msgspec.Struct, array_like=True, frozen=True):
     """A condition of a metadata transaction.
 
@@ -256,6 +375,7 @@ Command = (
     | ExpirePoints
     | TrimEvents
     | ActivateRules
+    | TransactionCommand
     | MetadataTransaction
     | LeaseGrant
     | LeaseEnd
@@ -338,13 +458,6 @@ SUCCEEDED = frozenset({Status.CREATED, Status.REPLACED, Status.DELETED, Status.C
 """The statuses of a successful write or check."""
 
 
-class Outcome(NamedTuple):
-    """The outcome of one write: its status, and the entity's version after it (0 if there is no entity)."""
-
-    status: int
-    version: int
-
-
 class MutateResult(NamedTuple):
     """The result of a `Mutate`: one outcome per write, and whether they were replayed from an earlier request."""
 
@@ -376,6 +489,44 @@ class StaleSchema(NamedTuple):
     """The active schema revision."""
 
 
+class Locked(NamedTuple):
+    """The result of a command that needs an entity which a transaction has locked; nothing was written or recorded."""
+
+
+class StepStatus(IntEnum):
+    """The status of a transaction command. The numbers are sent to other nodes: never renumber."""
+
+    DONE = 0
+    PREPARED = 1
+    COMMITTED = 2
+    ABORTED = 3
+    PENDING = 4
+    """The home shard has no decision yet."""
+    EXPIRED = 5
+    """The transaction can no longer commit. If it ever did, its intents are resolved and its record is deleted."""
+    FAILED = 6
+    """Some writes failed; the outcome of the others is `ABORTED`."""
+    REPLAYED = 7
+    """An earlier request with the same idempotency key has these outcomes; nothing was written."""
+    TOO_LARGE = 8
+    RULES_TOO_OLD = 9
+
+
+class StepResult(msgspec.Struct, array_like=True, frozen=True, tag="s"):
+    """The result of a transaction command. Sent to other nodes: fields are only ever appended."""
+
+    status: StepStatus
+    version: int
+    """The shard's last version after the command."""
+    outcomes: tuple[Outcome, ...] = ()
+    intents: tuple[tuple[int, int], ...] = ()
+    """As (shard, version): the intent that was prepared, or those that the commit covers."""
+    value: bytes = b""
+    """The value of a replayed `Receipt`."""
+    newest_us: int = 0
+    """With `EXPIRED`: a start time that the shard accepts transactions after."""
+
+
 class TransactionResult(NamedTuple):
     """The result of a metadata command: whether its conditions held, and the revision after it."""
 
@@ -384,4 +535,4 @@ class TransactionResult(NamedTuple):
     lease: int = 0
 
 
-Result = MutateResult | KeyReused | WrongShard | StaleSchema | TransactionResult
+Result = MutateResult | KeyReused | WrongShard | StaleSchema | Locked | StepResult | TransactionResult

@@ -1,34 +1,45 @@
-"""The state machine of a data shard: entities, collection statistics, change events and idempotency records."""
+"""The state machine of a data shard: entities, collection statistics, events, idempotency records, transactions."""
 
 from __future__ import annotations
 
 from collections.abc import Callable
 from functools import partial
 
-from themis_server.statemachine import idempotency, legacy_rules, patch, rules, version
-from themis_server.statemachine.changes import ChangeListener, EntityChange
+from themis_server.statemachine import idempotency, legacy_rules, rules, version
+from themis_server.statemachine.changes import ChangeListener
 from themis_server.statemachine.collection_stats import StatsMaintainer
 from themis_server.statemachine.command import (
     SUCCEEDED,
     ActivateRules,
     BackfillIndex,
+    Commit,
     CompactPoints,
     CompareAndSwap,
     DropCollection,
     ExpirePoints,
+    ExpireTransactions,
     KeyReused,
+    Locked,
     Mutate,
     MutateResult,
     Outcome,
     PointRow,
+    Prepare,
+    Push,
+    Receipt,
     RegisterCollections,
+    Resolve,
     Result,
     SetIndexes,
     SetInitialSize,
     SetOwnership,
     SetSchema,
+    SetWriteFence,
     StaleSchema,
     Status,
+    StepResult,
+    StepStatus,
+    TransactionCommand,
     TransactionResult,
     TrimEvents,
     UnreadableEntry,
@@ -38,17 +49,18 @@ from themis_server.statemachine.command import (
     decode_entry,
     encode_descriptor,
 )
+from themis_server.statemachine.entities import EntityWriter
 from themis_server.statemachine.events import EventWriter
 from themis_server.statemachine.indexes import BackfillProgress, IndexMaintainer
+from themis_server.statemachine.intents import Intent, conflicting, locks_of
 from themis_server.statemachine.machine import load_state, save_state
 from themis_server.statemachine.ownership import OwnedRanges
 from themis_server.statemachine.points import PointWriter
 from themis_server.statemachine.schemas import SchemaRevisions
+from themis_server.statemachine.transactions import Participant
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.timeseries.rows import series_of
-
-_PUT, _PATCH, _DELETE, _CHECK = map(int, WriteOp)
 
 
 class DataMachine:
@@ -73,13 +85,21 @@ class DataMachine:
         start, end = keys.dropped_range(shard)
         self._dropped = {int.from_bytes(key[-4:]) for key, _ in reader.scan(start, end)}
         self._owned = OwnedRanges(reader, shard)
-        self._prefixes: dict[int, bytes] = {}
         self._expiries = idempotency.ExpiryQueue(shard)
         self._statistics = StatsMaintainer(shard)
         self._indexes = IndexMaintainer(shard, reader, legacy_geo=self.state.rules < rules.GEO_SHAPES)
         self._points = PointWriter(shard)
         self._schemas = SchemaRevisions(shard, reader)
-        self._listeners = self._create_listeners()
+        self._entities = EntityWriter(shard, self.state, self._dropped)
+        self._entities.listeners = self._create_listeners()
+        self._transactions = Participant(
+            shard, reader, self.state, self._entities, self._owned, self._schemas, self._store_receipt
+        )
+
+    @property
+    def intents(self) -> tuple[Intent, ...]:
+        """The unresolved write intents of transactions, oldest first."""
+        return self._transactions.intents
 
     @property
     def ownership_epoch(self) -> int:
@@ -103,6 +123,8 @@ class DataMachine:
             for command in entry.commands:
                 if isinstance(command, Mutate):
                     results.append(self._mutate(command, proposed, now_ms, overlay))
+                elif isinstance(command, TransactionCommand):
+                    results.append(self._transact(command, proposed, now_ms, overlay))
                 elif isinstance(command, DropCollection):
                     results.append(self._drop(command.collection, proposed, overlay))
                 elif isinstance(command, RegisterCollections):
@@ -150,7 +172,7 @@ class DataMachine:
             self._indexes.rebuild_geo(overlay)
         if rules_version > self.state.rules:
             self.state.rules = rules_version
-            self._listeners = self._create_listeners()
+            self._entities.listeners = self._create_listeners()
         return MutateResult(())
 
     def _mutate(self, command: Mutate, proposed: int, now_ms: int, overlay: Overlay) -> Result:
@@ -167,6 +189,10 @@ class DataMachine:
                 return MutateResult(outcomes, True, self.state.last_version)
         if command.table_epoch < self._owned.epoch and self._owned.any_foreign(_uuids(command)):
             return WrongShard(self._owned.epoch)
+        if self._schemas.fences and (fence := self._schemas.required_fence(command.writes)) > command.catalog_revision:
+            return StaleSchema(fence)
+        if self._transactions.intents and conflicting(self._transactions.intents, locks_of(command)):
+            return Locked()
         if command.points and self._points.has_missing_series(command.points, command.writes, overlay):
             return MutateResult((Outcome(Status.SERIES_MISSING, 0),) * (len(command.writes) + 1))
         if (command.schema or self._schemas.revisions) and self._schemas.needs_revalidation(command, overlay):
@@ -176,6 +202,25 @@ class DataMachine:
         if command.digest:
             self._store_record(command, outcomes, now_ms, overlay)
         return MutateResult(outcomes, False, self.state.last_version)
+
+    def _transact(self, command: TransactionCommand, proposed: int, now_ms: int, overlay: Overlay) -> Result:
+        if self.state.rules < rules.TRANSACTIONS:
+            return StepResult(StepStatus.RULES_TOO_OLD, self.state.last_version)
+        match command:
+            case Prepare():
+                return self._transactions.prepare(command, proposed, overlay)
+            case Commit():
+                return self._transactions.commit(command, proposed, now_ms, overlay)
+            case Resolve():
+                return self._transactions.resolve(command, proposed, overlay)
+            case Push():
+                return self._transactions.push(command, overlay)
+            case ExpireTransactions():
+                return self._transactions.expire(command, overlay)
+            case SetWriteFence():
+                if command.collection not in self._dropped:
+                    self._schemas.set_fence(command, overlay)
+                return StepResult(StepStatus.DONE, self.state.last_version)
 
     def _swap(self, command: Mutate, swap: CompareAndSwap, now_ms: int, overlay: Overlay) -> Result:
         if command.table_epoch < self._owned.epoch and self._owned.any_foreign(_uuids(command)):
@@ -206,18 +251,33 @@ class DataMachine:
             value=b"" if command.swap is None else command.swap.value,
         )
 
+    def _store_receipt(self, receipt: Receipt, outcomes: tuple[Outcome, ...], now_ms: int, overlay: Overlay) -> None:
+        idempotency.store_record(
+            overlay,
+            self.shard,
+            self.state,
+            self._expiries,
+            digest=receipt.digest,
+            fingerprint=receipt.fingerprint,
+            expires_ms=now_ms + receipt.retention_ms,
+            outcomes=outcomes,
+            uuids=receipt.anchor,
+            now_ms=now_ms,
+            records_max=receipt.records_max,
+            value=receipt.value,
+        )
+
     def _apply_each(self, command: Mutate, proposed: int, overlay: Overlay) -> tuple[Outcome, ...]:
         bytes_max = command.document_bytes_max
-        outcomes = tuple([self._write(write, proposed, bytes_max, overlay) for write in command.writes])
-        for listener in self._listeners:
-            listener.flush(overlay)
+        outcomes = tuple([self._entities.write(write, proposed, bytes_max, overlay) for write in command.writes])
+        self._entities.flush(overlay)
         return (*outcomes, self._append(command.points, proposed, overlay)) if command.points else outcomes
 
     def _append(self, rows: tuple[PointRow, ...], proposed: int, overlay: Overlay) -> Outcome:
         if any([row.collection in self._dropped for row in rows]):
             return Outcome(Status.COLLECTION_DROPPED, 0)
         for row in rows:
-            self._points.append(row, self._next_version(proposed), overlay)
+            self._points.append(row, self._entities.next_version(proposed), overlay)
         return Outcome(Status.APPENDED, self.state.last_version)
 
     def _apply_atomically(self, command: Mutate, proposed: int, overlay: Overlay) -> tuple[Outcome, ...]:
@@ -225,10 +285,10 @@ class DataMachine:
         attempt = Overlay(overlay)
         outcomes: list[Outcome] = []
         for write in command.writes:
-            outcome = self._write(write, proposed, command.document_bytes_max, attempt)
+            outcome = self._entities.write(write, proposed, command.document_bytes_max, attempt)
             if outcome.status not in SUCCEEDED:
                 self.state.last_version = last_version
-                for listener in self._listeners:
+                for listener in self._entities.listeners:
                     listener.rollback()
                 if outcome.version > last_version:  # that version came from a rolled-back write
                     outcome = outcome._replace(version=self._version(write, overlay))
@@ -236,54 +296,13 @@ class DataMachine:
                 failed[len(outcomes)] = outcome
                 return tuple(failed)
             outcomes.append(outcome)
-        for listener in self._listeners:
-            listener.flush(attempt)
+        self._entities.flush(attempt)
         overlay.take(attempt)
         return tuple(outcomes)
 
     def _version(self, write: Write, overlay: Overlay) -> int:
         stored = overlay.get(keys.entity_prefix(self.shard, write.collection) + write.uuid)
         return 0 if stored is None else values.version_of(stored)
-
-    def _write(self, write: Write, proposed: int, document_bytes_max: int, overlay: Overlay) -> Outcome:
-        collection, op = write.collection, write.op
-        if collection in self._dropped:
-            return Outcome(Status.COLLECTION_DROPPED, 0)
-        prefix = self._prefixes.get(collection)
-        if prefix is None:
-            prefix = self._prefixes[collection] = keys.entity_prefix(self.shard, collection)
-        key = prefix + write.uuid
-        stored = overlay.get(key)
-        current = 0 if stored is None else values.version_of(stored)
-        expect = write.expect
-        if expect is not None and current not in expect and not (current and -1 in expect):
-            return Outcome(Status.PRECONDITION_FAILED, current)
-        if op == _CHECK:
-            return Outcome(Status.CHECKED, current)
-        if stored is None and op != _PUT:
-            return Outcome(Status.NOT_FOUND, 0)
-
-        document = write.document
-        if op == _PATCH:
-            assert stored is not None
-            merge = patch.merge if self.state.rules else patch.merge_reencoding
-            document = merge(values.document_of(stored), document)
-            if len(document) > document_bytes_max:
-                return Outcome(Status.DOCUMENT_TOO_LARGE, current)
-
-        new = self._next_version(proposed)
-        after = None
-        if op == _DELETE:
-            overlay.delete(key)
-            status = Status.DELETED
-        else:
-            after = values.pack(new, document, write.name or ("" if stored is None else values.name_of(stored)))
-            overlay.put(key, after)
-            status = Status.CREATED if stored is None else Status.REPLACED
-        change = EntityChange(write, stored, after, new)
-        for listener in self._listeners:
-            listener.on_change(change, overlay)
-        return Outcome(status, new)
 
     def _sanitize_clock(self, proposed: int, overlay: Overlay) -> int:
         """Return the clock reading to derive versions from, or 0 if it would exhaust the version space.
@@ -300,21 +319,16 @@ class DataMachine:
             state.last_version = proposed - 1
         return proposed
 
-    def _next_version(self, proposed: int) -> int:
-        state = self.state
-        state.last_version = proposed if proposed > state.last_version else state.last_version + 1
-        return state.last_version
-
     def _drop(self, collection: int, proposed: int, overlay: Overlay) -> Result:
         version = 0
         if self.state.rules:
             if collection in self._dropped:
                 return MutateResult(())
-            version = self._next_version(proposed)
+            version = self._entities.next_version(proposed)
             overlay.delete(keys.collection(self.shard, collection))
         overlay.delete_range(*keys.entity_range(self.shard, collection))
         overlay.put(keys.dropped(self.shard, collection), b"")
-        for listener in self._listeners:
+        for listener in self._entities.listeners:
             listener.drop(collection, version, overlay)
         self._schemas.drop(collection, overlay)
         self._dropped.add(collection)
@@ -340,7 +354,7 @@ def _required_rules(command: Mutate) -> int:
         return rules.RECORDS
     if command.points:
         return rules.POINTS
-    return int(command.atomic or any([write.name or write.op == _CHECK for write in command.writes]))
+    return int(command.atomic or any([write.name or write.op == WriteOp.CHECK for write in command.writes]))
 
 
 def _uuids(command: Mutate) -> list[bytes]:

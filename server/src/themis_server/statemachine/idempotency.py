@@ -33,7 +33,7 @@ class Record(msgspec.Struct, array_like=True, frozen=True):
     rules version 0.
     """
     value: bytes = b""
-    """The value set by a `CompareAndSwap`: a query's journal, or a lock."""
+    """The value set by a `CompareAndSwap`: a query's journal, or a lock. Or that of a `Receipt`."""
 
 
 class ExpiryQueue:

@@ -8,6 +8,7 @@ import msgspec
 
 from themis_server.statemachine import rules
 from themis_server.statemachine.command import Result
+from themis_server.statemachine.intents import Intent
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
 
@@ -56,6 +57,11 @@ class Machine(Protocol):
     @property
     def ownership_epoch(self) -> int:
         """The token table epoch as of which the group owns its key ranges."""
+        ...
+
+    @property
+    def intents(self) -> tuple[Intent, ...]:
+        """The unresolved write intents of transactions, oldest first."""
         ...
 
     def apply(self, index: int, term: int, payload: bytes, overlay: Overlay) -> list[Result]:

@@ -21,6 +21,7 @@ from themis_server.statemachine.command import (
     UnreadableEntry,
     decode_entry,
 )
+from themis_server.statemachine.intents import Intent
 from themis_server.statemachine.machine import load_state, save_state
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
@@ -107,6 +108,11 @@ class MetadataMachine:
     def ownership_epoch(self) -> int:
         """Always 0: the metadata is not sharded."""
         return 0
+
+    @property
+    def intents(self) -> tuple[Intent, ...]:
+        """Always empty: the metadata takes no part in two-phase commit."""
+        return ()
 
     def apply(self, index: int, term: int, payload: bytes, overlay: Overlay) -> list[Result]:
         """Apply one committed entry and return the result of each of its commands, in order."""

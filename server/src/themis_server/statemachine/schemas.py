@@ -1,16 +1,17 @@
-"""The schema revision that a collection's documents must have been validated against.
+"""The catalog revisions that the writers of a collection must have seen: its schema and its write fence.
 
 Gateways validate documents, and may not have seen the latest schema yet. Each write therefore carries the revision that
-its gateway used, and the shard rejects writes validated against an older one.
+its gateway used, and the shard rejects writes validated against an older one. A write fence does the same for
+constraints, which also concern deletes.
 """
 
 from __future__ import annotations
 
-from themis_server.statemachine.command import VIOLATED, Mutate, SetSchema, WriteOp
+from themis_server.statemachine.command import VIOLATED, Mutate, SetSchema, SetWriteFence, Write, WriteOp
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay, Reader
 
-_PUT, _PATCH = int(WriteOp.PUT), int(WriteOp.PATCH)
+_PUT, _PATCH, _CHECK = int(WriteOp.PUT), int(WriteOp.PATCH), int(WriteOp.CHECK)
 
 
 class SchemaRevisions:
@@ -22,12 +23,32 @@ class SchemaRevisions:
             int.from_bytes(key[-4:]): int.from_bytes(stored) for key, stored in reader.scan(*keys.schemas_range(shard))
         }
         """By collection number. Collections that never had a schema are absent."""
+        self.fences = {
+            int.from_bytes(key[-4:]): int.from_bytes(stored)
+            for key, stored in reader.scan(*keys.write_fences_range(shard))
+        }
+        """By collection number. Collections that never had a constraint are absent."""
 
     def set(self, command: SetSchema, overlay: Overlay) -> None:
         """Require a newer revision; an older one is ignored."""
         if command.revision > self.revisions.get(command.collection, 0):
             self.revisions[command.collection] = command.revision
             overlay.put(keys.schema(self._shard, command.collection), command.revision.to_bytes(8))
+
+    def set_fence(self, command: SetWriteFence, overlay: Overlay) -> None:
+        """Raise the write fence of a collection; a lower one is ignored."""
+        if command.revision > self.fences.get(command.collection, 0):
+            self.fences[command.collection] = command.revision
+            overlay.put(keys.write_fence(self._shard, command.collection), command.revision.to_bytes(8))
+
+    def required_fence(self, writes: tuple[Write, ...]) -> int:
+        """Return the highest write fence of the collections that are written."""
+        return max([self.fences.get(write.collection, 0) for write in writes if write.op != _CHECK], default=0)
+
+    def required_catalog(self, writes: tuple[Write, ...]) -> int:
+        """Return the catalog revision that has the schemas and the constraints of all collections that are written."""
+        schemas = [self.revisions.get(write.collection, 0) for write in writes if write.op in (_PUT, _PATCH)]
+        return max([self.required_fence(writes), *schemas])
 
     def needs_revalidation(self, command: Mutate, overlay: Overlay) -> bool:
         """Whether the documents must be validated again before they can be written."""
@@ -46,6 +67,8 @@ class SchemaRevisions:
         return False
 
     def drop(self, collection: int, overlay: Overlay) -> None:
-        """Delete the schema revision of a collection."""
+        """Delete the schema revision and the write fence of a collection."""
+        if self.fences.pop(collection, None) is not None:
+            overlay.delete(keys.write_fence(self._shard, collection))
         if self.revisions.pop(collection, None) is not None:
             overlay.delete(keys.schema(self._shard, collection))

@@ -22,7 +22,11 @@
                                               one day's points by series (see timeseries); the nil series holds points
                                               of many series in arrival order; bucket 0 holds the version up to which
                                               the points of a deleted series are deleted
-      'Q' 'V' shard:2                         reserved: part of a shard's state, not written yet
+      'Q' shard:2 'C' collection:4            the catalog revision that writers of the collection must have seen
+      'Q' shard:2 'H'                         the horizon of transaction records
+      'Q' shard:2 'I' version:8               a transaction's write intents and locks
+      'Q' shard:2 'T' transaction:16          the record of a transaction whose home this shard is
+      'V' shard:2                             reserved: part of a shard's state, not written yet
 
     raft/   (the log; 'L' is synced before a write is acknowledged)
       'L' group:2 index:8                     log entry: checksum + encoded entry
@@ -144,6 +148,41 @@ def schema(shard: int, collection: int) -> bytes:
 def schemas_range(shard: int) -> tuple[bytes, bytes]:
     """[start, end) of a shard's schemas."""
     return _GROUP.pack(b"U", shard), after_prefix(_GROUP.pack(b"U", shard))
+
+
+def write_fence(shard: int, collection: int) -> bytes:
+    """Key of the catalog revision that writers of a collection must have seen."""
+    return write_fences_range(shard)[0] + collection.to_bytes(4)
+
+
+def write_fences_range(shard: int) -> tuple[bytes, bytes]:
+    """[start, end) of a shard's write fences."""
+    return _GROUP.pack(b"Q", shard) + b"C", _GROUP.pack(b"Q", shard) + b"D"
+
+
+def intent(shard: int, version: int) -> bytes:
+    """Key of the write intents that were prepared at `version`."""
+    return _GROUP.pack(b"Q", shard) + b"I" + version.to_bytes(8)
+
+
+def intents_range(shard: int) -> tuple[bytes, bytes]:
+    """[start, end) of a shard's write intents."""
+    return _GROUP.pack(b"Q", shard) + b"I", _GROUP.pack(b"Q", shard) + b"J"
+
+
+def transaction_record(shard: int, transaction: bytes) -> bytes:
+    """Key of the record of a transaction. Its id begins with its start time, so records are in that order."""
+    return _GROUP.pack(b"Q", shard) + b"T" + transaction
+
+
+def transaction_records_range(shard: int, until_us: int = (1 << 64) - 1) -> tuple[bytes, bytes]:
+    """[start, end) of the records of transactions that started at or before `until_us`."""
+    return transaction_record(shard, b""), after_prefix(transaction_record(shard, until_us.to_bytes(8)))
+
+
+def transaction_horizon(shard: int) -> bytes:
+    """Key of the horizon of a shard's transaction records."""
+    return _GROUP.pack(b"Q", shard) + b"H"
 
 
 def dropped(shard: int, collection: int) -> bytes:

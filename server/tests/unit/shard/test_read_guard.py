@@ -34,6 +34,7 @@ class View:
     fresh_at_s: float = -inf
     installs: int = 0
     removed: bool = False
+    intents: tuple = ()
 
 
 def judged(view: View, need: ReadRequirement, *, proven: bool = False, fresh_at_s: float = -inf) -> ReadGrant | Verdict:

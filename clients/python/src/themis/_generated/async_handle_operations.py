@@ -5,8 +5,6 @@ Generated from its sync twin by `python -m tools.codegen`: do not edit.
 
 from __future__ import annotations
 
-from typing import Any
-
 from themis._generated.models import (
     Collection,
     CollectionSchema,
@@ -25,6 +23,7 @@ from themis._generated.models import (
     VectorMatch,
     VectorMetric,
 )
+from typing import Any
 from themis.arrays import Array
 from themis.methods import AsyncHandleMethods
 from themis.options import IdempotencyKey

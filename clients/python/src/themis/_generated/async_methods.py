@@ -5,8 +5,6 @@ Generated from its sync twin by `python -m tools.codegen`: do not edit.
 
 from __future__ import annotations
 
-from typing import Any
-
 from themis._generated.models import (
     AdminHistory,
     AdminMetrics,
@@ -76,8 +74,8 @@ from themis._generated.models import (
     QueryStopped,
     QueryToSave,
     QueryView,
-    RejectedRow,
     RejectList,
+    RejectedRow,
     ReplicaReplacement,
     ReplicasSet,
     ReplicasTarget,
@@ -92,14 +90,15 @@ from themis._generated.models import (
     VectorSearch,
     VersionInfo,
 )
-from themis.arguments import encode_values, namespace_of, read_options
+from typing import Any
 from themis.arrays import Array, as_builtin
 from themis.calls import call_operation, fetch_all_pages
 from themis.methods import AsyncMethods
 from themis.options import Consistency, IdempotencyKey, check_choice, check_name, check_text
-from themis.points import decode_series, resolve_collection_arguments
+from themis.points import resolve_collection_arguments, decode_series
 from themis.provisioning import or_existing, until_ready
 from themis.schemas import Shape, to_json_schema
+from themis.arguments import encode_values, namespace_of, read_options
 
 __all__ = ["AsyncOperationMethods"]
 

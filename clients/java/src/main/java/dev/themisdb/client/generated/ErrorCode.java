@@ -419,6 +419,15 @@ public enum ErrorCode {
   POSITION_EXPIRED("position_expired", 410, "Position expired", Retryable.NO, false),
 
   /**
+   * 409: An entity does not have the version that the transaction expects. {@code urn} names it,
+   * and {@code version} is its current version, or null if there is no entity. Nothing was written.
+   *
+   * <p>What to do: Run the whole transaction again, reads included, with a new Idempotency-Key.
+   * {@code run_transaction} in the SDKs does so.
+   */
+  TRANSACTION_CONFLICT("transaction_conflict", 409, "Transaction conflict", Retryable.NO, false),
+
+  /**
    * 410: The query was cancelled.
    *
    * <p>What to do: Run it again if needed.
@@ -447,6 +456,14 @@ public enum ErrorCode {
    * <p>What to do: Split it; the SDKs do so automatically.
    */
   TOO_MANY_ITEMS("too_many_items", 413, "Too many items", Retryable.NO, false),
+
+  /**
+   * 413: The transaction exceeds {@code limit}, which is 10,000 writes, 10,000 checks, or 8 MiB of
+   * documents (limits.batch_bytes_max). Nothing was written.
+   *
+   * <p>What to do: Split the work into several transactions.
+   */
+  TRANSACTION_TOO_LARGE("transaction_too_large", 413, "Transaction too large", Retryable.NO, false),
 
   /**
    * 413: The document, or the document that a merge patch would result in, is larger than {@code
@@ -613,6 +630,14 @@ public enum ErrorCode {
    * <p>What to do: Retry.
    */
   SCHEMA_CHANGED("schema_changed", 503, "Schema has just changed", Retryable.YES, false),
+
+  /**
+   * 503: The request gave up waiting for a transaction that has locked one of its entities. Nothing
+   * was written.
+   *
+   * <p>What to do: Retry. Locks of failed transactions are released automatically.
+   */
+  LOCK_TIMEOUT("lock_timeout", 503, "Lock timeout", Retryable.YES, false),
 
   /**
    * 503: The metadata store has an older topology epoch than this node has seen, or a different

@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * @param violations with schema_violation, all violations of the document; null if absent
  * @param key with schema_violation, if only the key is wrong: the key that the document's primary
  *     key gives; null if absent
+ * @param urn for a transaction, the entity whose operation failed; null if absent
  * @param errorNum for a query, the AQL error number; null if absent
  * @param line the line in the query, from 1; null if absent
  * @param column the column in that line, in characters, from 1; null if absent
@@ -68,6 +69,7 @@ public record Problem(
     @Nullable Long revision,
     @Nullable List<Violation> violations,
     @Nullable String key,
+    @Nullable String urn,
     @JsonProperty("error_num") @Nullable Integer errorNum,
     @Nullable Integer line,
     @Nullable Integer column,
@@ -101,6 +103,7 @@ public record Problem(
    * @param violations with schema_violation, all violations of the document; null if absent
    * @param key with schema_violation, if only the key is wrong: the key that the document's primary
    *     key gives; null if absent
+   * @param urn for a transaction, the entity whose operation failed; null if absent
    * @param errorNum for a query, the AQL error number; null if absent
    * @param line the line in the query, from 1; null if absent
    * @param column the column in that line, in characters, from 1; null if absent
@@ -183,6 +186,7 @@ public record Problem(
         allowed,
         expected,
         lagMs,
+        null,
         null,
         null,
         null,

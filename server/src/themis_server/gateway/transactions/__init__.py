@@ -1,0 +1,12 @@
+"""Strictly serializable transactions over any shards: optimistic validation and two-phase commit.
+
+Invariants: a transaction is committed exactly if its home shard has a commit record; a failure is reported under an
+idempotency key only after it is recorded there. The protocol: docs/internals/transactions.md.
+
+    coordinator    two-phase commit and the recovery of intents, as a state machine without I/O
+    driver         sends the coordinator's commands to the shards
+    transaction    one attempt: its reads, its buffered writes, and the interface of constraints
+    service        retries and idempotency; the entry point of the layers above
+    operations     transactions that a client describes by URNs
+    recovery       the background jobs that resolve abandoned intents and delete old records
+"""

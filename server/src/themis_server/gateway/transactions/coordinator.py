@@ -1,0 +1,145 @@
+"""The coordinator of two-phase commit with presumed abort, without I/O, clocks or randomness.
+
+    prepare    every shard but the home shard validates its writes, locks them and stores intents
+    commit     the home shard validates and applies its own writes, and records the decision in the same entry
+    release    the other shards apply or discard their intents
+
+Each method is a generator that yields commands by shard and receives the replies, so the server and the simulator run
+the same code. A coordinator keeps no durable state and may die at any point: `recover` finishes its work.
+
+Source: Mohan, Lindsay and Obermarck, "Transaction Management in the R* Distributed Database Management System", 1986.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Generator, Iterable, Mapping
+from enum import Enum, auto
+from typing import Final, TypeVar
+
+from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
+from themis_server.statemachine.command import (
+    Commit,
+    Prepare,
+    Push,
+    Receipt,
+    Resolve,
+    StepResult,
+    StepStatus,
+    TransactionCommand,
+    WriteSet,
+)
+from themis_server.statemachine.intents import Intent
+
+T = TypeVar("T")
+
+Reply = StepResult | ThemisServerError
+"""An error other than outcome_unknown means that the command had no effect."""
+Exchange = Generator[Mapping[int, TransactionCommand], Mapping[int, Reply], T]
+
+_UNDECIDED: Final = (ErrorCode.OUTCOME_UNKNOWN, ErrorCode.LOCK_TIMEOUT)
+"""After these errors a `Commit` may have reached the home shard without leaving a record."""
+
+
+class Phase(Enum):
+    """What the coordinator knows about its transaction."""
+
+    ACTIVE = auto()
+    IN_DOUBT = auto()
+    """The commit was sent, so only the home shard can tell the outcome."""
+    COMMITTED = auto()
+    ABORTED = auto()
+
+
+class Coordinator:
+    """Coordinates one attempt of a transaction. The arguments are those of `Prepare`."""
+
+    def __init__(self, transaction: bytes, priority: bytes, home: int, lease_ms: int) -> None:
+        self.transaction = transaction
+        self.priority = priority
+        self.home = home
+        self.lease_ms = lease_ms
+        self.phase = Phase.ACTIVE
+        self._steps = 0
+        self._participants: set[int] = set()
+        """Every shard that may hold an intent."""
+        self._intents: list[tuple[int, int]] = []
+
+    def prepare(self, write_sets: Mapping[int, WriteSet], *, exclusive: bool = False) -> Exchange[Mapping[int, Reply]]:
+        """Prepare in some shards and return their replies. Unless all are `PREPARED`, the transaction is aborted."""
+        assert self.phase is Phase.ACTIVE
+        holds_locks = bool(self._participants) or len(write_sets) > 1
+        self._participants.update(write_sets)
+        self._steps += 1
+        replies = yield {
+            shard: Prepare(
+                self.transaction, self._steps, self.home, self.priority, self.lease_ms, writes, exclusive, holds_locks
+            )
+            for shard, writes in write_sets.items()
+        }
+        for reply in replies.values():
+            if isinstance(reply, StepResult) and reply.status == StepStatus.PREPARED:
+                self._intents += reply.intents
+            else:
+                self.phase = Phase.ABORTED
+        return replies
+
+    def commit(self, write_set: WriteSet, receipt: Receipt | None) -> Exchange[Reply]:
+        """Commit with the home shard's writes. Return its reply, or outcome_unknown if the decision cannot be had."""
+        assert self.phase is Phase.ACTIVE
+        self.phase = Phase.IN_DOUBT
+        transaction = self.transaction if self._participants else b""
+        replies = yield {self.home: Commit(transaction, self.priority, write_set, tuple(self._intents), receipt)}
+        reply = replies[self.home]
+        if transaction and isinstance(reply, ThemisServerError) and reply.code in _UNDECIDED:
+            reply = yield from self._abort_unless_committed(reply)
+        if isinstance(reply, ThemisServerError) and reply.code == ErrorCode.OUTCOME_UNKNOWN:
+            return reply
+        is_committed = isinstance(reply, StepResult) and reply.status == StepStatus.COMMITTED
+        self.phase = Phase.COMMITTED if is_committed else Phase.ABORTED
+        return reply
+
+    def _abort_unless_committed(self, error: ThemisServerError) -> Exchange[Reply]:
+        decision = (yield {self.home: Push(self.transaction, abort=True)})[self.home]
+        if isinstance(decision, StepResult) and decision.status in (StepStatus.COMMITTED, StepStatus.ABORTED):
+            return decision
+        # EXPIRED proves nothing here: the record of a commit may have been deleted since.
+        return outcome_unknown(f"the transaction may or may not have committed ({error.detail})")
+
+    def release(self) -> Exchange[None]:
+        """Resolve the intents. An active transaction is aborted; one in doubt is left to recovery, as are failures."""
+        if self.phase is Phase.ACTIVE:
+            self.phase = Phase.ABORTED
+        participants, self._participants = sorted(self._participants), set()
+        if participants and self.phase is not Phase.IN_DOUBT:
+            committed = self._intents if self.phase is Phase.COMMITTED else []
+            yield {shard: _resolve(self.transaction, shard, committed) for shard in participants}
+
+    @property
+    def is_aborted(self) -> bool:
+        """Whether the transaction is certain never to commit."""
+        return self.phase is Phase.ABORTED
+
+    @property
+    def holds_locks(self) -> bool:
+        """Whether `release` may have something to do."""
+        return bool(self._participants)
+
+
+def recover(shard: int, intent: Intent, *, abort: bool) -> Exchange[bool]:
+    """Resolve an intent as its home shard has decided; with `abort`, an undecided transaction is aborted first.
+
+    Returns whether the intent was resolved.
+    """
+    decision = (yield {intent.home: Push(intent.transaction, abort)})[intent.home]
+    if not isinstance(decision, StepResult):
+        return False
+    # A commit record outlives its intents, so for the holder of one EXPIRED means aborted.
+    if decision.status not in (StepStatus.COMMITTED, StepStatus.ABORTED, StepStatus.EXPIRED):
+        return False
+    committed = decision.intents if decision.status == StepStatus.COMMITTED else ()
+    resolved = (yield {shard: _resolve(intent.transaction, shard, committed)})[shard]
+    return isinstance(resolved, StepResult)
+
+
+def _resolve(transaction: bytes, shard: int, committed: Iterable[tuple[int, int]]) -> Resolve:
+    return Resolve(transaction, tuple([version for owner, version in committed if owner == shard]))

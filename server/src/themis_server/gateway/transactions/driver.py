@@ -1,0 +1,80 @@
+"""Runs the coordinator's exchanges against the shards, and issues transaction ids."""
+
+from __future__ import annotations
+
+import asyncio
+import math
+import os
+from collections.abc import Mapping
+from typing import Final, TypeVar, cast
+
+from themis_server.clock import Clock
+from themis_server.errors import ThemisServerError
+from themis_server.gateway.provenance import Provenance
+from themis_server.gateway.shards import Shards
+from themis_server.gateway.transactions.coordinator import Coordinator, Exchange, Phase, Reply
+from themis_server.metadata.topology import shard_id
+from themis_server.statemachine.command import TransactionCommand
+
+T = TypeVar("T")
+
+_RELEASE_TIMEOUT_S: Final = 2.0
+"""After this, recovery in the shard itself is as fast as further retries."""
+_ABORT_WAIT_S: Final = 0.25
+_US_PER_MS: Final = 1000
+
+
+class Driver:
+    """The I/O of transactions on one node. Event loop only."""
+
+    def __init__(self, shards: Shards, clock: Clock) -> None:
+        self._shards = shards
+        self._clock = clock
+        self._offset_us = 0
+        self._last_us = 0
+        self._releases: set[asyncio.Task[None]] = set()
+
+    def new_id(self) -> bytes:
+        """Return the id of a transaction that starts now. The ids of one node increase."""
+        self._last_us = max(self._clock.unix_ms() * _US_PER_MS + self._offset_us, self._last_us + 1)
+        return self._last_us.to_bytes(8) + os.urandom(8)
+
+    def catch_up(self, newest_us: int) -> None:
+        """Start later transactions after `newest_us`: this node's clock is behind that of another."""
+        self._offset_us = max(self._offset_us, newest_us + 1 - self._clock.unix_ms() * _US_PER_MS)
+
+    async def send(
+        self,
+        commands: Mapping[int, TransactionCommand],
+        provenance: Provenance | None = None,
+        timeout_s: float = math.inf,
+    ) -> dict[int, Reply]:
+        """Send commands to shards; add the versions that they report to `provenance`."""
+        replies: dict[int, Reply] = {}
+        for group, result in (await self._shards.transact(commands, timeout_s)).items():
+            if isinstance(result, ThemisServerError):
+                replies[group] = result
+                continue
+            replies[group], node_id = result
+            if provenance is not None:
+                provenance.add_write(node_id, shard_id(group), result[0].version)
+        return replies
+
+    async def run(self, exchange: Exchange[T], provenance: Provenance | None = None, timeout_s: float = math.inf) -> T:
+        """Run an exchange to its end and return its result."""
+        try:
+            commands = next(exchange)
+            while True:
+                commands = exchange.send(await self.send(commands, provenance, timeout_s))
+        except StopIteration as finished:
+            return cast("T", finished.value)
+
+    async def release(self, coordinator: Coordinator) -> None:
+        """Release a transaction's locks in the background. After an abort, wait briefly: a retry would meet them."""
+        if not coordinator.holds_locks:
+            return
+        task = asyncio.create_task(self.run(coordinator.release(), None, _RELEASE_TIMEOUT_S), name="resolve-intents")
+        self._releases.add(task)
+        task.add_done_callback(self._releases.discard)
+        if coordinator.phase is not Phase.COMMITTED:
+            await asyncio.wait([task], timeout=_ABORT_WAIT_S)

@@ -1,0 +1,369 @@
+"""Runs transactions to a final result: repeats attempts that lost a race, and records the result under a key.
+
+With an idempotency key, the home shard stores the result in the entry that commits. A failure is stored there too
+before it is reported: the failure may be the effect of an earlier, successful request with the same key, or that
+request may still be under way.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import random
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Final, NamedTuple, TypeVar
+
+import msgspec
+
+from themis_server.clock import Clock
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.commands import CommandBuilder, digest, fingerprint, key_in_collection, rules_too_old
+from themis_server.gateway.context import RequestContext
+from themis_server.gateway.features import Feature
+from themis_server.gateway.provenance import Provenance
+from themis_server.gateway.resolve import CollectionHandle, Resolver
+from themis_server.gateway.router import Router
+from themis_server.gateway.shards import Shards
+from themis_server.gateway.transactions.driver import Driver
+from themis_server.gateway.transactions.transaction import (
+    Constraint,
+    Environment,
+    Item,
+    ItemFailure,
+    Retry,
+    Transaction,
+)
+from themis_server.gateway.write import ATTEMPTS_MAX, Applied, EntityWrite, WriteOptions, is_rejection
+from themis_server.metadata.catalog import Collection
+from themis_server.shard.wire import Failure
+from themis_server.statemachine.command import (
+    Outcome,
+    Receipt,
+    SetWriteFence,
+    Status,
+    StepStatus,
+    Write,
+    WriteOp,
+)
+from themis_server.storage import values
+
+_Entry = TypeVar("_Entry")
+
+LEASE_MS: Final = 1000
+"""How long a small transaction may hold locks before others abort it. Doubled whenever that happens."""
+_LEASE_MAX_MS: Final = 16_000
+_RETRY_S: Final = 10.0
+"""No attempt begins after this long."""
+_BACKOFF_MIN_S: Final = 0.001
+_BACKOFF_MAX_S: Final = 0.05
+_CHUNK_ITEMS: Final = 500
+"""Independent writes to a collection with constraints are committed this many at a time."""
+_ABORTED: Final = Outcome(Status.ABORTED, 0)
+
+
+class Identity(NamedTuple):
+    """Where the result of a request is recorded (see `statemachine.command.Receipt`)."""
+
+    digest: bytes
+    fingerprint: bytes
+    anchor: bytes
+
+
+class Options(NamedTuple):
+    """How a transaction is run."""
+
+    idempotency_key: str | None = None
+    part: int = 0
+    """Distinguishes the transactions of one request under its key."""
+    independent: bool = False
+    """Leave out the items that fail, and commit the others."""
+    identity: Identity | None = None
+    """Instead of a key, for a request whose items may differ when it is repeated."""
+    value: bytes = b""
+    """Recorded with the result, and returned by a replay."""
+
+
+class Report(NamedTuple):
+    """The result of each item. If one failed and they are not independent, the outcome of the others is `ABORTED`."""
+
+    results: list[Applied | ThemisServerError]
+    """Empty for a replay under an `Identity`."""
+    replayed: bool
+    value: bytes
+
+
+class _Recorded(msgspec.Struct, array_like=True, frozen=True):
+    """The value of a receipt. Stored: fields are only ever appended."""
+
+    session: dict[str, int] = {}
+    errors: dict[int, Failure] = {}
+    value: bytes = b""
+
+
+_encode = msgspec.msgpack.Encoder().encode
+_decode_recorded = msgspec.msgpack.Decoder(_Recorded).decode
+
+
+@dataclass
+class _Request:
+    """What the attempts of one transaction share."""
+
+    items: Sequence[Item]
+    options: Options
+    failures: dict[int, ItemFailure] = field(default_factory=dict)
+    """The final failures of items, by position."""
+    contended: set[bytes] = field(default_factory=set)
+    """Entities that changed under earlier attempts. Later ones lock them before they read them."""
+
+    @property
+    def anchor(self) -> bytes:
+        """The lowest written uuid, so that transactions on the same entities take their locks in the same order."""
+        if self.options.identity is not None:
+            return self.options.identity.anchor
+        return min([(write.op == WriteOp.CHECK, write.uuid) for _, write in self.items])[1]
+
+
+class TransactionService:
+    """Runs the transactions of a node. Event loop only."""
+
+    def __init__(
+        self, resolver: Resolver, router: Router, shards: Shards, commands: CommandBuilder, clock: Clock
+    ) -> None:
+        self._resolver = resolver
+        self._router = router
+        self._shards = shards
+        self._now_s = clock.monotonic_s
+        self.limits = commands.limits
+        self.driver = Driver(shards, clock)
+        self.constraints: list[Constraint] = []
+        """In the order in which they are enforced."""
+        self._environment = Environment(router, shards, self.driver, commands, self.constraints)
+        self.attempts = Counter[str]()
+        """How the attempts so far have ended: committed, failed, replayed, retried or error."""
+
+    def covers(self, collection: Collection) -> bool:
+        """Whether a collection has constraints."""
+        return self._environment.covers(collection)
+
+    def begin(self, context: RequestContext, anchor: bytes, lease_ms: int = LEASE_MS) -> Transaction:
+        """Begin an attempt in order to take locks early. It must be passed to `run`, or be released."""
+        self._router.require(Feature.TRANSACTIONS)
+        return Transaction(self._environment, context, anchor, b"", lease_ms)
+
+    async def run(
+        self,
+        context: RequestContext,
+        items: Sequence[Item],
+        options: Options,
+        provenance: Provenance,
+        begun: Transaction | None = None,
+    ) -> Report:
+        """Commit writes and checks of distinct entities atomically, and enforce their constraints.
+
+        Raises:
+            ThemisServerError: nothing was written, or (outcome_unknown) everything may have been.
+        """
+        request, lease_ms, backoff_s = _Request(items, options), LEASE_MS, _BACKOFF_MIN_S
+        transaction = begun or self.begin(context, request.anchor)
+        deadline_s = min(context.deadline_s, self._now_s() + _RETRY_S)
+        has_key = options.idempotency_key is not None or options.identity is not None
+        doubt: ThemisServerError | None = None
+        stale = 0
+        while True:
+            table_epoch = self._router.table_epoch
+            try:
+                try:
+                    report = await self._attempt(transaction, request, provenance)
+                finally:
+                    await self.driver.release(transaction.coordinator)
+                if report is not None:
+                    return report
+            except (Retry, ThemisServerError) as problem:
+                error = _contention() if isinstance(problem, Retry) else problem
+                if isinstance(problem, Retry):
+                    request.contended |= problem.contended
+                    lease_ms = min(2 * lease_ms, _LEASE_MAX_MS) if problem.was_aborted else lease_ms
+                elif error.code == ErrorCode.OUTCOME_UNKNOWN:
+                    doubt = error
+                is_stale = error.code != ErrorCode.LOCK_TIMEOUT and is_rejection(error)
+                stale += is_stale
+                may_retry = is_rejection(error) or (error is doubt and has_key)
+                if not may_retry or stale > ATTEMPTS_MAX or self._now_s() > deadline_s:
+                    self.attempts["error"] += 1
+                    raise doubt or error from None
+                self.attempts["retried"] += 1
+                if is_stale:
+                    await self._refresh(request, error, table_epoch, doubt)
+                await asyncio.sleep(backoff_s * random.random())
+                backoff_s = min(2 * backoff_s, _BACKOFF_MAX_S)
+            priority = transaction.coordinator.priority
+            transaction = Transaction(self._environment, context, request.anchor, priority, lease_ms)
+
+    async def _attempt(self, transaction: Transaction, request: _Request, provenance: Provenance) -> Report | None:
+        """Make one attempt; None if it found items that fail, which the next one leaves out or reports."""
+        items, options = request.items, request.options
+        is_failed = bool(request.failures) and not options.independent
+        positions = [] if is_failed else [at for at in range(len(items)) if at not in request.failures]
+        if positions:
+            await transaction.lock(request.contended)
+            await transaction.write([items[at] for at in positions], positions)
+            for constraint in self.constraints:
+                if transaction.changes and not transaction.failures:
+                    await constraint.enforce(transaction)
+        identity = _identity(request)
+        errors = {at: Failure.of(one) for at, one in request.failures.items() if isinstance(one, ThemisServerError)}
+        recorded = _Recorded(transaction.provenance.session, errors, b"" if is_failed else options.value)
+
+        def reported(outcomes: Mapping[bytes, _Entry]) -> tuple[_Entry | Outcome, ...]:
+            failures = {at: one if isinstance(one, Outcome) else _ABORTED for at, one in request.failures.items()}
+            return tuple([failures.get(at) or outcomes.get(item.entity_key, _ABORTED) for at, item in enumerate(items)])
+
+        def receipt_of(outcomes: Mapping[bytes, Outcome | int]) -> Receipt | None:
+            if identity is None:
+                return None
+            retention = self.limits.idempotency_retention_ms, self.limits.idempotency_records_max
+            return Receipt(*identity, *retention, reported(outcomes), _encode(recorded))
+
+        replayed, outcomes = False, reported(dict[bytes, Outcome]())
+        if transaction.writes or identity is not None or transaction.failures:
+            committed = None if transaction.failures else await transaction.commit(receipt_of)
+            if committed is None:
+                await self._record_failures(transaction, request, provenance)
+                return None
+            result, by_key = committed
+            replayed, outcomes = result.status == StepStatus.REPLAYED, reported(by_key)
+            if replayed:
+                outcomes, recorded = result.outcomes, _decode_recorded(result.value) if result.value else _Recorded()
+        self.attempts["replayed" if replayed else "committed" if positions else "failed"] += 1
+        provenance.merge(transaction.provenance)
+        for shard_id, version in recorded.session.items():
+            provenance.session[shard_id] = max(version, provenance.session.get(shard_id, 0))
+        if replayed and options.identity is not None:
+            return Report([], True, recorded.value)
+        return Report(_results(items, outcomes, recorded, transaction, replayed=replayed), replayed, recorded.value)
+
+    async def _record_failures(self, transaction: Transaction, request: _Request, provenance: Provenance) -> None:
+        """Make the failures of an attempt final. One that follows from stale reads is joined by the conflict."""
+        request.failures |= transaction.failures
+        if not request.options.independent and not any(map(is_conflict, request.failures.values())):
+            await self.driver.release(transaction.coordinator)  # the reads would wait for its own intents
+            expected = {at: item for at, item in enumerate(request.items) if item.write.expect is not None}
+            found = await transaction.read([item.entity_key for item in expected.values()])
+            for (at, item), stored in zip(expected.items(), found, strict=True):
+                version = 0 if stored is None else values.version_of(stored)
+                if not _requested(item).accepts(version):
+                    request.failures[at] = Outcome(Status.PRECONDITION_FAILED, version)
+        provenance.merge(transaction.provenance)
+
+    async def _refresh(
+        self, request: _Request, rejection: ThemisServerError, table_epoch: int, doubt: ThemisServerError | None
+    ) -> None:
+        """Catch up with the token table or the catalog that a shard has, and resolve the collections again."""
+        try:
+            if rejection.code == ErrorCode.STALE_EPOCH and not await self._router.newer_table(table_epoch):
+                raise rejection
+            if rejection.code == ErrorCode.COLLECTION_NOT_FOUND:
+                await self._resolver.await_current()
+            elif isinstance(revision := rejection.fields.get("revision"), int):
+                await self._resolver.await_revision(revision)
+            handles = {(handle.name, handle.action): handle for handle, _ in request.items}
+            current = {name: await self._resolver.refresh(handle) for name, handle in handles.items()}
+        except ThemisServerError as error:
+            raise doubt or error from None
+        request.items = [Item(current[handle.name, handle.action], write) for handle, write in request.items]
+
+    async def write(
+        self, handle: CollectionHandle, mutations: Sequence[EntityWrite], options: WriteOptions, provenance: Provenance
+    ) -> list[Applied | ThemisServerError]:
+        """Apply the mutations of `WritePath.write` to a collection with constraints."""
+        results: list[Applied | ThemisServerError] = []
+        for part, chunk in enumerate(self._chunks(mutations, atomic=options.atomic)):
+            items = [Item(handle, mutation) for mutation in chunk]
+            run = Options(options.idempotency_key, part, independent=not options.atomic)
+            try:
+                results += (await self.run(handle.context, items, run, provenance)).results
+            except ThemisServerError as error:
+                # Later mutations must not overtake those that the caller may send again.
+                is_unknown = error.code == ErrorCode.OUTCOME_UNKNOWN
+                skipped = _contention("was not attempted, as an earlier write failed") if is_unknown else error
+                return results + [error] * len(chunk) + [skipped] * (len(mutations) - len(results) - len(chunk))
+        return results
+
+    def _chunks(self, mutations: Sequence[EntityWrite], *, atomic: bool) -> list[list[EntityWrite]]:
+        """Split mutations, in order, into transactions that write no entity twice."""
+        chunks: list[list[EntityWrite]] = []
+        uuids: set[bytes] = set()
+        size = 0
+        for mutation in mutations:
+            size += len(mutation.document)
+            is_full = not atomic and (len(uuids) == _CHUNK_ITEMS or size > self.limits.command_bytes_max)
+            if not chunks or is_full or mutation.uuid in uuids:
+                chunks.append([])
+                uuids, size = set(), len(mutation.document)
+            chunks[-1].append(mutation)
+            uuids.add(mutation.uuid)
+        return chunks
+
+    async def fence(self, collection: Collection, revision: int) -> None:
+        """Make every later write to a collection come from a gateway that has seen a catalog revision. Idempotent.
+
+        On return no write from an older gateway can take effect any more, so existing rows can be validated.
+
+        Raises:
+            ThemisServerError: not every shard has confirmed it.
+        """
+        self._router.require(Feature.TRANSACTIONS)
+        command = SetWriteFence(collection.id, revision)
+        replies = await self.driver.send({place.group: command for place in self._shards.routing.placements()})
+        for reply in replies.values():
+            if isinstance(reply, ThemisServerError):
+                raise reply
+            if reply.status == StepStatus.RULES_TOO_OLD:
+                raise rules_too_old()
+        await self._shards.await_intents()
+
+
+def is_conflict(failure: ItemFailure) -> bool:
+    """Whether an item failed because its entity is not in the expected version."""
+    return isinstance(failure, Outcome) and failure.status == Status.PRECONDITION_FAILED
+
+
+def _requested(item: Item) -> Write:
+    op, uuid, document, expect, name = item.write
+    return Write(op, item.handle.collection.id, uuid, document, expect, True, name)
+
+
+def _identity(request: _Request) -> Identity | None:
+    """Return where a request is recorded. For one write that is where a plain write records it."""
+    options, items = request.options, request.items
+    if options.identity is not None or options.idempotency_key is None:
+        return options.identity
+    key = key_in_collection(options.idempotency_key, items[0].handle.collection.id)
+    assert key is not None
+    writes = tuple(map(_requested, items))
+    atomic = len(writes) > 1 and not options.independent
+    return Identity(digest(key, options.part), fingerprint(writes, atomic=atomic), request.anchor)
+
+
+def _results(
+    items: Sequence[Item], outcomes: Sequence[Outcome], recorded: _Recorded, transaction: Transaction, *, replayed: bool
+) -> list[Applied | ThemisServerError]:
+    results: list[Applied | ThemisServerError] = []
+    for at, (item, outcome) in enumerate(zip(items, outcomes, strict=True)):
+        if at in recorded.errors:
+            error = recorded.errors[at].error()
+            error.replayed = replayed
+            results.append(error)
+            continue
+        write, buffered = _requested(item), transaction.writes.get(item.entity_key)
+        if buffered is not None and buffered.op == write.op:
+            write = msgspec.structs.replace(buffered, expect=write.expect)
+        results.append(Applied(outcome, write, item.handle.collection, replayed))
+    return results
+
+
+def _contention(what: str = "kept losing against concurrent writes") -> ThemisServerError:
+    return ThemisServerError(
+        ErrorCode.LOCK_TIMEOUT, f"the transaction {what}; nothing was written, so retry", retry_after_s=0
+    )

@@ -1,0 +1,364 @@
+"""One attempt of a transaction: what it has read, the writes that it has buffered, and their commit.
+
+Most writes go to their shard as the client sent them, precondition included. If the gateway needs the old document (for
+a constraint, or to validate a patch), it reads it and makes the write conditional on that version. The failure of such
+a condition is not the client's: the attempt is repeated.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final, NamedTuple, Protocol
+
+import msgspec
+
+from themis_server._generated.urn import uuid_from_bytes
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.commands import CommandBuilder, rules_too_old
+from themis_server.gateway.context import RequestContext
+from themis_server.gateway.edge_endpoints import with_normalized_ends
+from themis_server.gateway.provenance import Provenance
+from themis_server.gateway.resolve import CollectionHandle
+from themis_server.gateway.router import Router
+from themis_server.gateway.shards import Shards
+from themis_server.gateway.transactions.coordinator import Coordinator, Reply
+from themis_server.gateway.transactions.driver import Driver
+from themis_server.gateway.validation import validate_patch, validate_put
+from themis_server.gateway.write import EntityWrite
+from themis_server.metadata.catalog import Collection
+from themis_server.shard.read_guard import STRONG
+from themis_server.statemachine import patch
+from themis_server.statemachine.command import (
+    Outcome,
+    Receipt,
+    Status,
+    StepResult,
+    StepStatus,
+    Write,
+    WriteOp,
+    WriteSet,
+)
+from themis_server.storage import values
+
+WRITES_MAX: Final = 10_000
+"""Of documents, cascades included. A transaction may check as many entities again."""
+_READ_BYTES_MAX: Final = 256 << 20
+_ENTRY_BYTES: Final = 48
+"""What a write adds to a command besides its document and name."""
+_HEAD_BYTES: Final = 1 << 20
+_LEASE_MS_PER_ENTITY: Final = 0.2
+_LEASE_BYTES_PER_MS: Final = 4096
+_YIELD_EVERY: Final = 200
+
+ItemFailure = Outcome | ThemisServerError
+
+
+class Item(NamedTuple):
+    """A write or a check in a collection."""
+
+    handle: CollectionHandle
+    write: EntityWrite
+
+    @property
+    def entity_key(self) -> bytes:
+        """4 bytes of collection id and 16 of uuid."""
+        return self.handle.collection.id.to_bytes(4) + self.write.uuid
+
+
+class RowChange(NamedTuple):
+    """The net effect of a transaction on an entity of a collection with constraints."""
+
+    collection: Collection
+    uuid: bytes
+    name: str
+    before: bytes | None
+    """The committed document (JSON); None if there is none."""
+    after: bytes | None
+    origin: int
+    """The position of the requested item that caused it."""
+
+
+class Constraint(Protocol):
+    """A rule over several entities, enforced by adding reads, checks and writes to a transaction."""
+
+    def covers(self, collection: Collection) -> bool:
+        """Whether writes to a collection can violate it, so that all must go through transactions."""
+        ...
+
+    async def enforce(self, transaction: Transaction) -> None:
+        """Inspect `transaction.changes`; add what keeps the rule true at commit, and `reject` what violates it."""
+        ...
+
+
+class Retry(Exception):
+    """The attempt had no effect and must be repeated. `contended` are entities that changed after it read them."""
+
+    def __init__(self, contended: Iterable[bytes] = (), *, was_aborted: bool = False) -> None:
+        super().__init__()
+        self.contended = frozenset(contended)
+        self.was_aborted = was_aborted
+        """Whether it was aborted for taking too long."""
+
+
+@dataclass(frozen=True)
+class Environment:
+    """What the transactions of a node share."""
+
+    router: Router
+    shards: Shards
+    driver: Driver
+    commands: CommandBuilder
+    constraints: list[Constraint]
+    """In the order in which they are enforced."""
+
+    def covers(self, collection: Collection) -> bool:
+        """Whether a collection has constraints."""
+        return any([constraint.covers(collection) for constraint in self.constraints])
+
+    def group_of(self, uuid: bytes) -> int:
+        """Return the Raft group that owns a uuid."""
+        return self.shards.routing.topology.groups[self.router.shard_of(uuid_from_bytes(uuid))]
+
+
+class Transaction:
+    """One attempt. Entities are given by their keys: 4 bytes of collection id and 16 of uuid.
+
+    Every method may raise `Retry` or `ThemisServerError`, after which the attempt can only be released.
+    """
+
+    def __init__(
+        self, environment: Environment, context: RequestContext, anchor: bytes, priority: bytes, lease_ms: int
+    ) -> None:
+        """Begin an attempt whose home shard owns the uuid `anchor`; an empty `priority` marks a first attempt."""
+        self._environment = environment
+        self._limits = environment.commands.limits
+        self._table_epoch = environment.router.table_epoch
+        self._catalog_revision: int | None = None
+        self._stored: dict[bytes, bytes | None] = {}
+        self._pinned: set[bytes] = set()
+        self._origins: dict[bytes, int] = {}
+        self._documents: dict[bytes, int] = {}
+        """The size of each document that is written."""
+        transaction = environment.driver.new_id()
+        self.coordinator = Coordinator(transaction, priority or transaction, environment.group_of(anchor), lease_ms)
+        self.context = context
+        self.provenance = Provenance(environment.shards.routing.me)
+        self.writes: dict[bytes, Write] = {}
+        """What will be committed."""
+        self.changes: dict[bytes, RowChange] = {}
+        """The changes in collections with constraints."""
+        self.failures: dict[int, ItemFailure] = {}
+        """By the position of the requested item."""
+
+    # Reading and locking
+
+    async def read(self, entity_keys: Sequence[bytes]) -> list[bytes | None]:
+        """Return the committed stored forms of entities. Each is read once per attempt; reading does not pin it."""
+        wanted: dict[str, list[bytes]] = {}
+        for key in dict.fromkeys(entity_keys):
+            if key not in self._stored:
+                wanted.setdefault(self._environment.router.shard_of(uuid_from_bytes(key[4:])), []).append(key)
+        if wanted:
+            places = {shard_id: b"".join(keys) for shard_id, keys in wanted.items()}
+            for shard_id, found in (await self._environment.shards.read_many(places, STRONG, _READ_BYTES_MAX)).items():
+                if found.error is not None:
+                    is_full = found.error.code == ErrorCode.BATCH_RESPONSE_LIMIT
+                    raise too_large("replaces more bytes than it may read", _READ_BYTES_MAX) if is_full else found.error
+                if found.dropped:
+                    raise _collection_dropped()
+                if found.served is not None:
+                    self.provenance.add(found.served)
+                self._stored.update(zip(wanted[shard_id], found.values, strict=True))
+        return [self._stored[key] for key in entity_keys]
+
+    async def lock(self, entity_keys: Iterable[bytes]) -> None:
+        """Lock entities exclusively until the transaction ends. Reads, its own and others', do not wait for locks."""
+        checks = [Write(WriteOp.CHECK, int.from_bytes(key[:4]), key[4:], b"") for key in set(entity_keys)]
+        if not checks:
+            return
+        write_sets = self._write_sets(checks)
+        self.coordinator.lease_ms += int(len(checks) * _LEASE_MS_PER_ENTITY)
+        replies = await self._environment.driver.run(self.coordinator.prepare(write_sets, exclusive=True))
+        self._check_replies(write_sets, replies)
+
+    # Buffering
+
+    async def write(self, items: Sequence[Item], origins: Sequence[int]) -> None:
+        """Validate and buffer writes, on top of earlier ones. A failure is recorded under the write's origin."""
+        collections = {item.handle.collection.id: item.handle for item in items}
+        covered = {number for number, handle in collections.items() if self._environment.covers(handle.collection)}
+        revisions = [item.handle.catalog_revision for item in items]
+        if self._catalog_revision is not None:
+            revisions.append(self._catalog_revision)
+        self._catalog_revision = min(revisions, default=None)
+        must_read = [item.handle.collection.id in covered or _is_validated_patch(item) for item in items]
+        await self.read([item.entity_key for item, needed in zip(items, must_read, strict=True) if needed])
+        for count, (item, origin, needed) in enumerate(zip(items, origins, must_read, strict=True), 1):
+            if count % _YIELD_EVERY == 0:
+                await asyncio.sleep(0)
+            try:
+                self._buffer(item, origin, is_read=needed, is_covered=item.handle.collection.id in covered)
+            except ThemisServerError as error:
+                self.reject(origin, error)
+        if len(self._documents) > WRITES_MAX:
+            raise too_large(f"has {len(self._documents)} writes", WRITES_MAX)
+        if (size := sum(self._documents.values())) > self._limits.atomic_bytes_max:
+            raise too_large(f"writes {size} bytes", self._limits.atomic_bytes_max)
+
+    def _buffer(self, item: Item, origin: int, *, is_read: bool, is_covered: bool) -> None:
+        collection, (op, uuid, document, expect, name), key = item.handle.collection, item.write, item.entity_key
+        write = Write(op, collection.id, uuid, document, expect, collection.record.options.change_feed, name)
+        write = validate_put(collection, write, self._environment.commands.now_ms(), self._limits.document_bytes_max)
+        if is_read:
+            conditional = self._conditional(collection, write)
+            if isinstance(conditional, Outcome):
+                self.reject(origin, conditional)
+                return
+            write = conditional
+            self._pinned.add(key)
+        self.writes[key] = write = with_normalized_ends(write)
+        self._origins.setdefault(key, origin)
+        if op != WriteOp.CHECK:
+            self._documents[key] = len(write.document)
+        if is_covered and op != WriteOp.CHECK:
+            stored = self._stored[key]
+            before = None if stored is None else values.document_of(stored)
+            name = write.name or ("" if stored is None else values.name_of(stored))
+            after = None if op == WriteOp.DELETE else write.document
+            self.changes[key] = RowChange(collection, uuid, name, before, after, origin)
+
+    def _conditional(self, collection: Collection, write: Write) -> Write | Outcome:
+        """Evaluate a write against what was read. Return it conditional on that version, or its failure."""
+        stored, buffered = self._stored[write.entity_key], self.writes.get(write.entity_key)
+        version = 0 if stored is None else values.version_of(stored)
+        if not write.accepts(version):
+            return Outcome(Status.PRECONDITION_FAILED, version)
+        if write.op != WriteOp.PATCH:
+            return msgspec.structs.replace(write, expect=(version,))
+        if buffered is not None and buffered.op != WriteOp.CHECK:
+            stored = None if buffered.op == WriteOp.DELETE else values.pack(version, buffered.document)
+        if stored is None:
+            return Outcome(Status.NOT_FOUND, 0)
+        write, _ = validate_patch(collection, write, stored, self._limits.document_bytes_max)
+        merged = patch.merge(values.document_of(stored), write.document)
+        if len(merged) > self._limits.document_bytes_max:
+            return Outcome(Status.DOCUMENT_TOO_LARGE, version)
+        name = write.name or ("" if buffered is None else buffered.name)
+        return msgspec.structs.replace(write, op=WriteOp.PUT, document=merged, expect=(version,), name=name)
+
+    def stage(self, write: Write) -> None:
+        """Buffer a constraint's own write or check, as it is. If its precondition fails, the attempt is repeated.
+
+        A check adds nothing to a buffered write of the same entity: see `changes` for what that entity will be.
+        """
+        if write.op != WriteOp.CHECK or write.entity_key not in self.writes:
+            self.writes[write.entity_key] = write
+            self._pinned.add(write.entity_key)
+
+    def reject(self, origin: int, failure: ItemFailure) -> None:
+        """Fail a requested item. Its first failure is the one reported."""
+        self.failures.setdefault(origin, failure)
+
+    # Committing
+
+    async def commit(
+        self, receipt_of: Callable[[Mapping[bytes, Outcome | int]], Receipt | None]
+    ) -> tuple[StepResult, dict[bytes, Outcome]] | None:
+        """Commit the buffered writes. Return the home shard's result and each outcome; None if there are `failures`.
+
+        `receipt_of` is given each write's outcome, or its position among the writes of the home shard.
+        """
+        coordinator, driver = self.coordinator, self._environment.driver
+        size = sum([len(write.document) + len(write.name) + _ENTRY_BYTES for write in self.writes.values()])
+        if size > (size_max := 2 * self._limits.atomic_bytes_max + _HEAD_BYTES):
+            raise too_large(f"writes {size} bytes with those of its constraints", size_max)
+        coordinator.lease_ms += int(len(self.writes) * _LEASE_MS_PER_ENTITY) + size // _LEASE_BYTES_PER_MS
+        write_sets = self._write_sets(self.writes.values())
+        at_home = write_sets.pop(coordinator.home, None) or self._write_set(())
+        outcomes: dict[bytes, Outcome] = {}
+        if write_sets:
+            replies = await driver.run(coordinator.prepare(write_sets), self.provenance)
+            results = self._check_replies(write_sets, replies)
+            if self.failures:
+                return None
+            for group, prepared in results.items():
+                outcomes.update(zip(_keys(write_sets[group]), prepared.outcomes, strict=True))
+        receipt = receipt_of({**outcomes, **{key: position for position, key in enumerate(_keys(at_home))}})
+        reply = await driver.run(coordinator.commit(at_home, receipt), self.provenance)
+        (result,) = self._check_replies({coordinator.home: at_home}, {coordinator.home: reply}).values()
+        if result.status == StepStatus.COMMITTED:
+            outcomes.update(zip(_keys(at_home), result.outcomes, strict=True))
+        return None if self.failures else (result, outcomes)
+
+    def _write_sets(self, writes: Iterable[Write]) -> dict[int, WriteSet]:
+        by_group: dict[int, list[Write]] = {}
+        for write in writes:
+            by_group.setdefault(self._environment.group_of(write.uuid), []).append(write)
+        return {group: self._write_set(tuple(subset)) for group, subset in by_group.items()}
+
+    def _write_set(self, writes: tuple[Write, ...]) -> WriteSet:
+        limits, revision = self._limits, self._catalog_revision or 0
+        return WriteSet(writes, limits.document_bytes_max, limits.atomic_bytes_max, self._table_epoch, revision)
+
+    def _check_replies(self, sent: Mapping[int, WriteSet], replies: Mapping[int, Reply]) -> dict[int, StepResult]:
+        """Record the failures of requested items, and raise for any other problem; return the results."""
+        results = {group: reply for group, reply in replies.items() if isinstance(reply, StepResult)}
+        contended: list[bytes] = []
+        for group, result in results.items():
+            if result.status == StepStatus.FAILED:
+                contended += self._record_failures(sent[group], result)
+        if self.failures:
+            return results
+        for reply in replies.values():
+            if isinstance(reply, ThemisServerError):
+                # An unknown outcome of a prepare is harmless: the transaction is aborted.
+                is_harmless = reply.code == ErrorCode.OUTCOME_UNKNOWN and self.coordinator.is_aborted
+                raise Retry if is_harmless else reply
+            if reply.status == StepStatus.RULES_TOO_OLD:
+                raise rules_too_old()
+            if reply.status == StepStatus.TOO_LARGE:
+                raise too_large("patches documents that are too large together", self._limits.atomic_bytes_max)
+            if reply.status in (StepStatus.ABORTED, StepStatus.EXPIRED):
+                self._environment.driver.catch_up(reply.newest_us)
+                raise Retry(was_aborted=True)
+        if contended:
+            raise Retry(contended)
+        return results
+
+    def _record_failures(self, sent: WriteSet, result: StepResult) -> list[bytes]:
+        """Reject the requested items that failed in a shard; return the pinned entities that have changed."""
+        contended = []
+        for key, outcome in zip(_keys(sent), result.outcomes, strict=True):
+            if outcome.status == Status.COLLECTION_DROPPED:
+                raise _collection_dropped()
+            if outcome.status == Status.ABORTED:
+                continue
+            if key in self._pinned:
+                contended.append(key)
+            else:
+                self.reject(self._origins[key], outcome)
+        return contended
+
+
+def _keys(write_set: WriteSet) -> list[bytes]:
+    return [write.entity_key for write in write_set.writes]
+
+
+def _is_validated_patch(item: Item) -> bool:
+    schema = item.handle.collection.schema
+    return item.write.op == WriteOp.PATCH and schema is not None and schema.is_enforced
+
+
+def _collection_dropped() -> ThemisServerError:
+    return ThemisServerError(ErrorCode.COLLECTION_NOT_FOUND, "a collection of the transaction has been dropped")
+
+
+def too_large(what: str, limit: int) -> ThemisServerError:
+    """Return the error for a transaction that `what`, such as "has 12000 writes"."""
+    return ThemisServerError(
+        ErrorCode.TRANSACTION_TOO_LARGE,
+        f"the transaction {what} (limit {limit}); nothing was written, so split it into smaller ones",
+        limit=limit,
+    )

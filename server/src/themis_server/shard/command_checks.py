@@ -1,0 +1,124 @@
+"""Validates the commands that peers send. One that cannot be applied would be committed and stop every replica."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from typing import Final, TypeVar
+
+import msgspec
+import orjson
+
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.shard import points
+from themis_server.statemachine.command import (
+    Commit,
+    ExpireTransactions,
+    LeaseEnd,
+    LeaseGrant,
+    MetadataTransaction,
+    Mutate,
+    Prepare,
+    Receipt,
+    SetWriteFence,
+    TransactionCommand,
+    Write,
+    WriteOp,
+)
+from themis_server.storage.values import NAME_BYTES_MAX
+
+T = TypeVar("T")
+
+_ID_BYTES: Final = 16
+"""Of a uuid, a digest and a transaction id."""
+_COLLECTION_MAX: Final = 0xFFFF_FFFF
+_GROUP_MAX: Final = 0xFFFF
+_SIGNED_64_MAX: Final = (1 << 63) - 1
+_RETENTION_MAX_MS: Final = 1 << 48
+_SAFE_DEPTH: Final = 200
+"""orjson may be unable to encode documents that nest deeper."""
+_OPS: Final = {int(op) for op in WriteOp}
+_WITH_DOCUMENT: Final = (WriteOp.PUT, WriteOp.PATCH)
+
+_decode_mutate = msgspec.msgpack.Decoder(Mutate).decode
+_decode_step: Callable[[bytes], TransactionCommand] = msgspec.msgpack.Decoder(TransactionCommand).decode
+_decode_change = msgspec.msgpack.Decoder(MetadataTransaction | LeaseGrant | LeaseEnd).decode
+
+
+def checked_mutate(command: bytes, bytes_max: int) -> Mutate:
+    """Decode and validate a `Mutate`."""
+    mutate = _decoded(command, bytes_max, _decode_mutate)
+    if len(mutate.digest) not in (0, _ID_BYTES) or not 0 <= mutate.expires_ms <= _SIGNED_64_MAX:
+        raise _invalid_request("an invalid digest or expiry")
+    if mutate.swap is not None and not mutate.digest:
+        raise _invalid_request("a swap without a digest")
+    points.check_rows(mutate.points)
+    _check_writes(mutate.writes)
+    return mutate
+
+
+def checked_step(command: bytes, bytes_max: int) -> TransactionCommand:
+    """Decode and validate a transaction command."""
+    step = _decoded(command, bytes_max, _decode_step)
+    if isinstance(step, ExpireTransactions):
+        is_valid = step.delete_until_us >= 0
+    elif isinstance(step, SetWriteFence):
+        is_valid = 0 <= step.collection <= _COLLECTION_MAX
+    else:
+        is_valid = len(step.transaction) == _ID_BYTES or (isinstance(step, Commit) and not step.transaction)
+    if isinstance(step, Prepare | Commit):
+        writes = step.write_set.writes
+        _check_writes(writes)
+        is_valid &= len({write.entity_key for write in writes}) == len(writes)
+        if isinstance(step, Prepare):
+            is_valid &= 1 <= step.home <= _GROUP_MAX
+        elif step.receipt is not None:
+            is_valid &= _is_valid_receipt(step.receipt, len(writes))
+    if not is_valid:
+        raise _invalid_request(f"an invalid {type(step).__name__} command")
+    return step
+
+
+def check_change(command: bytes, bytes_max: int) -> None:
+    """Validate a command of the metadata."""
+    _decoded(command, bytes_max, _decode_change)
+
+
+def _decoded(command: bytes, bytes_max: int, decode: Callable[[bytes], T]) -> T:
+    if len(command) > bytes_max:
+        raise _invalid_request(f"a command of {len(command)} bytes (limit {bytes_max})")
+    try:
+        return decode(command)
+    except (msgspec.MsgspecError, UnicodeDecodeError, RecursionError) as error:
+        raise _invalid_request(str(error)) from error
+
+
+def _is_valid_receipt(receipt: Receipt, writes: int) -> bool:
+    return (
+        len(receipt.digest) == len(receipt.anchor) == _ID_BYTES
+        and 0 <= receipt.retention_ms <= _RETENTION_MAX_MS
+        and all(0 <= entry < writes for entry in receipt.outcomes if isinstance(entry, int))
+    )
+
+
+def _check_writes(writes: Iterable[Write]) -> None:
+    for write in writes:
+        if write.op not in _OPS or len(write.uuid) != _ID_BYTES or not 0 <= write.collection <= _COLLECTION_MAX:
+            raise _invalid_request("an invalid write")
+        if len(write.name.encode()) > NAME_BYTES_MAX:
+            raise _invalid_request("a name that is too long")
+        if write.op in _WITH_DOCUMENT:
+            _check_document(write.document)
+
+
+def _check_document(document: bytes) -> None:
+    """Reject a document that cannot be merged: the state machine parses both a patch and its target."""
+    try:
+        parsed = orjson.loads(document)
+        if document.count(b"{") + document.count(b"[") > _SAFE_DEPTH:
+            orjson.dumps(parsed)
+    except (ValueError, TypeError) as error:
+        raise _invalid_request("a document that is not JSON, or nests too deeply") from error
+
+
+def _invalid_request(what: str) -> ThemisServerError:
+    return ThemisServerError(ErrorCode.INTERNAL, f"another node sent {what}")

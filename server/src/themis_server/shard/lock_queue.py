@@ -1,0 +1,100 @@
+"""Where a command waits, on the shard's leader, when a transaction holds a lock that it needs.
+
+Deadlocks are avoided by wait-die: a transaction that holds locks waits only for younger ones; otherwise it gives up,
+releases its locks and starts again with its original age. A command that holds no locks cannot be part of a cycle and
+may wait for any. New locks are not granted ahead of an older waiter, so a large transaction is not starved.
+
+The queue is only in memory and only affects who goes first. Mutual exclusion is enforced by the state machine.
+
+Source: Rosenkrantz, Stearns and Lewis, "System Level Concurrency Control for Distributed Database Systems", 1978.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable
+from typing import Final, NamedTuple
+
+from themis_server.clock import Clock
+from themis_server.errors import lock_timeout
+from themis_server.shard.apply_notifier import ApplyNotifier
+from themis_server.shard.read_guard import View
+from themis_server.statemachine.command import Commit, Locked, Mutate, Prepare, Result
+from themis_server.statemachine.intents import Locks, conflicting, locks_of
+
+_WAIT_WITHOUT_LOCKS_S: Final = 0.5
+"""Below the dispatcher's first timeout, so that a remote caller gets a definite answer."""
+_WAIT_FOR_YOUNGER_S: Final = 0.1
+_WAIT_FOR_OLDER_S: Final = 0.005
+"""Not zero, because the holder has usually committed already and is about to release its locks."""
+
+
+class _Waiter(NamedTuple):
+    transaction: bytes
+    priority: bytes
+    locks: Locks
+    takes_locks: bool
+    holds_locks: bool
+
+
+class LockQueue:
+    """The commands that wait for locks in one shard. Event loop only."""
+
+    def __init__(self, shard_id: str, view: View, applied: ApplyNotifier, clock: Clock) -> None:
+        self._shard_id = shard_id
+        self._view = view
+        self._applied = applied
+        self._clock = clock
+        self._waiters: list[_Waiter] = []
+
+    def must_queue(self, command: Prepare) -> bool:
+        """Whether a command would take a lock ahead of an older waiter."""
+        return bool(self._waiters) and bool(self._blockers(self._waiter(command)))
+
+    async def propose_when_free(
+        self, command: Mutate | Prepare | Commit, propose: Callable[[], Awaitable[Result | None]]
+    ) -> Result | None:
+        """Propose a command once its locks are free, and return its result.
+
+        Raises:
+            ThemisServerError: lock_timeout; the command had no effect.
+        """
+        waiter, began_s = self._waiter(command), self._clock.monotonic_s()
+        self._waiters.append(waiter)
+        try:
+            while (left_s := began_s + self._patience_s(waiter) - self._clock.monotonic_s()) > 0:
+                if not await self._applied.watch(lambda: not self._blockers(waiter), left_s):
+                    break
+                result = await propose()
+                if not isinstance(result, Locked):
+                    return result
+        finally:
+            self._waiters.remove(waiter)
+            self._applied.notify()
+        raise lock_timeout(self._shard_id)
+
+    def _waiter(self, command: Mutate | Prepare | Commit) -> _Waiter:
+        locks = locks_of(command)
+        if isinstance(command, Mutate):
+            return _Waiter(b"", (self._clock.unix_ms() * 1000).to_bytes(8), locks, False, False)
+        if isinstance(command, Prepare):
+            return _Waiter(command.transaction, command.priority, locks, True, command.holds_locks)
+        return _Waiter(command.transaction, command.priority, locks, False, bool(command.transaction))
+
+    def _blockers(self, waiter: _Waiter) -> list[bytes]:
+        """Return the priorities of the lock holders and of the older waiters that a waiter conflicts with."""
+        intents = self._view.intents
+        priorities = [intent.priority for intent in conflicting(intents, waiter.locks, waiter.transaction)]
+        # A transaction with locks here goes ahead, as the queue may be waiting for it.
+        if waiter.takes_locks and not any(intent.transaction == waiter.transaction for intent in intents):
+            priorities += [
+                other.priority
+                for other in self._waiters
+                if other.priority < waiter.priority and other.locks.conflict_with(waiter.locks)
+            ]
+        return priorities
+
+    def _patience_s(self, waiter: _Waiter) -> float:
+        if not waiter.holds_locks:
+            return _WAIT_WITHOUT_LOCKS_S
+        is_oldest = all(waiter.priority < priority for priority in self._blockers(waiter))
+        return _WAIT_FOR_YOUNGER_S if is_oldest else _WAIT_FOR_OLDER_S

@@ -1,0 +1,117 @@
+"""What transactions store in a shard: write intents with their locks, and transaction records.
+
+A write intent is a write that has been evaluated but not applied. Its entity stays locked until the intent is resolved,
+so applying it later cannot fail. Whether it is applied is decided by the transaction record in another shard.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from typing import NamedTuple
+
+import msgspec
+
+from themis_server.statemachine.command import Commit, Mutate, Outcome, Prepare, Write, WriteOp
+from themis_server.storage import keys
+from themis_server.storage.engine import Overlay, Reader
+from themis_server.timeseries.rows import series_of
+
+
+class Locks(NamedTuple):
+    """Locks on entities, each given by `Write.entity_key`."""
+
+    exclusive: frozenset[bytes]
+    shared: frozenset[bytes]
+
+    def conflict_with(self, other: Locks) -> bool:
+        """Whether both cannot be held at the same time."""
+        return not (
+            self.exclusive.isdisjoint(other.exclusive)
+            and self.exclusive.isdisjoint(other.shared)
+            and self.shared.isdisjoint(other.exclusive)
+        )
+
+
+class Intent(NamedTuple):
+    """One `Prepare` that is not resolved yet, without its documents. Immutable, so any thread may read it."""
+
+    version: int
+    """The shard version that the `Prepare` took. It identifies the intent."""
+    transaction: bytes
+    step: int
+    home: int
+    priority: bytes
+    lease_ms: int
+    locks: Locks
+    written: frozenset[bytes]
+    """The entities that change if the transaction commits. Reads wait only for these."""
+    collections: frozenset[int]
+    """The collections of those entities."""
+
+
+class StoredIntent(msgspec.Struct, array_like=True, frozen=True):
+    """The stored form of an intent. Fields are only ever appended."""
+
+    transaction: bytes
+    step: int
+    home: int
+    priority: bytes
+    lease_ms: int
+    exclusive: frozenset[bytes]
+    shared: frozenset[bytes]
+    outcomes: tuple[Outcome, ...]
+    changes: tuple[tuple[Write, bytes | None], ...]
+    """Each write, without its document, and the entity's stored form after it; None for a delete."""
+
+    def summary(self, version: int) -> Intent:
+        """Return the intent without its documents."""
+        written = frozenset([write.entity_key for write, _ in self.changes])
+        collections = frozenset([write.collection for write, _ in self.changes])
+        locks = Locks(self.exclusive, self.shared)
+        return Intent(
+            version, self.transaction, self.step, self.home, self.priority, self.lease_ms, locks, written, collections
+        )
+
+
+class TransactionRecord(msgspec.Struct, array_like=True, frozen=True):
+    """The decision on a transaction, stored in its home shard. Fields are only ever appended."""
+
+    committed: bool
+    intents: tuple[tuple[int, int], ...] = ()
+    """The intents that the commit covers, as (shard, version). Any other intent of the transaction is discarded."""
+    outcomes: tuple[Outcome, ...] = ()
+    """Of the writes in the home shard."""
+
+
+# Replicas must store equal bytes, and the iteration order of a set differs between processes.
+encode = msgspec.msgpack.Encoder(order="deterministic").encode
+decode_intent = msgspec.msgpack.Decoder(StoredIntent).decode
+_decode_record = msgspec.msgpack.Decoder(TransactionRecord).decode
+
+
+def load_intents(reader: Reader, shard: int) -> Iterator[tuple[int, StoredIntent]]:
+    """Yield the unresolved intents of a shard with their versions, oldest first."""
+    for key, stored in reader.scan(*keys.intents_range(shard)):
+        yield int.from_bytes(key[-8:]), decode_intent(stored)
+
+
+def load_record(reader: Reader | Overlay, shard: int, transaction: bytes) -> TransactionRecord | None:
+    """Return the record of a transaction from its home shard; None if it is undecided or has expired."""
+    stored = reader.get(keys.transaction_record(shard, transaction))
+    return None if stored is None else _decode_record(stored)
+
+
+def locks_of(command: Mutate | Prepare | Commit) -> Locks:
+    """Return the locks that a command needs: exclusive for writes, shared for checks and for the series of points."""
+    writes = command.writes if isinstance(command, Mutate) else command.write_set.writes
+    if isinstance(command, Prepare) and command.exclusive:
+        return Locks(frozenset([write.entity_key for write in writes]), frozenset())
+    shared = [write.entity_key for write in writes if write.op == WriteOp.CHECK]
+    if isinstance(command, Mutate):
+        shared += [row.collection.to_bytes(4) + uuid for row in command.points for uuid in series_of(row.row)]
+    return Locks(frozenset([write.entity_key for write in writes if write.op != WriteOp.CHECK]), frozenset(shared))
+
+
+def conflicting(intents: Iterable[Intent], locks: Locks, transaction: bytes = b"") -> list[Intent]:
+    """Return the intents of other transactions that hold a lock in conflict with `locks`."""
+    return [intent for intent in intents if intent.transaction != transaction and intent.locks.conflict_with(locks)]

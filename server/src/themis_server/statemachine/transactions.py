@@ -1,0 +1,248 @@
+"""A shard's part in two-phase commit, as a participant and as the home shard that records the decision.
+
+    participant    Prepare: validate, lock, store intents            Resolve: apply or discard them, unlock
+    home shard     Commit: validate, write, record "committed"       Push: report the record, or record "aborted"
+
+The first record of a transaction is final. Records cannot be kept forever, so the home shard has a horizon: a
+transaction that started at or before it and has no record can never commit. Only records behind the horizon are
+deleted. Nothing here depends on clocks agreeing. The whole protocol: docs/internals/transactions.md.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+import msgspec
+
+from themis_server.statemachine import idempotency, intents
+from themis_server.statemachine.changes import EntityChange
+from themis_server.statemachine.command import (
+    SUCCEEDED,
+    Commit,
+    ExpireTransactions,
+    KeyReused,
+    Locked,
+    Outcome,
+    Prepare,
+    Push,
+    Receipt,
+    Resolve,
+    Result,
+    StaleSchema,
+    Status,
+    StepResult,
+    StepStatus,
+    WriteOp,
+    WriteSet,
+    WrongShard,
+    started_us,
+)
+from themis_server.statemachine.entities import EntityWriter
+from themis_server.statemachine.intents import Intent, StoredIntent, TransactionRecord
+from themis_server.statemachine.machine import MachineState
+from themis_server.statemachine.ownership import OwnedRanges
+from themis_server.statemachine.schemas import SchemaRevisions
+from themis_server.storage import keys
+from themis_server.storage.engine import Overlay, Reader
+
+StoreReceipt = Callable[[Receipt, tuple[Outcome, ...], int, Overlay], None]
+"""Stores an idempotency record with these outcomes, given the entry's Unix time in ms."""
+
+
+class Horizon(msgspec.Struct, array_like=True):
+    """Transaction start times (see `command.started_us`) that bound the records of a home shard."""
+
+    expired_us: int = 0
+    """No transaction that started at or before this can commit any more."""
+    next_us: int = 0
+    """Becomes `expired_us` at the next `ExpireTransactions`."""
+    newest_us: int = 0
+    """The latest start of a recorded transaction."""
+
+
+_decode_horizon = msgspec.msgpack.Decoder(Horizon).decode
+
+
+def load_horizon(reader: Reader, shard: int) -> Horizon:
+    """Return the horizon of a shard."""
+    stored = reader.get(keys.transaction_horizon(shard))
+    return Horizon() if stored is None else _decode_horizon(stored)
+
+
+class Participant:
+    """Applies the transaction commands of one shard."""
+
+    def __init__(
+        self,
+        shard: int,
+        reader: Reader,
+        state: MachineState,
+        entities: EntityWriter,
+        owned: OwnedRanges,
+        schemas: SchemaRevisions,
+        store_receipt: StoreReceipt,
+    ) -> None:
+        self._shard = shard
+        self._state = state
+        self._entities = entities
+        self._owned = owned
+        self._schemas = schemas
+        self._store_receipt = store_receipt
+        self._horizon = load_horizon(reader, shard)
+        self.intents: tuple[Intent, ...] = tuple(
+            [stored.summary(version) for version, stored in intents.load_intents(reader, shard)]
+        )
+        """The unresolved intents, oldest first. Replaced on every change, so that it can be published as it is."""
+
+    def prepare(self, command: Prepare, proposed: int, overlay: Overlay) -> Result:
+        """Validate writes, lock their entities and store them as an intent; all of them or none."""
+        for intent in self.intents:
+            if intent.transaction == command.transaction and intent.step == command.step:
+                return self._prepared(intent.version, self._load(intent, overlay))
+        if (rejection := self._rejection(command, ())) is not None:
+            return rejection
+        last_version = self._state.last_version
+        version = self._entities.next_version(proposed)
+        evaluated = self._evaluate(command.write_set, proposed, last_version, overlay)
+        if isinstance(evaluated, StepResult):
+            return evaluated
+        outcomes, changes = evaluated
+        stored = StoredIntent(
+            command.transaction,
+            command.step,
+            command.home,
+            command.priority,
+            command.lease_ms,
+            *intents.locks_of(command),
+            outcomes,
+            tuple([(msgspec.structs.replace(write, document=b""), after) for write, _, after, _ in changes]),
+        )
+        overlay.put(keys.intent(self._shard, version), intents.encode(stored))
+        self.intents = (*self.intents, stored.summary(version))
+        return self._prepared(version, stored)
+
+    def _prepared(self, version: int, stored: StoredIntent) -> StepResult:
+        return StepResult(StepStatus.PREPARED, self._state.last_version, stored.outcomes, ((self._shard, version),))
+
+    def resolve(self, command: Resolve, proposed: int, overlay: Overlay) -> Result:
+        """Apply the committed intents of a transaction, discard its others, and release its locks."""
+        for intent in self.intents:
+            if intent.transaction != command.transaction:
+                continue
+            if intent.version in command.committed:
+                for write, after in self._load(intent, overlay).changes:
+                    self._entities.store_prepared(write, after, proposed, overlay)
+            overlay.delete(keys.intent(self._shard, intent.version))
+        self._entities.flush(overlay)
+        self.intents = tuple([intent for intent in self.intents if intent.transaction != command.transaction])
+        return StepResult(StepStatus.DONE, self._state.last_version)
+
+    def commit(self, command: Commit, proposed: int, now_ms: int, overlay: Overlay) -> Result:
+        """Decide a transaction: apply the home shard's writes and record the commit, or record the abort."""
+        transaction = command.transaction
+        if not transaction:
+            return self._try_commit(command, proposed, now_ms, overlay)
+        if (decided := self._decision(transaction, overlay)) is not None:
+            return decided
+        result = self._try_commit(command, proposed, now_ms, overlay)
+        if isinstance(result, StepResult) and result.status == StepStatus.COMMITTED:
+            self._record(transaction, TransactionRecord(True, command.intents, result.outcomes), overlay)
+        elif not isinstance(result, Locked):  # the leader proposes a blocked command again
+            self._record(transaction, TransactionRecord(False), overlay)
+        return result
+
+    def _try_commit(self, command: Commit, proposed: int, now_ms: int, overlay: Overlay) -> Result:
+        receipt, state = command.receipt, self._state
+        if receipt is not None and (earlier := idempotency.load_record(overlay, self._shard, receipt.digest, now_ms)):
+            if earlier.fingerprint != receipt.fingerprint:
+                return KeyReused()
+            replayed = tuple([Outcome(*outcome) for outcome in earlier.outcomes])
+            return StepResult(StepStatus.REPLAYED, state.last_version, replayed, value=earlier.value)
+        if (rejection := self._rejection(command, () if receipt is None else (receipt.anchor,))) is not None:
+            return rejection
+        evaluated = self._evaluate(command.write_set, proposed, state.last_version, overlay)
+        if isinstance(evaluated, StepResult):
+            return evaluated
+        outcomes, changes = evaluated
+        for change in changes:
+            self._entities.store(change, overlay)
+        self._entities.flush(overlay)
+        if receipt is not None:
+            reported = tuple([outcomes[entry] if isinstance(entry, int) else entry for entry in receipt.outcomes])
+            self._store_receipt(receipt, reported, now_ms, overlay)
+        return StepResult(StepStatus.COMMITTED, state.last_version, outcomes, command.intents)
+
+    def push(self, command: Push, overlay: Overlay) -> Result:
+        """Report the decision on a transaction; if there is none, abort it on request."""
+        if (decided := self._decision(command.transaction, overlay)) is not None:
+            return decided
+        if not command.abort:
+            return StepResult(StepStatus.PENDING, self._state.last_version)
+        self._record(command.transaction, TransactionRecord(False), overlay)
+        return StepResult(StepStatus.ABORTED, self._state.last_version)
+
+    def expire(self, command: ExpireTransactions, overlay: Overlay) -> Result:
+        """Delete records that no intent needs any more, and advance the horizon."""
+        horizon = self._horizon
+        if until_us := min(command.delete_until_us, horizon.expired_us):
+            overlay.delete_range(*keys.transaction_records_range(self._shard, until_us))
+        horizon.expired_us, horizon.next_us = horizon.next_us, horizon.newest_us
+        overlay.put(keys.transaction_horizon(self._shard), intents.encode(horizon))
+        return StepResult(StepStatus.DONE, self._state.last_version)
+
+    def _decision(self, transaction: bytes, overlay: Overlay) -> StepResult | None:
+        version, record = self._state.last_version, intents.load_record(overlay, self._shard, transaction)
+        if record is not None:
+            status = StepStatus.COMMITTED if record.committed else StepStatus.ABORTED
+            return StepResult(status, version, record.outcomes, record.intents)
+        if started_us(transaction) <= self._horizon.expired_us:
+            return StepResult(StepStatus.EXPIRED, version, newest_us=self._horizon.newest_us)
+        return None
+
+    def _record(self, transaction: bytes, record: TransactionRecord, overlay: Overlay) -> None:
+        overlay.put(keys.transaction_record(self._shard, transaction), intents.encode(record))
+        self._horizon.newest_us = max(self._horizon.newest_us, started_us(transaction))
+        overlay.put(keys.transaction_horizon(self._shard), intents.encode(self._horizon))
+
+    def _rejection(self, command: Prepare | Commit, anchors: tuple[bytes, ...]) -> Result | None:
+        """Return why the writes cannot be evaluated now: a stale token table or catalog, or a lock."""
+        write_set, owned = command.write_set, self._owned
+        writes = write_set.writes
+        if write_set.table_epoch < owned.epoch and owned.any_foreign([*anchors, *[write.uuid for write in writes]]):
+            return WrongShard(owned.epoch)
+        if (required := self._schemas.required_catalog(writes)) > write_set.catalog_revision:
+            return StaleSchema(required)
+        if self.intents and intents.conflicting(self.intents, intents.locks_of(command), command.transaction):
+            return Locked()
+        return None
+
+    def _evaluate(
+        self, write_set: WriteSet, proposed: int, last_version: int, overlay: Overlay
+    ) -> tuple[tuple[Outcome, ...], list[EntityChange]] | StepResult:
+        """Evaluate all writes without storing any. If one fails, the shard's version goes back to `last_version`."""
+        outcomes: list[Outcome] = []
+        changes: list[EntityChange] = []
+        failures: dict[int, Outcome] = {}
+        bytes_left = write_set.patched_bytes_max
+        for position, write in enumerate(write_set.writes):
+            outcome, change = self._entities.evaluate(write, proposed, write_set.document_bytes_max, overlay)
+            outcomes.append(outcome)
+            if change is not None:
+                changes.append(change)
+                bytes_left -= len(change.after or b"") if write.op == WriteOp.PATCH else 0
+            elif outcome.status not in SUCCEEDED and (write.op, outcome.status) != (WriteOp.DELETE, Status.NOT_FOUND):
+                failures[position] = outcome
+            if bytes_left < 0:
+                self._state.last_version = last_version
+                return StepResult(StepStatus.TOO_LARGE, last_version)
+        if not failures:
+            return tuple(outcomes), changes
+        self._state.last_version = last_version
+        aborted = Outcome(Status.ABORTED, 0)
+        reported = tuple([failures.get(position, aborted) for position in range(len(outcomes))])
+        return StepResult(StepStatus.FAILED, last_version, reported)
+
+    def _load(self, intent: Intent, overlay: Overlay) -> StoredIntent:
+        stored = overlay.get(keys.intent(self._shard, intent.version))
+        assert stored is not None, "an intent is stored until it is resolved"
+        return intents.decode_intent(stored)
