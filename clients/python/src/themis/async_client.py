@@ -182,7 +182,7 @@ class AsyncThemisClient(
         """Iterate over the changes to a collection: at least once, and in order for each entity.
 
         A put that was overwritten before it is read is skipped in favor of the later change.
-        The first request is sent by `open`, `async with` or the first iteration.
+        The sync client sends the first request at once; the async one on `open`, `async with` or the first iteration.
 
         Args:
             collection: The collection's name.

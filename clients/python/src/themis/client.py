@@ -183,7 +183,7 @@ class ThemisClient(
         """Iterate over the changes to a collection: at least once, and in order for each entity.
 
         A put that was overwritten before it is read is skipped in favor of the later change.
-        The first request is sent at once.
+        The sync client sends the first request at once; the async one on `open`, `async with` or the first iteration.
 
         Args:
             collection: The collection's name.
