@@ -149,6 +149,7 @@ nav:
       - Source tree: internals/index.md
       - The write and read paths: internals/paths.md
       - Data access: internals/data-access.md
+      - Transactions: internals/transactions.md
       - Query execution: internals/queries.md
       - Replication: internals/replication.md
       - Cluster management: internals/cluster.md
@@ -204,4 +205,5 @@ nav:
       - 0038 Vector search uses an IVF index: adr/0038-vectors-in-groups.md
       - 0039 Imports use the SDK's reader, in a child process: adr/0039-files-are-read-by-the-sdk-in-a-child.md
       - 0040 The built console is committed: adr/0040-the-console-is-committed-built.md
+      - 0041 Transactions are optimistic, and keep no old versions: adr/0041-optimistic-two-phase-commit.md
       - 0042 A snapshot holds writes for a round trip: adr/0042-snapshots-hold-writes-briefly.md

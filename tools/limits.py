@@ -63,6 +63,11 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("retention of an idempotency key", "idempotency.retention_s", "s"),
         Limit("idempotency keys of a shard; the oldest go first", "idempotency.records_max"),
     ),
+    "Transactions": (
+        Limit("writes, cascades included; and checks", "gateway.transactions.transaction:WRITES_MAX"),
+        Limit("documents written", "limits.batch_bytes_max", "bytes"),
+        Limit("time that a read waits for an unfinished transaction", "shard.replica:INTENT_WAIT_S", "s"),
+    ),
     "Queries": (
         Limit("body of a query, with its bind parameters", "limits.query_bytes_max", "bytes"),
         Limit("query text", "query.text_bytes_max", "bytes"),

@@ -71,6 +71,7 @@ from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.store import MetadataStore
 from themis_server.metadata.topology import TopologyView
 from themis_server.metadata.topology_manager import TopologyManager
+from themis_server.node.transaction_metrics import watch_transactions
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
 from themis_server.observability.monitors import Monitors
@@ -156,6 +157,7 @@ def build_services(components: Components) -> Services:
         response_bytes_max=limits.batch_response_bytes_max,
         request_timeout_s=limits.request_timeout_s,
     )
+    watch_transactions(gateway, components.instruments)
     changes = CatalogChanges(
         components.freshness,
         components.store,

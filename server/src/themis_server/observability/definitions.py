@@ -152,6 +152,20 @@ QUERY_MEMORY: Final = MetricSpec(
     Kind.GAUGE,
     "Total memory of all queries; above query.memory_total_bytes_max, the largest query is aborted.",
 )
+TRANSACTIONS: Final = MetricSpec(
+    "themis_transaction_attempts_total",
+    Kind.COUNTER,
+    "Attempts that this node coordinated: committed, failed (a conflict or a violation), replayed, retried or error.",
+    ("result",),
+)
+WRITE_INTENTS: Final = MetricSpec(
+    "themis_write_intents", Kind.GAUGE, "Unresolved parts of transactions that hold locks in this node's replicas."
+)
+INTENTS_RECOVERED: Final = MetricSpec(
+    "themis_write_intents_recovered_total",
+    Kind.COUNTER,
+    "Write intents that this node resolved because their coordinator failed or was slow.",
+)
 SNAPSHOTS_OPEN: Final = MetricSpec(
     "themis_read_snapshots", Kind.GAUGE, "Open snapshots of snapshot reads and backups that this node keeps a view for."
 )

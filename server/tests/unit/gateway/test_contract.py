@@ -32,6 +32,11 @@ from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.gateway.sampling import sample_fields_of
 from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import PointWriter, SeriesInput
+from themis_server.gateway.transactions.driver import Driver
+from themis_server.gateway.transactions.operations import TransactionItem
+from themis_server.gateway.transactions.service import Identity, Options
+from themis_server.gateway.transactions.transaction import Item
+from themis_server.gateway.write import EntityWrite
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.observability import definitions
 from themis_server.observability.metrics import Counter
@@ -171,6 +176,11 @@ async def query_write(node, n):
     assert summary.written == 1
 
 
+async def transaction(node, n):
+    items = [TransactionItem(WriteOp.PUT, urn(number), b'{"n":%d}' % n) for number in range(1, n + 1)]
+    await node.gateway.transactions.execute(BACKGROUND, items, f"transaction {n}")
+
+
 async def append(node, n):
     writer = PointWriter(node.gateway, node.clock, Counter(definitions.POINTS_DROPPED))
     await writer.append_input(
@@ -197,7 +207,7 @@ READS = [
     change_feed,
     *LOCAL_READS,
 ]
-WRITES = [(put, get), (patch, get), (batch_put, get), (query_write, get), (append, points)]
+WRITES = [(put, get), (patch, get), (batch_put, get), (query_write, get), (transaction, get), (append, points)]
 
 every_read = pytest.mark.parametrize("read", READS)
 every_write = pytest.mark.parametrize(("write", "read"), WRITES)
@@ -311,6 +321,26 @@ async def test_a_write_to_a_range_that_moved_reaches_the_new_owner(cluster, writ
     assert not done
     assert heir.view.version > version
     assert await read(stale) == 3
+
+
+@pytest.mark.parametrize("read", [read for read in READS if read is not points])
+async def test_a_read_sees_an_acknowledged_transaction_whose_intents_are_not_resolved_yet(cluster, read, monkeypatch):
+    node, other, _ = cluster.nodes.values()
+    await read(node)  # fills the caches
+    home = next(number for number in range(41, 99) if cluster.group_of(number) != cluster.group_of(1))
+    monkeypatch.setattr(Driver, "release", lambda *_: asyncio.sleep(0))  # the coordinator dies after it has answered
+    service, handle = other.gateway.transaction_service, await other.gateway.resolve(USERS, Action.WRITE)
+    items = [Item(handle, EntityWrite(WriteOp.PUT, uuid_to_bytes(uuid(n)), b'{"n":9}')) for n in range(1, 10)]
+    options = Options(identity=Identity(KEY, KEY, uuid_to_bytes(uuid(home))))
+    await service.run(BACKGROUND, items, options, Provenance(other.me.node_id))
+    assert node.replicas.by_group[cluster.group_of(1)].view.intents
+
+    reading = asyncio.create_task(read(node))
+    await asyncio.wait([reading], timeout=0.02)
+    for _ in range(2):
+        await node.gateway.transaction_recovery.resolve_once()
+
+    assert is_current(read, await reading, 9)
 
 
 @every_read

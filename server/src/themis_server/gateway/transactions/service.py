@@ -50,6 +50,7 @@ from themis_server.storage import values
 
 _Entry = TypeVar("_Entry")
 
+ATTEMPT_RESULTS: Final = ("committed", "failed", "replayed", "retried", "error")
 LEASE_MS: Final = 1000
 """How long a small transaction may hold locks before others abort it. Doubled whenever that happens."""
 _LEASE_MAX_MS: Final = 16_000
@@ -140,7 +141,7 @@ class TransactionService:
         """In the order in which they are enforced."""
         self._environment = Environment(router, shards, self.driver, commands, self.constraints)
         self.attempts = Counter[str]()
-        """How the attempts so far have ended: committed, failed, replayed, retried or error."""
+        """How many attempts have ended with each of `ATTEMPT_RESULTS`."""
 
     def covers(self, collection: Collection) -> bool:
         """Whether a collection has constraints."""
