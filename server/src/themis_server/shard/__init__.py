@@ -8,7 +8,7 @@ or rejects a peer's request itself and never forwards it. Reads and writes here 
     replica, replicas      one local replica, and all of them
     barriers, freshness    shared read barriers; periodic barriers that keep the reported lag low
     pending                in-flight proposals and their limits
-    snapshot_views         this node's part of a snapshot of all shards, with `write_hold` and `snapshot_wire`
+    snapshot_views         this node's part of a snapshot; with `write_hold`, `snapshot_intents`, `snapshot_wire`
     lock_queue             where commands wait for the locks of transactions
     apply_notifier         wakes requests when a replica has applied entries
     command_checks         validates the commands that peers send

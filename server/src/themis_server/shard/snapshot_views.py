@@ -14,15 +14,19 @@ from itertools import chain, islice
 from typing import Final, TypeVar
 
 from themis_server.errors import ErrorCode, ThemisServerError, snapshot_lost
+from themis_server.shard import snapshot_intents
 from themis_server.shard.barriers import wait_for_barriers
 from themis_server.shard.errors import Reason, Rejected
 from themis_server.shard.read_guard import ROLES, ReadGrant, ReadRequirement
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.shard.snapshot_wire import (
+    ApplyIntents,
     Capture,
     CapturedShard,
+    FindCommitted,
     Hold,
+    OpenIntent,
     ReadEvents,
     Release,
     Renew,
@@ -43,7 +47,8 @@ VIEW_IDLE_S: Final = 60.0
 _ORIGIN_S: Final = 5.0
 """How long after its last hold a node still counts as taking snapshots."""
 _EVENTS_MAX: Final = 2000
-_STRONG: Final = ReadRequirement()
+_STRONG: Final = ReadRequirement(collections=())
+"""It must not wait for write intents: the hold keeps them from being resolved."""
 
 
 class _ViewReader:
@@ -104,6 +109,11 @@ class SnapshotViews:
                 return self._hold(snapshot, step)
             case Capture():
                 return await self._capture(snapshot)
+            case FindCommitted():
+                with _reading():
+                    return SnapshotResult(intents=snapshot_intents.committed(self._use(snapshot).storage, step.intents))
+            case ApplyIntents():
+                self._apply_intents(self._use(snapshot), step.intents)
             case ReadEvents():
                 return self._events(snapshot, step)
             case Renew():
@@ -144,6 +154,7 @@ class SnapshotViews:
         try:
             with _reading():
                 shards = tuple([_describe(storage, replica, terms[replica.group]) for replica in replicas])
+                intents = snapshot_intents.find_open(storage, terms)
             for replica, start in zip(replicas, before, strict=True):
                 if not isinstance(replica.check_read(_STRONG, start), ReadGrant):
                     raise Rejected(Reason.BUSY, f"the state or the key ranges of {replica.shard_id} are being replaced")
@@ -157,7 +168,12 @@ class SnapshotViews:
             {shard.group: shard.version for shard in shards},
             self._expire_later(snapshot),
         )
-        return SnapshotResult(shards=shards)
+        return SnapshotResult(shards=shards, intents=intents)
+
+    def _apply_intents(self, view: _OpenView, intents: Sequence[OpenIntent]) -> None:
+        with _reading():
+            for group, state in snapshot_intents.resolved(view.storage, intents).items():
+                view.replicas[group] = view.replicas[group].reading_from(_ViewReader(state))
 
     def _held_terms(self, snapshot: bytes) -> dict[int, int]:
         if snapshot not in self.hold.holders:

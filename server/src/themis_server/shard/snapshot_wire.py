@@ -22,6 +22,27 @@ class Capture(msgspec.Struct, array_like=True, frozen=True, tag="c"):
     """Every leader holds: keep a view of the held groups, and let writes go on."""
 
 
+class OpenIntent(msgspec.Struct, array_like=True, frozen=True):
+    """An unresolved write intent in the view of shard `group`; `home` is the shard that decides its transaction."""
+
+    group: _Group
+    version: _Version
+    transaction: bytes
+    home: _Group
+
+
+class FindCommitted(msgspec.Struct, array_like=True, frozen=True, tag="f"):
+    """Return those intents that a commit record in the view of their home shard covers."""
+
+    intents: tuple[OpenIntent, ...]
+
+
+class ApplyIntents(msgspec.Struct, array_like=True, frozen=True, tag="a"):
+    """Make committed intents visible in the views of their shards. Sent once, before any read."""
+
+    intents: tuple[OpenIntent, ...]
+
+
 class ReadEvents(msgspec.Struct, array_like=True, frozen=True, tag="e"):
     """Read the next change events of a shard above version `after` from the view."""
 
@@ -37,7 +58,7 @@ class Release(msgspec.Struct, array_like=True, frozen=True, tag="x"):
     """End the hold and discard the view, whichever exists."""
 
 
-SnapshotStep = Hold | Capture | ReadEvents | Renew | Release
+SnapshotStep = Hold | Capture | FindCommitted | ApplyIntents | ReadEvents | Renew | Release
 
 
 class CapturedShard(msgspec.Struct, array_like=True, frozen=True):
@@ -57,3 +78,5 @@ class SnapshotResult(msgspec.Struct, array_like=True, frozen=True, tag="s"):
     """Of `Capture`."""
     events: tuple[tuple[int, bytes], ...] = ()
     """Of `ReadEvents`: (version, stored event); empty after the last."""
+    intents: tuple[OpenIntent, ...] = ()
+    """Of `Capture`: all that are open. Of `FindCommitted`: the committed ones."""

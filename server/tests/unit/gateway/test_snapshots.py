@@ -13,6 +13,7 @@ import pytest
 
 from server.tests.unit.inprocess import InProcess, prefix, refused, urn, uuid
 from server.tests.unit.inprocess_cluster import NUMBERS, InProcessCluster, document, get, leads_all, put
+from server.tests.unit.series_node import DAY_MS, SeriesNode
 from themis_server._generated.urn import split_urn, uuid_to_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.context import BACKGROUND, RequestContext
@@ -27,6 +28,8 @@ from themis_server.shard.snapshot_wire import Capture, Hold, SnapshotResult, Sna
 from themis_server.shard.write_hold import WriteHold
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
+from themis_server.timeseries.reading import assemble_series
+from themis_server.timeseries.times import TIME_MAX, TIME_MIN
 
 ID = b"1" * 16
 
@@ -39,6 +42,8 @@ async def spread() -> AsyncIterator[tuple[InProcessCluster, list[InProcess]]]:
         nodes = list(cluster.nodes.values())
         for group in (2, 3):
             await cluster.move(group, nodes[group - 1])
+        for node in nodes:
+            node.pending.hold.max_s = 10
         yield cluster, nodes
 
 
@@ -111,6 +116,18 @@ async def test_the_events_between_two_snapshots_name_what_changed_until_they_are
             assert third.has_events(shard_id, third.versions[shard_id])
 
 
+async def test_the_points_of_a_snapshot_are_those_appended_before_it():
+    async with SeriesNode() as node:
+        await node.write("cpu", {"host": "a"}, [1, 2 * DAY_MS], n=[1, 2])
+        cpu = await node.collection(prefix("cpu", model="timeseries").text)
+        async with node.gateway.snapshots.open() as snapshot:
+            await node.write("cpu", {"host": "a"}, [3], n=[3])
+            await node.pack()
+            pages = [page for shard_id in snapshot.versions async for page in snapshot.points(cpu.id, shard_id)]
+        (points,) = assemble_series(pages, TIME_MIN, TIME_MAX).values()
+        assert list(points.times) == [1_000_000, 2 * DAY_MS * 1_000_000]
+
+
 async def test_a_read_that_asks_for_a_snapshot_without_opening_one_is_refused():
     async with InProcess() as node:
         await put(node, 1)
@@ -178,7 +195,6 @@ async def test_a_leader_that_lost_and_regained_its_shard_does_not_capture(
         )
     async with spread() as (cluster, nodes):
         early, late = number_in(cluster, 2), number_in(cluster, 3)
-        nodes[2].pending.hold.max_s = 10
 
         async def write_elsewhere() -> None:
             await cluster.until(lambda: nodes[1].views.count > 0)

@@ -4,8 +4,8 @@
         await gateway.batches.read(gateway.context(snapshot.consistency), urns)     # any read of the gateway
         async for page in snapshot.entities(collection.id, shard_id): ...           # or shard by shard
 
-Invariant: a snapshot has every write acknowledged before `open` was called, and with each write all that its client
-had written or read before. The catalog is not part of it.
+Invariant: a snapshot has every write acknowledged before `open` was called, only whole transactions, and with each
+write all that its client had written or read before. The catalog is not part of it.
 
     manager     `Snapshots`: shares rounds among requests, and keeps the views alive
     pacing      how often rounds may run

@@ -140,10 +140,11 @@ class Snapshots:
         unused = asyncio.Event()
         try:
             try:
-                captured = await current.capture()
+                captured, intents = await current.capture()
             finally:
                 origins = current.origins or len(shards.routing.topology.current.nodes)
                 self._pacer.charge(began_s, now_s(), origins)
+            await current.settle(intents)
             self._obstacle = ""
             snapshot = Snapshot(current.ref, captured, self._router, shards)
             for waiter in waiters:

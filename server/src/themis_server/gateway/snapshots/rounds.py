@@ -2,18 +2,22 @@
 
     Hold       every node that leads shards holds back new proposals. Let T be a moment when all have confirmed.
     Capture    each passes a read barrier, takes a storage view, and lets its proposals go.
+    Settle     write intents whose commit record is in the view of their home shard become visible in their own.
 
 Every write in a view was submitted before T: its node was still holding, and the view has no entry of a later leader.
 Every write that anyone had seen by T was committed, so the barrier puts it into its shard's view. Hence if a write is
 in the cut, so is everything that its client had written or read before, on any shard. Proposals in flight need no
 draining, and no clock is trusted: a node whose hold has expired refuses to capture.
+
+The steps of two-phase commit follow each other in the same way. So a cut with a commit record has all intents that it
+covers, resolved or not; a cut with a resolved intent has the commit; and a record is gone only if no intent needs it.
 """
 
 from __future__ import annotations
 
 import asyncio
 import secrets
-from collections.abc import Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from typing import Final
 
@@ -21,7 +25,16 @@ from themis_server.errors import ThemisServerError
 from themis_server.gateway.routing import Routing
 from themis_server.shard.errors import Reason, Rejected, ResponseLost, unreachable
 from themis_server.shard.read_guard import SnapshotRef
-from themis_server.shard.snapshot_wire import Capture, CapturedShard, Hold, SnapshotResult, SnapshotStep
+from themis_server.shard.snapshot_wire import (
+    ApplyIntents,
+    Capture,
+    CapturedShard,
+    FindCommitted,
+    Hold,
+    OpenIntent,
+    SnapshotResult,
+    SnapshotStep,
+)
 from themis_server.shard.wire import Failure, ShardRequest
 from themis_server.shard.write_hold import HOLD_MAX_S
 
@@ -42,8 +55,8 @@ class Round:
         self.origins = 0
         """How many nodes take snapshots at present; 0 until the holds are confirmed."""
 
-    async def capture(self) -> list[CapturedShard]:
-        """Capture the views.
+    async def capture(self) -> tuple[list[CapturedShard], list[OpenIntent]]:
+        """Capture the views; return their shards, and the write intents that are open in them.
 
         Raises:
             ThemisServerError: `Rejected` if another round may succeed.
@@ -52,7 +65,25 @@ class Round:
         holds = {node_id: Hold(me, tuple(groups)) for node_id, groups in self._groups.items()}
         self.origins = max(held.origins for held in await self._call_all(holds, HOLD_MAX_S))
         captured = await self._call_all(dict.fromkeys(self._groups, Capture()), _CALL_S)
-        return [shard for result in captured for shard in result.shards]
+        return (
+            [shard for result in captured for shard in result.shards],
+            [intent for result in captured for intent in result.intents],
+        )
+
+    async def settle(self, intents: Sequence[OpenIntent]) -> None:
+        """Make the committed ones of the captured intents visible; raises as `capture`."""
+        at_home = self._by_node(intents, lambda intent: intent.home)
+        found = await self._call_all({node_id: FindCommitted(some) for node_id, some in at_home.items()}, _CALL_S)
+        committed = self._by_node([one for result in found for one in result.intents], lambda intent: intent.group)
+        await self._call_all({node_id: ApplyIntents(some) for node_id, some in committed.items()}, _CALL_S)
+
+    def _by_node(
+        self, intents: Iterable[OpenIntent], group_of: Callable[[OpenIntent], int]
+    ) -> dict[str, tuple[OpenIntent, ...]]:
+        found: dict[str, list[OpenIntent]] = {}
+        for intent in intents:
+            found.setdefault(self.ref.nodes[group_of(intent)], []).append(intent)
+        return {node_id: tuple(some) for node_id, some in found.items()}
 
     async def notify(self, step: SnapshotStep) -> None:
         """Renew or release on every node. Failures are harmless: a view expires, and a read reports its loss."""

@@ -91,6 +91,8 @@ class Snapshot:
     async def events(self, shard_id: str, since: int) -> AsyncIterator[list[tuple[int, ChangeEvent | DropEvent]]]:
         """Yield a shard's events above version `since` in order, as pages of (version, event).
 
+        The last may be above `versions`: those of transactions that are committed but not yet resolved in the shard.
+
         Raises:
             ValueError: some are missing; check `has_events` first.
         """
