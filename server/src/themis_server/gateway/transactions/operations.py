@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Sequence
-from typing import NamedTuple
+from collections.abc import Mapping, Sequence
+from typing import Final, NamedTuple
 
 from themis_server._generated.urn import InvalidUrn, split_urn, uuid_from_bytes, uuid_to_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
@@ -17,6 +17,8 @@ from themis_server.gateway.transactions.service import Options, TransactionServi
 from themis_server.gateway.transactions.transaction import WRITES_MAX, Item, too_large
 from themis_server.gateway.write import Applied, EntityWrite
 from themis_server.statemachine.command import Status, WriteOp
+
+_MISSING: Final = (ErrorCode.COLLECTION_NOT_FOUND, ErrorCode.NAMESPACE_NOT_FOUND)
 
 
 class TransactionItem(NamedTuple):
@@ -47,10 +49,20 @@ class Transactions:
                 with its `urn`. Nothing was written, unless it is outcome_unknown.
         """
         _check_limits(operations, self._service.limits)
-        items, provenance = await self._items(context, operations), Provenance(self._me)
+        parsed, provenance = await _parse(operations), Provenance(self._me)
+        handles = await self._resolve(context, parsed)
+        items = [
+            Item(handles[prefix], EntityWrite(op, uuid_to_bytes(uuid), document, expect, name))
+            for (prefix, uuid), (op, _, document, expect, name) in parsed.items()
+            if prefix in handles
+        ]
+        results = {prefix + uuid: ItemResult(prefix + uuid, 0, None) for prefix, uuid in parsed}
         if not items:
-            return [], False, provenance
-        report = await self._service.run(context, items, Options(key), provenance)
+            return list(results.values()), False, provenance
+        # If items were left out, nothing is written, and a retry may have other items: it needs no record.
+        report = await self._service.run(
+            context, items, Options(key if len(items) == len(parsed) else None), provenance
+        )
         urns = [handle.collection.prefix.text + uuid_from_bytes(write.uuid) for handle, write in items]
         failures = [
             error
@@ -63,37 +75,57 @@ class Transactions:
             error.replayed = report.replayed
             raise error
         versions = [result.outcome.version for result in report.results if isinstance(result, Applied)]
-        results = [ItemResult(urn, version, None) for urn, version in zip(urns, versions, strict=True)]
-        return results, report.replayed, provenance
+        results |= {urn: ItemResult(urn, version, None) for urn, version in zip(urns, versions, strict=True)}
+        return list(results.values()), report.replayed, provenance
 
-    async def _items(self, context: RequestContext, operations: Sequence[TransactionItem]) -> list[Item]:
-        parsed: dict[tuple[str, str], TransactionItem] = {}
-        for position, operation in enumerate(operations):
-            if position % SLICE == SLICE - 1:
-                await asyncio.sleep(0)
-            try:
-                entity = split_urn(operation.urn)
-            except InvalidUrn as invalid:
-                error = invalid_urn(invalid)
-                error.fields["pointer"] = f"/operations/{position}/urn"
-                raise error from None
-            if entity in parsed:
-                raise ThemisServerError(
-                    ErrorCode.INVALID_BODY,
-                    f"{''.join(entity)} occurs twice in the transaction; combine its operations into one",
-                    pointer=f"/operations/{position}/urn",
-                )
-            parsed[entity] = operation
+    async def _resolve(
+        self, context: RequestContext, parsed: Mapping[tuple[str, str], TransactionItem]
+    ) -> dict[str, CollectionHandle]:
+        """Resolve the collections by URN prefix. Missing ones are left out if the transaction changes nothing.
+
+        Otherwise they are created even for a check: only a lock keeps an entity absent until the commit.
+        """
         created = {prefix for (prefix, _), operation in parsed.items() if operation.op == WriteOp.PUT}
+        required = {
+            prefix
+            for (prefix, _), operation in parsed.items()
+            if operation.op == WriteOp.PATCH or operation.expect not in (None, (0,))
+        }
+        prefixes = {prefix for prefix, _ in parsed}
         handles: dict[str, CollectionHandle] = {}
-        # Existing collections first, so that a transaction which names a missing one creates none.
-        for prefix in sorted({prefix for prefix, _ in parsed}, key=lambda prefix: (prefix in created, prefix)):
-            action = Action.CREATE_OR_WRITE if prefix in created else Action.WRITE
-            handles[prefix] = await self._resolver.resolve(context, prefix, action)
-        return [
-            Item(handles[prefix], EntityWrite(op, uuid_to_bytes(uuid), document, expect, name))
-            for (prefix, uuid), (op, _, document, expect, name) in parsed.items()
-        ]
+        # Existing collections first, so that a transaction which needs a missing one creates none.
+        for prefix in sorted(prefixes - created):
+            try:
+                handles[prefix] = await self._resolver.resolve(context, prefix, Action.WRITE)
+            except ThemisServerError as error:
+                if error.code not in _MISSING or prefix in required:
+                    raise
+        if created or any([prefix in handles and item.op != WriteOp.CHECK for (prefix, _), item in parsed.items()]):
+            for prefix in sorted(prefixes - handles.keys()):
+                handles[prefix] = await self._resolver.resolve(context, prefix, Action.CREATE_OR_WRITE)
+        return handles
+
+
+async def _parse(operations: Sequence[TransactionItem]) -> dict[tuple[str, str], TransactionItem]:
+    """Return the operations by the prefix and the uuid of their URNs."""
+    parsed: dict[tuple[str, str], TransactionItem] = {}
+    for position, operation in enumerate(operations):
+        if position % SLICE == SLICE - 1:
+            await asyncio.sleep(0)
+        try:
+            entity = split_urn(operation.urn)
+        except InvalidUrn as invalid:
+            error = invalid_urn(invalid)
+            error.fields["pointer"] = f"/operations/{position}/urn"
+            raise error from None
+        if entity in parsed:
+            raise ThemisServerError(
+                ErrorCode.INVALID_BODY,
+                f"{''.join(entity)} occurs twice in the transaction; combine its operations into one",
+                pointer=f"/operations/{position}/urn",
+            )
+        parsed[entity] = operation
+    return parsed
 
 
 def _check_limits(operations: Sequence[TransactionItem], limits: WriteLimits) -> None:
