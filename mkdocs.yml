@@ -96,6 +96,7 @@ nav:
       - develop/javascript.md
       - develop/java.md
       - develop/data-types.md
+      - develop/transactions.md
       - develop/aql.md
       - develop/aql-writes.md
       - develop/sql.md

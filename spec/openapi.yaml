@@ -46,6 +46,10 @@ tags:
     description: |
       Read, write or delete many entities in one request. A batch is not a transaction: each item succeeds or fails
       independently, and the response has one item per request item, in order.
+  - name: Transactions
+    description: |
+      Write entities of any collections and shards atomically. Transactions are optimistic: a client reads with ordinary
+      strong reads, and then sends its writes with the versions that it read. They are strictly serializable.
   - name: Catalogue
     description: |
       Namespaces hold collections, and collections hold entities of one model. The first write creates both, unless a
@@ -496,6 +500,70 @@ paths:
                     items:
                       - urn: urn:themis:document:default:airports:0e3a1c4b-6d1f-5c8e-9b57-2f4d8a1b7c60
                         version: 347839217668096
+
+  /transactions:
+    post:
+      operationId: commitTransaction
+      tags: [Transactions]
+      summary: Apply all of some writes, or none.
+      description: |
+        The writes are applied only if every `if_match` holds; otherwise the error is transaction_conflict. Each URN may
+        occur once. Deleting a missing entity without `if_match` succeeds; patching one fails with entity_not_found. An
+        invalid operation fails the whole request, and `pointer` names it. A transaction that writes also creates the
+        missing collections in which it only checks or deletes, in order to lock those keys.
+
+        With an Idempotency-Key, a retry returns the first outcome. After a conflict, read again and use a new key.
+      x-themis-routing: any
+      x-themis-idempotent: false
+      x-themis-body-limit: transaction
+      x-themis-access: {role: writer, scope: namespace}
+      x-themis-sdk: {by_hand: [run_transaction]}
+      x-themis-errors: [$every, $body, $write, $document, invalid_urn, invalid_name, namespace_not_found, collection_not_found, collection_model_mismatch, entity_not_found, transaction_conflict, transaction_too_large]
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        description: Up to 10,000 writes with 8 MiB of documents, and 10,000 checks.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/TransactionRequest'}
+            examples:
+              order:
+                summary: A new order and its stock, provided that the customer has not changed.
+                value:
+                  operations:
+                    - op: put
+                      urn: urn:themis:document:default:orders:0e3a1c4b-6d1f-5c8e-9b57-2f4d8a1b7c60
+                      doc: {item: lamp, quantity: 1}
+                      if_match: 0
+                    - op: patch
+                      urn: urn:themis:document:default:stock:9d1b6a52-4c7e-5f30-a2b8-6e5d4c3b2a19
+                      doc: {left: 4}
+                      if_match: 347839217660001
+                    - op: check
+                      urn: urn:themis:document:default:customers:550e8400-e29b-41d4-a716-446655440000
+                      if_match: 347839217650000
+      responses:
+        '200':
+          description: The transaction is committed and durable.
+          headers:
+            Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            Themis-Node: {$ref: '#/components/headers/Themis-Node'}
+            Themis-Role: {$ref: '#/components/headers/Themis-Role'}
+            Themis-Session: {$ref: '#/components/headers/Themis-Session'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/TransactionResponse'}
+              examples:
+                committed:
+                  value:
+                    items:
+                      - urn: urn:themis:document:default:orders:0e3a1c4b-6d1f-5c8e-9b57-2f4d8a1b7c60
+                        version: 347839217664000
+                      - urn: urn:themis:document:default:stock:9d1b6a52-4c7e-5f30-a2b8-6e5d4c3b2a19
+                        version: 347839217668096
+                      - urn: urn:themis:document:default:customers:550e8400-e29b-41d4-a716-446655440000
+                        version: 347839217650000
 
   /namespaces:
     get:
@@ -4417,6 +4485,66 @@ components:
           type: array
           description: All schema violations of the document.
           items: {$ref: '#/components/schemas/Violation'}
+
+    TransactionRequest:
+      type: object
+      description: What to write, and what must not have changed.
+      additionalProperties: false
+      required: [operations]
+      properties:
+        operations:
+          type: array
+          description: One operation per entity.
+          maxItems: 20000
+          items: {$ref: '#/components/schemas/TransactionOperation'}
+    TransactionOperation:
+      type: object
+      description: What a transaction does with one entity. A member that the operation does not take is an error.
+      additionalProperties: false
+      required: [op, urn]
+      properties:
+        op:
+          description: What to do.
+          $ref: '#/components/schemas/TransactionOp'
+        urn:
+          description: The entity.
+          $ref: '#/components/schemas/UrnText'
+        doc:
+          description: For a put, the document; for a patch, the merge patch (RFC 7396).
+          $ref: '#/components/schemas/Document'
+        name:
+          description: For a put, the name that maps to the URN's uuid; it is stored with the entity.
+          $ref: '#/components/schemas/EntityNameText'
+        if_match:
+          description: The version that the entity must have; 0 if it must not exist.
+          $ref: '#/components/schemas/ExpectedVersion'
+    TransactionOp:
+      type: string
+      enum: [check, put, patch, delete]
+      description: The kind of an operation. `check` writes nothing and needs `if_match`; `put` and `patch` need `doc`.
+    TransactionResponse:
+      type: object
+      description: The outcome of a committed transaction.
+      required: [items]
+      properties:
+        items:
+          type: array
+          description: One item per operation, in request order.
+          items: {$ref: '#/components/schemas/TransactionResult'}
+    TransactionResult:
+      type: object
+      description: The outcome of one operation.
+      required: [urn, version]
+      properties:
+        urn:
+          description: The URN, normalized.
+          $ref: '#/components/schemas/Urn'
+        version:
+          type: integer
+          format: int64
+          description: The version that was written or checked; 0 if there was no entity and none was written.
+          minimum: 0
+          maximum: 9007199254740991
 
     Namespace:
       type: object

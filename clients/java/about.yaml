@@ -52,6 +52,7 @@ not_modified: |
   `getEntityIfNoneMatch(..., VersionMatch.of(version))` answers a `ConditionalRead`, which says whether your copy is still good.
 batch_get: |
   What `batchGet` answers is an iterable of documents, with an empty `Optional` where there is none.
+transaction: "`db.transaction()` is one attempt, whose `commit()` throws `TransactionConflictException`."
 bounded: "`ReadOptions.bounded(Duration.ofMillis(500))`"
 eventual: "`ReadOptions.eventual()`"
 places: "`datacenter` (and `rack`)"

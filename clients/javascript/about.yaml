@@ -42,6 +42,7 @@ not_modified: |
   `getEntity(..., { ifNoneMatch: version })` is `NOT_MODIFIED` when nothing changed.
 batch_get: |
   What `batchGet` answers is an iterable of documents, with null where there is none.
+transaction: "`client.transaction()` is one attempt, whose `commit()` rejects with `TransactionConflictError`."
 bounded: '`{ consistency: "bounded", maxLagMs: 500 }`'
 eventual: '`{ consistency: "eventual" }`'
 places: "`datacenter` (and `rack`)"

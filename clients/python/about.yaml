@@ -46,6 +46,7 @@ not_modified: |
   `get_entity(..., if_none_match=version)` is `NOT_MODIFIED` when nothing changed.
 batch_get: |
   `batch_get` returns a list of documents, with None for missing ones.
+transaction: "`with db.transaction() as tx:` is one attempt, which raises `TransactionConflict` at the end of the block."
 bounded: '`consistency="bounded", max_lag_ms=500`'
 eventual: '`consistency="eventual"`'
 places: '`datacenter` (and `rack`)'

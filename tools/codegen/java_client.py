@@ -23,7 +23,7 @@ _NO_OPTIONS: Final = frozenset({"query", "params", "options", "optimizer"})
 # Written by hand, once: for ThemisClient.
 _BY_HAND: Final = (
     *("ClusterCalls", "PointsCalls", "BatchCalls", "ReadCalls", "WriteCalls", "QueryCalls"),
-    *("HandleCalls", "HandleBatchCalls"),
+    *("HandleCalls", "HandleBatchCalls", "TransactionCalls", "TransactionCollectionCalls"),
 )
 
 

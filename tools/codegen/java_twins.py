@@ -16,7 +16,7 @@ from tools.codegen.source import SpecError
 
 __all__ = ["emit_java_twin", "emit_java_uuids"]
 
-_BOXED: Final = {"boolean": "Boolean", "int": "Integer", "long": "Long"}
+_BOXED: Final = {"boolean": "Boolean", "int": "Integer", "long": "Long", "void": "Void"}
 _METHOD: Final = re.compile(
     r"^  (?P<kind>public|abstract) (?P<generic><[^(]+?> )?(?P<result>[\w<>?, ]+?) (?P<name>\w+)\((?P<taken>[^{;]*)\)"
     r"(?P<end> \{|;)$",
@@ -24,6 +24,8 @@ _METHOD: Final = re.compile(
 )
 _ABOUT: Final = re.compile(r"  /\*\*(?:(?!\*/).)*\*/\n\Z", re.DOTALL)
 _CLASS: Final = re.compile(r"^abstract class (\w+)(?: extends (\w+))? \{$", re.MULTILINE)
+# A method without a result has one statement, whose future the twin returns.
+_VOID: Final = re.compile(r"^   \*/\n(  public void [^{;]*\{\n    )", re.MULTILINE)
 # What is iterated has a twin of its own, and no future.
 _ITERATOR: Final = re.compile(r"\b(?=\w+Iterator\b)(?!Async)")
 
@@ -65,6 +67,7 @@ def emit_java_twin(text: str) -> str:
         return _Method(method.kind, method.generic, result, method.name, method.taken, method.end).head()
 
     name = _name_of(text)
+    text = _VOID.sub(r"   * @return completes when it is done\n   */\n\1return ", text)
     twin = _ITERATOR.sub("Async", _METHOD.sub(answered, text))
     twin = re.sub(r"\b(?=(?:\w+Calls|ThemisClient)\b)", "Async", twin)
     return _sourced(name, twin, ["java.util.concurrent.CompletableFuture"])

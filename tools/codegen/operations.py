@@ -29,7 +29,7 @@ _METHOD: Final = re.compile(r"[a-z][a-z0-9]*(_[a-z0-9]+)*")
 _ROUTINGS: Final = ("urn", "any", "all", "leader")
 _ROLES: Final = {"reader", "writer", "admin", "operator"}
 _OPEN_TO: Final = {"public", "any_user"}
-_BODY_LIMITS: Final = ("entity", "batch", "query", "small")
+_BODY_LIMITS: Final = ("entity", "batch", "transaction", "query", "small")
 
 
 def read_api(document: dict[str, Any], errors: dict[str, ErrorEntry]) -> Api:

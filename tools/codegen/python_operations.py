@@ -49,7 +49,7 @@ class Operation:
     response_model: str | None
     routing: Literal["urn", "any", "all", "leader"]
     idempotent: bool
-    body_limit: Literal["entity", "batch", "query", "small"]
+    body_limit: Literal["entity", "batch", "transaction", "query", "small"]
     access: tuple[str, str | None]
     error_codes: tuple[str, ...]
     item_codes: tuple[str, ...]

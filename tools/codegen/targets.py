@@ -51,6 +51,8 @@ _PYTHON_GROUPS: Final = (
     "points_methods",
     "cluster_methods",
     "collection_methods",
+    "transaction_methods",
+    "transaction_collection_methods",
 )
 _CONFORMANCE: Final = "conformance/src/themis_conformance/_generated"
 _TYPESCRIPT: Final = "clients/javascript/src/_generated"

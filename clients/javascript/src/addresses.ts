@@ -100,14 +100,38 @@ export async function addressesOf(
   };
 }
 
+/** The model of a collection of any namespace, from the cache if it is there. */
+export async function findModel(
+  core: Core,
+  namespace: string,
+  collection: string,
+  options: CallOptions,
+): Promise<string> {
+  return (
+    core.models.get(cacheKey(core, namespace, collection)) ??
+    modelOf(core, collection, options, core.world.clock(), namespace)
+  );
+}
+
+function cacheKey(core: Core, namespace: string, collection: string): string {
+  return namespace === core.options.namespace ? collection : `${namespace}/${collection}`;
+}
+
 /** The model of a collection; that of a new one, if there is none yet. */
-async function modelOf(core: Core, collection: string, options: CallOptions, began: number): Promise<string> {
+async function modelOf(
+  core: Core,
+  collection: string,
+  options: CallOptions,
+  began: number,
+  namespace = core.options.namespace,
+): Promise<string> {
   try {
-    const { model } = await ask(core, "getCollection", isCollection, options, { path: { collection } }, { began });
+    const path = { namespace, collection };
+    const { model } = await ask(core, "getCollection", isCollection, options, { path }, { began });
     if (core.models.size >= MODELS_MAX) {
       core.models.clear();
     }
-    core.models.set(collection, model);
+    core.models.set(cacheKey(core, namespace, collection), model);
     return model;
   } catch (error) {
     if (error instanceof NotFoundError) {

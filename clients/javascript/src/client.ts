@@ -16,6 +16,8 @@ import { defaultTransport } from "./platform.js";
 import { QueryMethods } from "./query_methods.js";
 import { readAs, type TypeOption } from "./schema.js";
 import { TokenSource } from "./token.js";
+import { beginTransaction, runTransaction } from "./transaction.js";
+import type { ExplicitTransaction, RunTransactionOptions, Transaction, TransactionOptions } from "./transaction.js";
 import type { Urn } from "./urn.js";
 
 /**
@@ -307,6 +309,29 @@ export class ThemisClient extends QueryMethods {
     options: WriteOptions = {},
   ): Promise<BatchResult<WriteResult>> {
     return batch.batchDelete(this.#core, this.#anywhere(options), urns, options);
+  }
+
+  // Transactions
+
+  /**
+   * Run a function in a serializable transaction, commit, and return the function's value.
+   *
+   * After a conflict the function runs again, so it should have no effects outside the transaction. Its error discards
+   * the writes and is thrown, unless it may stem from inconsistent reads: that is a conflict too. An error with
+   * `outcomeUnknown` is never followed by a rerun.
+   *
+   * @throws TransactionConflictError if the last attempt allowed had a conflict too. Nothing was written.
+   */
+  async runTransaction<T>(
+    run: (transaction: Transaction) => T | Promise<T>,
+    options: RunTransactionOptions = {},
+  ): Promise<T> {
+    return runTransaction(this.#core, run, options);
+  }
+
+  /** Begin one attempt at a transaction, to be ended by its `commit`. Prefer `runTransaction`, which handles conflicts. */
+  transaction(options: TransactionOptions = {}): ExplicitTransaction {
+    return beginTransaction(this.#core, options);
   }
 
   // Life

@@ -9,7 +9,7 @@ import { newUuid } from "./ids.js";
 import { decodeJson, decodeUtf8, encodeDocument } from "./json.js";
 import { asDuplicateKey, withName } from "./named_errors.js";
 import { uuidOfKey } from "./names.js";
-import type { ReadOptions, WriteOptions } from "./options.js";
+import type { CallOptions, ReadOptions, WriteOptions } from "./options.js";
 import { keyHalves } from "./placement.js";
 import { isObject } from "./shapes.js";
 import type { Urn } from "./urn.js";
@@ -126,6 +126,21 @@ export async function getEntity(core: Core, urn: Urn, options: GetEntityOptions)
     lagMs: /^\d{1,15}$/.test(lag) ? Number(lag) : null,
     node: response.headers["themis-node"] ?? null,
   };
+}
+
+/** The version and the JSON of a document by a strong read; 0 and null when there is no such entity. */
+export async function getEncoded(
+  core: Core,
+  urn: Urn,
+  options: CallOptions,
+): Promise<{ version: number; document: string | null }> {
+  const answer = await perform(core, readCall(core, "getEntity", urn, { ...options, consistency: "strong" }, {}));
+  if (isAbsent(answer)) {
+    return { version: 0, document: null };
+  }
+  // Throws for a malformed body.
+  documentOf(core, answer);
+  return { version: versionOf(answer), document: decodeUtf8(answer.response.body) };
 }
 
 /** Whether there is such an entity. */

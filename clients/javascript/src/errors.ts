@@ -8,6 +8,7 @@
  * ├── ConfigurationError         options that cannot work
  * ├── EncodingError              data that has no JSON form
  * ├── ClientClosedError          the client was closed
+ * ├── TransactionEndedError      a transaction was used after its end
  * ├── TransportError             no answer came: unreachable, connection lost, not HTTP
  * ├── TimeoutError               the call's deadline passed
  * ├── BatchError                 items of a batch failed (raiseForErrors)
@@ -27,6 +28,7 @@
  *     ├── ConflictError          409
  *     │   ├── AlreadyExistsError       namespace_exists, collection_exists, graph_exists
  *     │   ├── ModelMismatchError       collection_model_mismatch
+ *     │   ├── TransactionConflictError something that a transaction read has changed
  *     │   └── NamespaceNotEmptyError
  *     ├── PreconditionFailedError      412; `version` is the current one, null if there is no entity
  *     │   └── DuplicateKeyError        `insert` of a `key` that is taken
@@ -112,6 +114,9 @@ export class ClientClosedError extends ThemisError {
     this.outcomeUnknown = outcomeUnknown;
   }
 }
+
+/** A transaction was used after it was committed or discarded. */
+export class TransactionEndedError extends ThemisError {}
 
 /** What errors of a call know of its course. */
 export interface CallFacts {
@@ -295,6 +300,9 @@ export class ModelMismatchError extends ConflictError {}
 /** The namespace has collections; `force: true` drops them with it. */
 export class NamespaceNotEmptyError extends ConflictError {}
 
+/** A transaction read something that has changed since, or lost against another one. Nothing was written. */
+export class TransactionConflictError extends ConflictError {}
+
 /** 412: the entity does not have the version asked for. */
 export class PreconditionFailedError extends ApiError {
   /** The version the entity has now; null if it does not exist. */
@@ -458,6 +466,8 @@ for (const [name, kind] of Object.entries({
   AlreadyExistsError,
   ModelMismatchError,
   NamespaceNotEmptyError,
+  TransactionConflictError,
+  TransactionEndedError,
   PreconditionFailedError,
   IdempotencyKeyReusedError,
   WrongShardError,
@@ -500,6 +510,7 @@ const BY_CODE: ReadonlyMap<string, ApiErrorKind> = new Map<string, ApiErrorKind>
   ["graph_exists", AlreadyExistsError],
   ["collection_model_mismatch", ModelMismatchError],
   ["namespace_not_empty", NamespaceNotEmptyError],
+  ["transaction_conflict", TransactionConflictError],
   ["outcome_unknown", OutcomeUnknownError],
   ["lag_exceeded", LagExceededError],
   ["session_not_reached", SessionNotReachedError],

@@ -105,6 +105,8 @@ export {
   TimeoutError,
   TooLargeError,
   TooManyRequestsError,
+  TransactionConflictError,
+  TransactionEndedError,
   TransportError,
   UnauthorizedError,
   UnavailableError,
@@ -144,6 +146,15 @@ export type { PageOptions, QueryOptions, QueryParams, QueryResult } from "./quer
 export type { Documents, GivenDocument } from "./put_many.js";
 export { QueryMethods } from "./query_methods.js";
 export { RowIterator } from "./rows.js";
+export {
+  ExplicitTransaction,
+  type RunTransactionOptions,
+  Transaction,
+  type TransactionChangeOptions,
+  TransactionCollection,
+  type TransactionOptions,
+  type TransactionPutOptions,
+} from "./transaction.js";
 export { MODELS, NIL_UUID, Urn } from "./urn.js";
 export { VERSION } from "./version.js";
 export { xxh64 } from "./xxh64.js";

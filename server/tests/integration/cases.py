@@ -404,6 +404,7 @@ BODIES: dict[str, tuple[Any, dict[str, str]]] = {
     "batchGet": ({"urns": []}, {}),
     "batchPut": ({"items": []}, {}),
     "batchDelete": ({"urns": []}, {}),
+    "commitTransaction": ({"operations": []}, {}),
     "createNamespace": ({"name": "x"}, {}),
     "alterNamespace": ({"options": {}}, {"namespace": "spec"}),
     "createCollection": ({"name": "x", "model": "document"}, {"namespace": "spec"}),
@@ -453,7 +454,7 @@ _STRUCTURED = [
     for case in (
         Case(operation, "invalid_json", _fixed(json.dumps(body).encode()[:-1], at)),
         Case(operation, "invalid_body", _fixed({**body, "nonsense": 1}, at)),
-        Case(operation, "body_too_large", _fixed(json.dumps(body).encode() + b" " * (16 * MIB), at)),
+        Case(operation, "body_too_large", _fixed(json.dumps(body).encode() + b" " * (20 * MIB), at)),
     )
 ]
 

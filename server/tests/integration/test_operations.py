@@ -27,12 +27,14 @@ from server.tests.integration.query_cases import QUERY_CASES
 from server.tests.integration.saved_cases import SAVED_CASES
 from server.tests.integration.schema_cases import SCHEMA_CASES
 from server.tests.integration.series_cases import SERIES_CASES
+from server.tests.integration.transaction_cases import TRANSACTION_CASES
 from server.tests.process import Fleet, Node, wait_for
 from server.tests.rawhttp import RawConnection, Reply, exchange, request
 
 CASES = [
     *cases.CASES,
     *KEY_CASES,
+    *TRANSACTION_CASES,
     *QUERY_CASES,
     *GRAPH_CASES,
     *SAVED_CASES,
@@ -80,6 +82,7 @@ NOT_PROVOKED = {
     "schema_changed": "a node that is alone knows every schema; cluster/test_schemas.py has one that lags behind",
     "metadata_conflict": "needs two changes at once; see test_two_changes_of_the_catalogue_at_once",
     "lock_timeout": "needs a transaction that stalls; unit/gateway/test_transactions.py has one",
+    "snapshot_lost": "needs a snapshot that expires or loses its replica during the read",
 }
 
 NEEDS_OTHER_NODES = {
@@ -270,6 +273,9 @@ def _writes(stage: Stage) -> dict[str, Callable[[SpecClient], Reply]]:
         "dropGraph": lambda client: client.call("dropGraph", namespace="spec", graph="dropped"),
         "batchPut": lambda client: client.call("batchPut", {"items": [{"urn": stage.entity, "doc": {}}]}),
         "batchDelete": lambda client: client.call("batchDelete", {"urns": [stage.entity]}),
+        "commitTransaction": lambda client: client.call(
+            "commitTransaction", {"operations": [{"op": "put", "urn": stage.entity, "doc": {}}]}
+        ),
         "adminSetReplicas": lambda client: client.call("adminSetReplicas", {"replicas": next(numbers)}),
         "adminCreateJoinToken": lambda client: client.call("adminCreateJoinToken", {"ttl_s": 60}),
     }

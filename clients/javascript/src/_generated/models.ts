@@ -37,6 +37,27 @@ export type OpenapiDocument = Record<string, unknown>;
 export type Figures = Record<string, unknown>;
 
 /**
+ * The kind of an operation. `check` writes nothing and needs `if_match`; `put`
+ * and `patch` need `doc`.
+ */
+export const TransactionOp = {
+  /** `check`. */
+  CHECK: "check",
+  /** `put`. */
+  PUT: "put",
+  /** `patch`. */
+  PATCH: "patch",
+  /** `delete`. */
+  DELETE: "delete",
+} as const;
+
+/**
+ * The kind of an operation. `check` writes nothing and needs `if_match`; `put`
+ * and `patch` need `doc`.
+ */
+export type TransactionOp = (typeof TransactionOp)[keyof typeof TransactionOp];
+
+/**
  * The index type. `persistent` serves equality and range lookups. `ttl` does
  * too, and deletes expired documents. `geo` is a geospatial index on one field
  * with GeoJSON or [longitude, latitude], or on two fields, latitude and
@@ -392,6 +413,54 @@ export interface BatchItem {
 export interface BatchResponse {
   /** The outcomes, in request order. */
   readonly items: readonly BatchItem[];
+}
+
+/**
+ * What a transaction does with one entity. A member that the operation does not
+ * take is an error.
+ */
+export interface TransactionOperation {
+  /** What to do. */
+  readonly op: TransactionOp;
+
+  /** The entity. */
+  readonly urn: string;
+
+  /** For a put, the document; for a patch, the merge patch (RFC 7396). */
+  readonly doc?: Document;
+
+  /**
+   * For a put, the name that maps to the URN's uuid; it is stored with the
+   * entity.
+   */
+  readonly name?: string;
+
+  /** The version that the entity must have; 0 if it must not exist. */
+  readonly if_match?: number;
+}
+
+/** What to write, and what must not have changed. */
+export interface TransactionRequest {
+  /** One operation per entity. */
+  readonly operations: readonly TransactionOperation[];
+}
+
+/** The outcome of one operation. */
+export interface TransactionResult {
+  /** The URN, normalized. */
+  readonly urn: string;
+
+  /**
+   * The version that was written or checked; 0 if there was no entity and none
+   * was written.
+   */
+  readonly version: number;
+}
+
+/** The outcome of a committed transaction. */
+export interface TransactionResponse {
+  /** One item per operation, in request order. */
+  readonly items: readonly TransactionResult[];
 }
 
 /** The options of a namespace. */

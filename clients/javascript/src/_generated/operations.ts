@@ -13,6 +13,7 @@ export type OperationId =
   | "batchGet"
   | "batchPut"
   | "batchDelete"
+  | "commitTransaction"
   | "listNamespaces"
   | "createNamespace"
   | "getNamespace"
@@ -170,6 +171,14 @@ export const OPERATIONS: Readonly<Record<OperationId, Operation>> = {
     operationId: "batchDelete",
     method: "POST",
     path: "/batch/delete",
+    idempotent: false,
+    isKeyed: true,
+    isRead: false,
+  },
+  commitTransaction: {
+    operationId: "commitTransaction",
+    method: "POST",
+    path: "/transactions",
     idempotent: false,
     isKeyed: true,
     isRead: false,

@@ -108,6 +108,8 @@ import type {
   ShardCount,
   TokenRange,
   Topology,
+  TransactionResponse,
+  TransactionResult,
   UnreachableNode,
   VectorMatch,
   VectorMatches,
@@ -157,6 +159,15 @@ export const isBatchItem: Shape<BatchItem> = record<BatchItem>({
 
 export const isBatchResponse: Shape<BatchResponse> = record<BatchResponse>({
   items: list(isBatchItem),
+});
+
+export const isTransactionResult: Shape<TransactionResult> = record<TransactionResult>({
+  urn: text,
+  version: integer,
+});
+
+export const isTransactionResponse: Shape<TransactionResponse> = record<TransactionResponse>({
+  items: list(isTransactionResult),
 });
 
 export const isNamespaceOptions: Shape<NamespaceOptions> = record<NamespaceOptions>({

@@ -95,6 +95,8 @@ if TYPE_CHECKING:
     from themis.errors import TimeoutError as TimeoutError
     from themis.errors import TooLarge as TooLarge
     from themis.errors import TooManyRequests as TooManyRequests
+    from themis.errors import TransactionConflict as TransactionConflict
+    from themis.errors import TransactionEnded as TransactionEnded
     from themis.errors import TransportError as TransportError
     from themis.errors import Unauthorized as Unauthorized
     from themis.errors import Unavailable as Unavailable
@@ -119,6 +121,10 @@ if TYPE_CHECKING:
     from themis.retry import RetryPolicy as RetryPolicy
     from themis.row_stream import AsyncRowStream as AsyncRowStream
     from themis.row_stream import RowStream as RowStream
+    from themis.transaction import AsyncTransaction as AsyncTransaction
+    from themis.transaction import AsyncTransactionCollection as AsyncTransactionCollection
+    from themis.transaction import Transaction as Transaction
+    from themis.transaction import TransactionCollection as TransactionCollection
     from themis.transport import TlsOptions as TlsOptions
     from themis.urn import InvalidUrn as InvalidUrn
     from themis.urn import Urn as Urn
@@ -134,6 +140,8 @@ __all__ = [
     "AsyncEntityIterator",
     "AsyncRowStream",
     "AsyncThemisClient",
+    "AsyncTransaction",
+    "AsyncTransactionCollection",
     "BadRequest",
     "BatchError",
     "BatchFailure",
@@ -217,6 +225,10 @@ __all__ = [
     "TooLarge",
     "TooManyRequests",
     "Topology",
+    "Transaction",
+    "TransactionCollection",
+    "TransactionConflict",
+    "TransactionEnded",
     "TransportError",
     "Unauthorized",
     "Unavailable",
@@ -255,6 +267,7 @@ _MODULES = {
         "DuplicateKey", "PositionExpired",
         "NotFound", "OutcomeUnknown", "PreconditionFailed", "PutManyError", "QueryConflict", "QueryError",
         "SchemaViolation", "ServerError", "SessionNotReached", "ThemisError", "TimeoutError", "TooLarge",
+        "TransactionConflict", "TransactionEnded",
         "TooManyRequests", "TransportError", "Unauthorized", "Unavailable", "WrongShard",
     ],
     "hooks": ["Hooks", "RequestEnd", "RequestRetry", "RequestStart"],
@@ -266,6 +279,7 @@ _MODULES = {
     "query_result": ["Plan", "QueryWarning", "Rows"],
     "retry": ["RetryBudget", "RetryPolicy"],
     "row_stream": ["AsyncRowStream", "RowStream"],
+    "transaction": ["AsyncTransaction", "AsyncTransactionCollection", "Transaction", "TransactionCollection"],
     "transport": ["TlsOptions"],
     "urn": ["InvalidUrn", "Urn"],
 }  # fmt: skip

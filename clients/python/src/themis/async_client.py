@@ -26,6 +26,7 @@ from themis.options import Consistency, Token
 from themis.queries import CursorReader, merge_params
 from themis.retry import RetryBudget, RetryPolicy
 from themis.row_stream import AsyncRowStream
+from themis.transaction import AsyncTransactionStarter
 from themis.transport.message import AsyncTransport
 from themis.transport.streams import StreamTransport
 from themis.transport.tls import TlsOptions
@@ -44,6 +45,7 @@ class AsyncThemisClient(
     AsyncFrameMethods,
     AsyncEntityMethods,
     AsyncBatchMethods,
+    AsyncTransactionStarter,
     AsyncPointsMethods,
     AsyncClusterMethods,
     AsyncOperationMethods,

@@ -97,6 +97,7 @@ class _Job(msgspec.Struct, frozen=True):
     read: ReadOptions
     independent: bool
     to_leader: bool = False
+    exact_numbers: bool = False
 
 
 class _RequestResult(msgspec.Struct, frozen=True):
@@ -151,15 +152,22 @@ class _OutcomeTracker:
 
 
 _decoder: Final = msgspec.json.Decoder(BatchResponse)
+_exact_decoder: Final = msgspec.json.Decoder(BatchResponse, float_hook=msgspec.Raw)
 
 
 # The three operations. `within` parses keys of one collection; without it, keys are URNs or IDs of any collection.
 
 
 def batch_get(
-    core: Core, within: CollectionKeys | None, keys: Sequence[Any], read: ReadOptions, timeout_s: float | None
+    core: Core,
+    within: CollectionKeys | None,
+    keys: Sequence[Any],
+    read: ReadOptions,
+    timeout_s: float | None,
+    *,
+    exact_numbers: bool = False,
 ) -> Flow[BatchGetResult]:
-    """Read many."""
+    """Read many. With `exact_numbers`, fractions stay `msgspec.Raw`, so that encoding them again loses no digit."""
     deadline = core.clock() + timeout_of(core, timeout_s)
     address = within.address if within is not None else (yield from address_resolver(core, keys, timeout_s))
     operation = OPERATION["batchGet"]
@@ -172,6 +180,7 @@ def batch_get(
         repeatable=True,
         read=read,
         independent=not read.is_snapshot,
+        exact_numbers=exact_numbers,
     )
     tracker = _OutcomeTracker(keys)
     items = _collect(keys, address, lambda _, urn, __: b'"%b"' % urn, tracker)
@@ -455,7 +464,7 @@ def _send(
         # This server's limit is lower than the default.
         middle = len(chunk) // 2
         return (yield from _send_sequentially(core, job, [chunk[:middle], chunk[middle:]], part or "0", node))
-    return [_RequestResult(chunk, _items(reply, len(chunk)), reply=reply)]
+    return [_RequestResult(chunk, _items(job, reply, len(chunk)), reply=reply)]
 
 
 def _with_part_key(headers: dict[str, str], part: str, body: bytes) -> dict[str, str]:
@@ -474,9 +483,10 @@ def _with_part_key(headers: dict[str, str], part: str, body: bytes) -> dict[str,
     return {**headers, "Idempotency-Key": part_key}
 
 
-def _items(reply: Reply, expected: int) -> list[_Outcome]:
+def _items(job: _Job, reply: Reply, expected: int) -> list[_Outcome]:
+    decoder = _exact_decoder if job.exact_numbers else _decoder
     try:
-        items: list[_Outcome] = list(_decoder.decode(reply.response.body).items)
+        items: list[_Outcome] = list(decoder.decode(reply.response.body).items)
     except msgspec.DecodeError as error:
         raise reply.malformed(f"its body is not a batch response: {error}") from error
     if len(items) != expected:

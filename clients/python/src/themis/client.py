@@ -26,6 +26,7 @@ from themis.query_methods import QueryMethods
 from themis.retry import RetryBudget, RetryPolicy
 from themis.row_stream import RowStream
 from themis.sync_driver import SyncDriver
+from themis.transaction import TransactionStarter
 from themis.transport.message import Transport
 from themis.transport.sockets import SocketTransport
 from themis.transport.tls import TlsOptions
@@ -44,6 +45,7 @@ class ThemisClient(
     FrameMethods,
     EntityMethods,
     BatchMethods,
+    TransactionStarter,
     PointsMethods,
     ClusterMethods,
     OperationMethods,

@@ -168,6 +168,16 @@ def get_entity(
     )
 
 
+def get_encoded(core: Core, urn: Urn) -> Flow[tuple[int, bytes | None]]:
+    """The version and the JSON of a document by a strong read; 0 and None when there is no such entity."""
+    reply = yield from perform(core, _read_call(core, _GET.operation_id, urn, STRONG, {}, None))
+    if reply.response.status == 404:
+        _check_absent(reply)
+        return 0, None
+    _document(reply)  # raises for a malformed body
+    return _version(reply), reply.response.body
+
+
 def exists(core: Core, where: EntityRef, read: ReadOptions, timeout_s: float | None) -> Flow[bool]:
     """Whether there is such an entity."""
     if not isinstance(where, Address):

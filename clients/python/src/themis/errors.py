@@ -5,6 +5,7 @@
     ├── ConfigurationError          also a ValueError: options that cannot work
     ├── EncodingError               also a ValueError: data that has no JSON form
     ├── ClientClosed                also a RuntimeError: the client was closed
+    ├── TransactionEnded            also a RuntimeError: a transaction was used after its end
     ├── TransportError              no response: unreachable, connection lost, not HTTP
     ├── TimeoutError                also builtins.TimeoutError: the call's deadline passed
     ├── BatchError                  items of a batch failed (raise_for_errors)
@@ -23,6 +24,7 @@
         ├── Conflict                409
         │   ├── AlreadyExists       namespace_exists, collection_exists, graph_exists
         │   ├── ModelMismatch       collection_model_mismatch
+        │   ├── TransactionConflict something that a transaction read has changed
         │   └── NamespaceNotEmpty
         ├── PositionExpired         410: a change feed cannot continue; start over
         ├── PreconditionFailed      412; `version` is the current one, None if there is no entity
@@ -85,6 +87,8 @@ __all__ = [
     "TimeoutError",
     "TooLarge",
     "TooManyRequests",
+    "TransactionConflict",
+    "TransactionEnded",
     "TransportError",
     "Unauthorized",
     "Unavailable",
@@ -120,6 +124,10 @@ class ClientClosed(ThemisError, RuntimeError):
 
     def __str__(self) -> str:
         return super().__str__() + (_UNKNOWN if self.outcome_unknown else "")
+
+
+class TransactionEnded(ThemisError, RuntimeError):
+    """A transaction was used after it was committed or discarded."""
 
 
 class _CallError(ThemisError):
@@ -312,6 +320,10 @@ class NamespaceNotEmpty(Conflict):
     """The namespace has collections; `force=True` drops them with it."""
 
 
+class TransactionConflict(Conflict):
+    """A transaction read something that has changed since, or lost against another one. Nothing was written."""
+
+
 class QueryConflict(QueryError, Conflict):
     """A query's write hit an existing key or a concurrent change."""
 
@@ -499,6 +511,7 @@ _BY_CODE: dict[str, type[ApiError]] = {
     "query_limit": QueryError,
     "query_stopped": QueryError,
     "query_conflict": QueryConflict,
+    "transaction_conflict": TransactionConflict,
 }
 
 _BY_STATUS: dict[int, type[ApiError]] = {
@@ -543,7 +556,7 @@ def api_error(
     )
 
 
-def duplicate_key(error: PreconditionFailed, collection: str, key: str) -> ApiError:
+def duplicate_key(error: ApiError, collection: str, key: str) -> ApiError:
     """Convert the failure of an insert's conditional write to DuplicateKey."""
     return with_detail(error, DuplicateKey, f"{collection}/{key} already exists.", key=key)
 

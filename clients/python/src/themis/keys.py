@@ -130,8 +130,9 @@ def address_resolver(core: Core, addresses: Iterable[Any], timeout_s: float | No
     for address in addresses:
         collection = _collection_of(address)
         if collection and collection not in keys:
-            model = yield from _model_of(core, collection, timeout_s, began)
-            keys[collection] = keys_in(model, core.options.namespace, collection)
+            namespace = core.options.namespace
+            model = core.options.model or (yield from find_model(core, namespace, collection, timeout_s, began))
+            keys[collection] = keys_in(model, namespace, collection)
 
     def read(address: Any) -> Address:
         collection = _collection_of(address)
@@ -147,11 +148,10 @@ def _collection_of(address: Any) -> str:
     return address.partition("/")[0]
 
 
-def _model_of(core: Core, collection: str, timeout_s: float | None, began: float) -> Flow[Model]:
+def find_model(
+    core: Core, namespace: str, collection: str, timeout_s: float | None, began: float | None
+) -> Flow[Model]:
     """Return the model of a collection, or the default model if it does not exist yet."""
-    if core.options.model is not None:
-        return cast(Model, core.options.model)
-    namespace = core.options.namespace
     known = core.models.get((namespace, collection))
     if known is not None and core.clock() < known[1]:
         return cast(Model, known[0])
@@ -161,7 +161,7 @@ def _model_of(core: Core, collection: str, timeout_s: float | None, began: float
     try:
         found = yield from call_operation(core, "getCollection", Collection, timeout_s, path=path, began=began)
     except (CollectionNotFound, NamespaceNotFound):
-        return _DEFAULT_MODEL
+        return cast(Model, core.options.model or _DEFAULT_MODEL)
     if len(core.models) >= _MODELS_MAX:
         core.models.clear()
     core.models[namespace, collection] = (found.model, core.clock() + _MODEL_CACHE_TTL_S)

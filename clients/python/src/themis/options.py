@@ -213,12 +213,10 @@ def check_choice(value: _T, what: str, choices: Sequence[str]) -> _T:
     return value
 
 
-def check_timeout(timeout_s: float) -> float:
+def check_timeout(timeout_s: float, what: str = "timeout") -> float:
     """A time limit in seconds, unchanged; raises ConfigurationError."""
     if not 0 < timeout_s <= TIMEOUT_S_MAX or math.isnan(timeout_s):
-        raise ConfigurationError(
-            f"timeout must be more than 0 and at most {TIMEOUT_S_MAX:.0f} seconds, not {timeout_s}"
-        )
+        raise ConfigurationError(f"{what} must be more than 0 and at most {TIMEOUT_S_MAX:.0f} seconds, not {timeout_s}")
     return timeout_s
 
 

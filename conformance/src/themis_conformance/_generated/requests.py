@@ -15,6 +15,7 @@ REQUESTS: Final[dict[str, tuple[str, str]]] = {
     "batchGet": ("POST", "/batch/get"),
     "batchPut": ("POST", "/batch/put"),
     "batchDelete": ("POST", "/batch/delete"),
+    "commitTransaction": ("POST", "/transactions"),
     "listNamespaces": ("GET", "/namespaces"),
     "createNamespace": ("POST", "/namespaces"),
     "getNamespace": ("GET", "/namespaces/{namespace}"),

@@ -163,6 +163,11 @@ __all__ = [
     "TimeUnit",
     "TokenRange",
     "Topology",
+    "TransactionOp",
+    "TransactionOperation",
+    "TransactionRequest",
+    "TransactionResponse",
+    "TransactionResult",
     "UnreachableNode",
     "VectorMatch",
     "VectorMatches",
@@ -189,6 +194,9 @@ OpenapiDocument: TypeAlias = msgspec.Raw
 
 Figures: TypeAlias = msgspec.Raw
 """Metrics by name, with the unit as the name's suffix. Names may be added at any time."""
+
+TransactionOp: TypeAlias = Literal["check", "put", "patch", "delete"]
+"""The kind of an operation. `check` writes nothing and needs `if_match`; `put` and `patch` need `doc`."""
 
 IndexType: TypeAlias = Literal["persistent", "ttl", "geo"]
 """The index type. `persistent` serves equality and range lookups. `ttl` does too, and deletes expired documents.
@@ -387,6 +395,51 @@ class BatchResponse(msgspec.Struct, kw_only=True, frozen=True):
 
     items: list[BatchItem]
     """The outcomes, in request order."""
+
+
+class TransactionOperation(
+    msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False
+):
+    """What a transaction does with one entity. A member that the operation does not take is an error."""
+
+    op: TransactionOp
+    """What to do."""
+
+    urn: str
+    """The entity."""
+
+    doc: Document | msgspec.UnsetType = msgspec.UNSET
+    """For a put, the document; for a patch, the merge patch (RFC 7396)."""
+
+    name: Annotated[str, msgspec.Meta(min_length=1, max_length=254)] | msgspec.UnsetType = msgspec.UNSET
+    """For a put, the name that maps to the URN's uuid; it is stored with the entity."""
+
+    if_match: Annotated[int, msgspec.Meta(ge=0, le=9007199254740991)] | msgspec.UnsetType = msgspec.UNSET
+    """The version that the entity must have; 0 if it must not exist."""
+
+
+class TransactionRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True):
+    """What to write, and what must not have changed."""
+
+    operations: list[TransactionOperation]
+    """One operation per entity."""
+
+
+class TransactionResult(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """The outcome of one operation."""
+
+    urn: str
+    """The URN, normalized."""
+
+    version: int
+    """The version that was written or checked; 0 if there was no entity and none was written."""
+
+
+class TransactionResponse(msgspec.Struct, kw_only=True, frozen=True):
+    """The outcome of a committed transaction."""
+
+    items: list[TransactionResult]
+    """One item per operation, in request order."""
 
 
 class NamespaceOptions(msgspec.Struct, kw_only=True, frozen=True, gc=False):

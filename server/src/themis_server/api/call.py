@@ -21,6 +21,8 @@ from themis_server.config import Limits
 from themis_server.errors import ThemisServerError, body_too_large
 
 ANY_MEDIA_TYPE: Final = "*/*"
+# Beside its documents, a transaction has the URNs, names and versions of up to 20,000 operations.
+_TRANSACTION_OVERHEAD_BYTES: Final = 12 * 1024 * 1024
 _SMALL_BODY_BYTES_MAX: Final = 64 << 10
 _IDEMPOTENCY_KEY: Final = re.compile(r"[\x21-\x7e]{1,255}")
 _INTEGER: Final = re.compile(r"-?[0-9]{1,19}")
@@ -267,6 +269,8 @@ class Call:
         kind, limits = self.operation.body_limit, self._limits
         if kind == "entity":
             return limits.body_bytes_max
+        if kind == "transaction":
+            return min(limits.batch_bytes_max + _TRANSACTION_OVERHEAD_BYTES, limits.bodies_bytes_max)
         if kind == "query":
             return min(max(limits.query_bytes_max, limits.body_bytes_max), limits.bodies_bytes_max)
         return limits.batch_bytes_max if kind == "batch" else _SMALL_BODY_BYTES_MAX

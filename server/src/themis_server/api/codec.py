@@ -71,6 +71,13 @@ def check_document(raw: bytes, rules: DocumentRules, *, patch: bool = False) -> 
         _check_slow_path(raw, strict=rules.strict)
 
 
+def check_size(document: bytes, bytes_max: int) -> None:
+    """Raise document_too_large for a document that is part of a larger body and exceeds its own limit."""
+    if len(document) > bytes_max:
+        detail = f"the document is too large: {len(document)} bytes (limit {bytes_max})"
+        raise ThemisServerError(ErrorCode.DOCUMENT_TOO_LARGE, detail, limit=bytes_max)
+
+
 def check_integers(raw: bytes) -> None:
     """Check that no integer in a JSON text needs more than 64 bits; raises `ThemisServerError`."""
     if _has_long_number(raw):

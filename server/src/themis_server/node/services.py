@@ -31,6 +31,7 @@ from themis_server.api.handlers.saved_queries import SavedQueryHandlers
 from themis_server.api.handlers.schemas import SchemaHandlers
 from themis_server.api.handlers.system import SystemHandlers
 from themis_server.api.handlers.timeseries import TimeSeriesHandlers
+from themis_server.api.handlers.transactions import TransactionHandlers
 from themis_server.api.handlers.vector import VectorHandlers
 from themis_server.cache.entities import EntityCache
 from themis_server.clock import Clock
@@ -212,6 +213,7 @@ def build_services(components: Components) -> Services:
         feeds,
         EntityHandlers(gateway, rules),
         BatchHandlers(gateway, rules, limits),
+        TransactionHandlers(gateway, rules, limits),
         CatalogHandlers(
             gateway,
             changes,

@@ -9,7 +9,7 @@ import msgspec
 
 from themis_server._generated.models import BatchDeleteRequest, BatchGetRequest, BatchPutRequest, PutItem
 from themis_server.api.call import Call
-from themis_server.api.codec import DocumentRules, check_document, decode_body
+from themis_server.api.codec import DocumentRules, check_document, check_size, decode_body
 from themis_server.api.consistency import consistency_of, multi_shard_headers
 from themis_server.api.names import validate_name
 from themis_server.api.problems import item_error
@@ -108,12 +108,7 @@ class BatchHandlers:
     def _put_item(self, item: PutItem) -> WriteItem:
         document = bytes(item.doc)
         try:
-            if len(document) > self._document_bytes_max:
-                raise ThemisServerError(
-                    ErrorCode.DOCUMENT_TOO_LARGE,
-                    f"the document is too large: {len(document)} bytes (limit {self._document_bytes_max})",
-                    limit=self._document_bytes_max,
-                )
+            check_size(document, self._document_bytes_max)
             check_document(document, self._rules)
             name = "" if isinstance(item.name, msgspec.UnsetType) else item.name
             if name:

@@ -5,12 +5,15 @@ import dev.themisdb.client.core.CollectionRef;
 import dev.themisdb.client.core.Core;
 import dev.themisdb.client.core.Options;
 import dev.themisdb.client.core.Step;
+import dev.themisdb.client.core.TransactionAttempt;
 import dev.themisdb.client.generated.Model;
 import dev.themisdb.client.transport.Endpoint;
 import dev.themisdb.client.transport.Transport;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -162,6 +165,44 @@ public final class AsyncThemisClient extends AsyncQueryCalls implements AutoClos
    */
   public AsyncCollectionHandle collection(Model model, String name) {
     return collection(model.wire(), name);
+  }
+
+  /**
+   * Runs a function in a serializable transaction, and commits. After a conflict the function runs
+   * again, so it should have no effects outside the transaction. Its exception discards the writes
+   * and is the call's, unless it may stem from inconsistent reads: that is a conflict too. An error
+   * whose outcome is unknown is never followed by a rerun.
+   *
+   * @param <T> what the function comes to
+   * @param function reads and writes through the transaction that it is given
+   * @return the function's value
+   */
+  public <T> CompletableFuture<T> runTransaction(
+      Function<AsyncTransaction, ? extends CompletionStage<T>> function) {
+    return runTransaction(function, TransactionOptions.DEFAULT);
+  }
+
+  /**
+   * The same within other limits, at which it fails with {@code TransactionConflictException}.
+   *
+   * @param <T> what the function comes to
+   * @param function reads and writes through the transaction that it is given
+   * @param options the limits
+   * @return the function's value
+   */
+  public <T> CompletableFuture<T> runTransaction(
+      Function<AsyncTransaction, ? extends CompletionStage<T>> function,
+      TransactionOptions options) {
+    return new AsyncTransactionRun<>(this, function, options).begin();
+  }
+
+  /**
+   * Begins one attempt at a transaction. Prefer {@code runTransaction}, which handles conflicts.
+   *
+   * @return the transaction; nothing is written unless it is committed
+   */
+  public AsyncTransaction transaction() {
+    return new AsyncTransaction(this, new TransactionAttempt(core), true);
   }
 
   /**

@@ -5,11 +5,13 @@ import dev.themisdb.client.core.Core;
 import dev.themisdb.client.core.Options;
 import dev.themisdb.client.core.Step;
 import dev.themisdb.client.core.SyncDriver;
+import dev.themisdb.client.core.TransactionAttempt;
 import dev.themisdb.client.generated.Model;
 import dev.themisdb.client.transport.Endpoint;
 import dev.themisdb.client.transport.Transport;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -158,6 +160,41 @@ public final class ThemisClient extends QueryCalls implements AutoCloseable {
    */
   public CollectionHandle collection(Model model, String name) {
     return collection(model.wire(), name);
+  }
+
+  /**
+   * Runs a function in a serializable transaction, and commits. After a conflict the function runs
+   * again, so it should have no effects outside the transaction. Its exception discards the writes
+   * and is the call's, unless it may stem from inconsistent reads: that is a conflict too. An error
+   * whose outcome is unknown is never followed by a rerun.
+   *
+   * @param <T> what the function comes to
+   * @param function reads and writes through the transaction that it is given
+   * @return the function's value
+   */
+  public <T> T runTransaction(Function<Transaction, T> function) {
+    return runTransaction(function, TransactionOptions.DEFAULT);
+  }
+
+  /**
+   * The same within other limits, at which it fails with {@code TransactionConflictException}.
+   *
+   * @param <T> what the function comes to
+   * @param function reads and writes through the transaction that it is given
+   * @param options the limits
+   * @return the function's value
+   */
+  public <T> T runTransaction(Function<Transaction, T> function, TransactionOptions options) {
+    return Transaction.run(this, function, options);
+  }
+
+  /**
+   * Begins one attempt at a transaction. Prefer {@code runTransaction}, which handles conflicts.
+   *
+   * @return the transaction; nothing is written unless it is committed
+   */
+  public Transaction transaction() {
+    return new Transaction(this, new TransactionAttempt(core), true);
   }
 
   /**

@@ -86,7 +86,9 @@ class SurfaceTest {
         Arrays.stream(method.getGenericParameterTypes())
             .map(Object::toString)
             .collect(Collectors.joining(", "));
-    String plain = result.replaceAll("\\bAsync(?=\\w+(?:Iterator|Handle)\\b)", "");
+    // An async transaction function returns a stage.
+    parameters = parameters.replaceAll("AsyncTransaction, .*CompletionStage<T>", "Transaction, T");
+    String plain = result.replaceAll("\\bAsync(?=\\w*(?:Iterator|Handle|Transaction)\\b)", "");
     return method.getName() + "(" + parameters + "): " + BOXED.getOrDefault(plain, plain);
   }
 }

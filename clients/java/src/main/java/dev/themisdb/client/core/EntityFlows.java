@@ -404,7 +404,7 @@ public final class EntityFlows {
     return call;
   }
 
-  private static void noIfAbsent(WriteOptions options) {
+  static void noIfAbsent(WriteOptions options) {
     if (options.ifAbsent()) {
       throw new ConfigurationException("if_none_match goes with put only");
     }

@@ -3,6 +3,7 @@ package dev.themisdb.client.core;
 import dev.themisdb.client.generated.Collection;
 import dev.themisdb.client.generated.Operation;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -27,9 +28,22 @@ final class ModelCache {
   /** Asks for the model of a collection; that of a new one where there is none. */
   Step<String> ask(Core core, String namespace, String collection, EntityLocator.Asked asked) {
     String ofClient = core.options.model();
-    if (ofClient != null) {
-      return Step.done(ofClient);
-    }
+    return ofClient != null ? Step.done(ofClient) : fetch(core, namespace, collection, asked);
+  }
+
+  /** The cached or else the actual model; the client's model only stands for a new collection. */
+  Step<String> find(Core core, String namespace, String collection) {
+    String model = known(namespace, collection);
+    EntityLocator.Asked asked = new EntityLocator.Asked(namespace, null, core.clock.getAsLong());
+    return model != null ? Step.done(model) : fetch(core, namespace, collection, asked);
+  }
+
+  void clear() {
+    known.clear();
+  }
+
+  private Step<String> fetch(
+      Core core, String namespace, String collection, EntityLocator.Asked asked) {
     Operation operation = Operation.GET_COLLECTION;
     String target = Targets.path(operation, namespace, collection);
     Call call = new Call(operation, target, core.timeoutNanos(asked.timeout()));
@@ -39,7 +53,7 @@ final class ModelCache {
         .map(
             answer -> {
               if (EntityFlows.isAbsent(answer)) {
-                return OF_NEW;
+                return Objects.requireNonNullElse(core.options.model(), OF_NEW);
               }
               String model = answer.decoded(Collection.class).model();
               if (known.size() >= COLLECTIONS_MAX) {

@@ -395,14 +395,18 @@ final class RetryLoop {
 
   /** The wait before a retry (from 1), never shorter than the server asked for. */
   static long waitNanos(Core core, int retry, @Nullable Long retryAfter) {
-    RetryPolicy policy = core.options.retry();
+    long drawn = backoffNanos(core, core.options.retry(), retry);
+    return retryAfter == null ? drawn : Math.max(drawn, retryAfter);
+  }
+
+  /** Exponential backoff with full jitter. */
+  static long backoffNanos(Core core, RetryPolicy policy, int retry) {
     // 2^retry would be astronomical for a generous retriesMax; 32 doublings reach any cap.
     double cap =
         Math.min(
             (double) policy.backoffMax().toNanos(),
             policy.backoffBase().toNanos() * Math.pow(2, Math.min(retry - 1, 32)));
-    long drawn = (long) (core.uniform.getAsDouble() * cap);
-    return retryAfter == null ? drawn : Math.max(drawn, retryAfter);
+    return (long) (core.uniform.getAsDouble() * cap);
   }
 
   /** Where a 421 points, unless it has pointed too often or nowhere. */

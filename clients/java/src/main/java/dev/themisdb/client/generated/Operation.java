@@ -120,6 +120,20 @@ public enum Operation {
       Routing.URN,
       false),
 
+  /** Apply all of some writes, or none. */
+  COMMIT_TRANSACTION(
+      "commitTransaction",
+      "POST",
+      "/transactions",
+      List.of(),
+      List.of(),
+      List.of("Idempotency-Key"),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      false),
+
   /** List the namespaces. */
   LIST_NAMESPACES(
       "listNamespaces",

@@ -1,0 +1,76 @@
+package dev.themisdb.client;
+
+import dev.themisdb.client.core.TransactionAttempt;
+import dev.themisdb.client.errors.ConfigurationException;
+import dev.themisdb.client.generated.Model;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A serializable transaction. Its writes are buffered, and take effect together at the commit or
+ * not at all. Its calls may run concurrently, but all must have completed before the commit.
+ */
+public final class AsyncTransaction extends AsyncTransactionCalls implements AutoCloseable {
+
+  private final AsyncThemisClient client;
+  private final TransactionAttempt attempt;
+  private final boolean isExplicit;
+
+  AsyncTransaction(AsyncThemisClient client, TransactionAttempt attempt, boolean isExplicit) {
+    this.client = client;
+    this.attempt = attempt;
+    this.isExplicit = isExplicit;
+  }
+
+  /**
+   * One collection within this transaction. Its model is looked up.
+   *
+   * @param name the collection's name
+   * @return its handle
+   */
+  public AsyncTransactionCollection collection(String name) {
+    return new AsyncTransactionCollection(client, attempt.collection(null, name));
+  }
+
+  /**
+   * One collection within this transaction.
+   *
+   * @param model the model: relational, document, graph, vector or timeseries
+   * @param name the collection's name
+   * @return its handle
+   */
+  @Override
+  public AsyncTransactionCollection collection(String model, String name) {
+    return new AsyncTransactionCollection(client, attempt.collection(model, name));
+  }
+
+  /**
+   * One collection within this transaction.
+   *
+   * @param model the model
+   * @param name the collection's name
+   * @return its handle
+   */
+  public AsyncTransactionCollection collection(Model model, String name) {
+    return collection(model.wire(), name);
+  }
+
+  /**
+   * Applies the writes, and ends the transaction whether or not that succeeds. Fails with {@code
+   * TransactionConflictException} if something that it read has changed; then nothing was written.
+   *
+   * @return completes when the writes are durable
+   * @throws ConfigurationException within {@code runTransaction}, which commits by itself
+   */
+  public CompletableFuture<Void> commit() {
+    if (!isExplicit) {
+      throw new ConfigurationException("runTransaction commits when its function returns");
+    }
+    return client.run(attempt::commit).thenAccept(done -> {});
+  }
+
+  /** Ends the transaction. Writes that were not committed are discarded. */
+  @Override
+  public void close() {
+    attempt.end();
+  }
+}

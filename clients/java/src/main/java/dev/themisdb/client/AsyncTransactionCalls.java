@@ -1,0 +1,311 @@
+// Generated from TransactionCalls by `python -m tools.codegen`: do not edit.
+
+package dev.themisdb.client;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.themisdb.client.generated.Model;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** What a transaction can read and write. */
+abstract class AsyncTransactionCalls {
+
+  AsyncTransactionCalls() {}
+
+  abstract AsyncTransactionCollectionCalls collection(String model, String name);
+
+  /**
+   * Reads a document, with this transaction's writes applied.
+   *
+   * @param model the model
+   * @param collection the collection
+   * @param key its name, or its uuid
+   * @return a new copy; empty if there is none
+   */
+  public CompletableFuture<Optional<ObjectNode>> get(String model, String collection, String key) {
+    return collection(model, collection).get(key);
+  }
+
+  /**
+   * Reads a document, with this transaction's writes applied.
+   *
+   * @param model the model
+   * @param collection the collection
+   * @param key its name, or its uuid
+   * @return a new copy; empty if there is none
+   */
+  public CompletableFuture<Optional<ObjectNode>> get(Model model, String collection, String key) {
+    return collection(model.wire(), collection).get(key);
+  }
+
+  /**
+   * Reads a document as an object, with this transaction's writes applied.
+   *
+   * @param <T> the object's type
+   * @param model the model
+   * @param collection the collection
+   * @param key its name, or its uuid
+   * @param type the class to read it as
+   * @return empty if there is none
+   */
+  public <T> CompletableFuture<Optional<T>> get(
+      String model, String collection, String key, Class<T> type) {
+    return collection(model, collection).get(key, type);
+  }
+
+  /**
+   * Reads a document as an object, with this transaction's writes applied.
+   *
+   * @param <T> the object's type
+   * @param model the model
+   * @param collection the collection
+   * @param key its name, or its uuid
+   * @param type the class to read it as
+   * @return empty if there is none
+   */
+  public <T> CompletableFuture<Optional<T>> get(
+      Model model, String collection, String key, Class<T> type) {
+    return collection(model.wire(), collection).get(key, type);
+  }
+
+  /**
+   * Whether there is such an entity. This counts as a read of it.
+   *
+   * @param model the model
+   * @param collection the collection
+   * @param key its name, or its uuid
+   * @return true or false
+   */
+  public CompletableFuture<Boolean> exists(String model, String collection, String key) {
+    return collection(model, collection).exists(key);
+  }
+
+  /**
+   * Whether there is such an entity. This counts as a read of it.
+   *
+   * @param model the model
+   * @param collection the collection
+   * @param key its name, or its uuid
+   * @return true or false
+   */
+  public CompletableFuture<Boolean> exists(Model model, String collection, String key) {
+    return collection(model.wire(), collection).exists(key);
+  }
+
+  /**
+   * Reads many documents at once.
+   *
+   * @param model the model
+   * @param collection the collection
+   * @param keys names and uuids
+   * @return the documents in input order
+   */
+  public CompletableFuture<List<Optional<ObjectNode>>> batchGet(
+      String model, String collection, Collection<?> keys) {
+    return collection(model, collection).batchGet(keys);
+  }
+
+  /**
+   * Reads many documents at once.
+   *
+   * @param model the model
+   * @param collection the collection
+   * @param keys names and uuids
+   * @return the documents in input order
+   */
+  public CompletableFuture<List<Optional<ObjectNode>>> batchGet(
+      Model model, String collection, Collection<?> keys) {
+    return collection(model.wire(), collection).batchGet(keys);
+  }
+
+  /**
+   * Creates an entity at the commit. Fails with {@code DuplicateKeyException} if its key exists.
+   *
+   * @param model the model
+   * @param collection the collection
+   * @param document an {@code ObjectNode}, a map, or an object that Jackson makes a JSON object of
+   * @return its {@code _key}, else its primary key, else a new uuid
+   */
+  public CompletableFuture<String> insert(String model, String collection, Object document) {
+    return collection(model, collection).insert(document);
+  }
+
+  /**
+   * Creates an entity at the commit. Fails with {@code DuplicateKeyException} if its key exists.
+   *
+   * @param model the model
+   * @param collection the collection
+   * @param document an {@code ObjectNode}, a map, or an object that Jackson makes a JSON object of
+   * @return its {@code _key}, else its primary key, else a new uuid
+   */
+  public CompletableFuture<String> insert(Model model, String collection, Object document) {
+    return collection(model.wire(), collection).insert(document);
+  }
+
+  /**
+   * Creates or replaces an entity at the commit.
+   *
+   * @param model the model
+   * @param collection the collection
+   * @param key its name, or its uuid
+   * @param document an {@code ObjectNode}, a map, or an object that Jackson makes a JSON object of
+   * @return completes when it is done
+   */
+  public CompletableFuture<Void> put(String model, String collection, String key, Object document) {
+    return collection(model, collection).put(key, document);
+  }
+
+  /**
+   * Creates or replaces an entity at the commit.
+   *
+   * @param model the model
+   * @param collection the collection
+   * @param key its name, or its uuid
+   * @param document an {@code ObjectNode}, a map, or an object that Jackson makes a JSON object of
+   * @return completes when it is done
+   */
+  public CompletableFuture<Void> put(Model model, String collection, String key, Object document) {
+    return collection(model.wire(), collection).put(key, document);
+  }
+
+  /**
+   * Creates or replaces an entity at the commit.
+   *
+   * @param model the model
+   * @param collection the collection
+   * @param key its name, or its uuid
+   * @param document an {@code ObjectNode}, a map, or an object that Jackson makes a JSON object of
+   * @param options a condition, which reads the entity and fails at once, or a namespace
+   * @return completes when it is done
+   */
+  public CompletableFuture<Void> put(
+      String model, String collection, String key, Object document, WriteOptions options) {
+    return collection(model, collection).put(key, document, options);
+  }
+
+  /**
+   * Creates or replaces an entity at the commit.
+   *
+   * @param model the model
+   * @param collection the collection
+   * @param key its name, or its uuid
+   * @param document an {@code ObjectNode}, a map, or an object that Jackson makes a JSON object of
+   * @param options a condition, which reads the entity and fails at once, or a namespace
+   * @return completes when it is done
+   */
+  public CompletableFuture<Void> put(
+      Model model, String collection, String key, Object document, WriteOptions options) {
+    return collection(model.wire(), collection).put(key, document, options);
+  }
+
+  /**
+   * Changes members of an entity at the commit (RFC 7396). It must exist.
+   *
+   * @param model the model
+   * @param collection the collection
+   * @param key its name, or its uuid
+   * @param changes the merge patch; a null removes its member
+   * @return completes when it is done
+   */
+  public CompletableFuture<Void> patch(
+      String model, String collection, String key, Object changes) {
+    return collection(model, collection).patch(key, changes);
+  }
+
+  /**
+   * Changes members of an entity at the commit (RFC 7396). It must exist.
+   *
+   * @param model the model
+   * @param collection the collection
+   * @param key its name, or its uuid
+   * @param changes the merge patch; a null removes its member
+   * @return completes when it is done
+   */
+  public CompletableFuture<Void> patch(Model model, String collection, String key, Object changes) {
+    return collection(model.wire(), collection).patch(key, changes);
+  }
+
+  /**
+   * Changes members of an entity at the commit (RFC 7396). It must exist.
+   *
+   * @param model the model
+   * @param collection the collection
+   * @param key its name, or its uuid
+   * @param changes the merge patch; a null removes its member
+   * @param options a condition, which reads the entity and fails at once, or a namespace
+   * @return completes when it is done
+   */
+  public CompletableFuture<Void> patch(
+      String model, String collection, String key, Object changes, WriteOptions options) {
+    return collection(model, collection).patch(key, changes, options);
+  }
+
+  /**
+   * Changes members of an entity at the commit (RFC 7396). It must exist.
+   *
+   * @param model the model
+   * @param collection the collection
+   * @param key its name, or its uuid
+   * @param changes the merge patch; a null removes its member
+   * @param options a condition, which reads the entity and fails at once, or a namespace
+   * @return completes when it is done
+   */
+  public CompletableFuture<Void> patch(
+      Model model, String collection, String key, Object changes, WriteOptions options) {
+    return collection(model.wire(), collection).patch(key, changes, options);
+  }
+
+  /**
+   * Deletes an entity at the commit, if it exists.
+   *
+   * @param model the model
+   * @param collection the collection
+   * @param key its name, or its uuid
+   * @return completes when it is done
+   */
+  public CompletableFuture<Void> delete(String model, String collection, String key) {
+    return collection(model, collection).delete(key);
+  }
+
+  /**
+   * Deletes an entity at the commit, if it exists.
+   *
+   * @param model the model
+   * @param collection the collection
+   * @param key its name, or its uuid
+   * @return completes when it is done
+   */
+  public CompletableFuture<Void> delete(Model model, String collection, String key) {
+    return collection(model.wire(), collection).delete(key);
+  }
+
+  /**
+   * Deletes an entity at the commit, if it exists.
+   *
+   * @param model the model
+   * @param collection the collection
+   * @param key its name, or its uuid
+   * @param options a condition, which reads the entity and fails at once, or a namespace
+   * @return completes when it is done
+   */
+  public CompletableFuture<Void> delete(
+      String model, String collection, String key, WriteOptions options) {
+    return collection(model, collection).delete(key, options);
+  }
+
+  /**
+   * Deletes an entity at the commit, if it exists.
+   *
+   * @param model the model
+   * @param collection the collection
+   * @param key its name, or its uuid
+   * @param options a condition, which reads the entity and fails at once, or a namespace
+   * @return completes when it is done
+   */
+  public CompletableFuture<Void> delete(
+      Model model, String collection, String key, WriteOptions options) {
+    return collection(model.wire(), collection).delete(key, options);
+  }
+}

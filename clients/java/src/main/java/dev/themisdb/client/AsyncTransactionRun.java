@@ -1,0 +1,100 @@
+package dev.themisdb.client;
+
+import dev.themisdb.client.core.RerunPolicy;
+import dev.themisdb.client.core.Step;
+import dev.themisdb.client.core.TransactionAttempt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Runs a function until an attempt commits, its error stands, or a limit is reached. Once the
+ * result is cancelled, no commit and no further attempt begins.
+ */
+final class AsyncTransactionRun<T> {
+
+  private final AsyncThemisClient client;
+  private final Function<AsyncTransaction, ? extends CompletionStage<T>> function;
+  private final RerunPolicy policy;
+  private final CompletableFuture<T> result = new CompletableFuture<>();
+
+  AsyncTransactionRun(
+      AsyncThemisClient client,
+      Function<AsyncTransaction, ? extends CompletionStage<T>> function,
+      TransactionOptions options) {
+    this.client = client;
+    this.function = function;
+    this.policy = new RerunPolicy(client.core(), options);
+  }
+
+  /** Begins an attempt, and returns the result of the whole run. */
+  CompletableFuture<T> begin() {
+    try {
+      attempt(new TransactionAttempt(client.core()));
+    } catch (RuntimeException | Error error) {
+      result.completeExceptionally(error);
+    }
+    return result;
+  }
+
+  private void attempt(TransactionAttempt attempt) {
+    AsyncTransaction transaction = new AsyncTransaction(client, attempt, false);
+    var unusedEnd = result.whenComplete((value, error) -> attempt.end());
+    Consumer<Throwable> failed = error -> rerunOrFail(attempt, error);
+    try {
+      var unused =
+          attempt
+              .enclosing(() -> function.apply(transaction))
+              .whenComplete(
+                  (value, error) -> {
+                    if (error == null) {
+                      run(attempt::commit, done -> result.complete(value), failed);
+                    } else {
+                      failed.accept(error);
+                    }
+                  });
+    } catch (RuntimeException | AssertionError error) {
+      failed.accept(error);
+    }
+  }
+
+  private void rerunOrFail(TransactionAttempt attempt, Throwable error) {
+    run(
+        () -> policy.shouldRerun(attempt, error),
+        again -> {
+          if (again) {
+            var unused = begin();
+          } else {
+            fail(error);
+          }
+        },
+        this::fail);
+  }
+
+  private void fail(Throwable error) {
+    Throwable cause = error.getCause();
+    result.completeExceptionally(
+        error instanceof CompletionException && cause != null ? cause : error);
+  }
+
+  private void run(
+      Supplier<Step<Boolean>> flow, Consumer<Boolean> next, Consumer<Throwable> failed) {
+    if (result.isDone()) {
+      return;
+    }
+    CompletableFuture<Boolean> step = client.run(flow);
+    var unusedCancel = result.whenComplete((value, error) -> step.cancel(true));
+    var unused =
+        step.whenComplete(
+            (value, error) -> {
+              if (error == null) {
+                next.accept(value);
+              } else {
+                failed.accept(error);
+              }
+            });
+  }
+}

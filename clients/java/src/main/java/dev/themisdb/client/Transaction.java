@@ -1,0 +1,96 @@
+package dev.themisdb.client;
+
+import dev.themisdb.client.core.RerunPolicy;
+import dev.themisdb.client.core.TransactionAttempt;
+import dev.themisdb.client.errors.ConfigurationException;
+import dev.themisdb.client.generated.Model;
+import java.util.function.Function;
+
+/**
+ * A serializable transaction. Its writes are buffered, and take effect together at the commit or
+ * not at all.
+ */
+public final class Transaction extends TransactionCalls implements AutoCloseable {
+
+  private final ThemisClient client;
+  private final TransactionAttempt attempt;
+  private final boolean isExplicit;
+
+  Transaction(ThemisClient client, TransactionAttempt attempt, boolean isExplicit) {
+    this.client = client;
+    this.attempt = attempt;
+    this.isExplicit = isExplicit;
+  }
+
+  /** Runs a function until an attempt commits, its error stands, or a limit is reached. */
+  static <T> T run(
+      ThemisClient client, Function<Transaction, T> function, TransactionOptions options) {
+    RerunPolicy policy = new RerunPolicy(client.core(), options);
+    while (true) {
+      TransactionAttempt attempt = new TransactionAttempt(client.core());
+      try {
+        T value = attempt.enclosing(() -> function.apply(new Transaction(client, attempt, false)));
+        client.run(attempt::commit);
+        return value;
+      } catch (RuntimeException | AssertionError error) {
+        if (!client.run(() -> policy.shouldRerun(attempt, error))) {
+          throw error;
+        }
+      } finally {
+        attempt.end();
+      }
+    }
+  }
+
+  /**
+   * One collection within this transaction. Its model is looked up.
+   *
+   * @param name the collection's name
+   * @return its handle
+   */
+  public TransactionCollection collection(String name) {
+    return new TransactionCollection(client, attempt.collection(null, name));
+  }
+
+  /**
+   * One collection within this transaction.
+   *
+   * @param model the model: relational, document, graph, vector or timeseries
+   * @param name the collection's name
+   * @return its handle
+   */
+  @Override
+  public TransactionCollection collection(String model, String name) {
+    return new TransactionCollection(client, attempt.collection(model, name));
+  }
+
+  /**
+   * One collection within this transaction.
+   *
+   * @param model the model
+   * @param name the collection's name
+   * @return its handle
+   */
+  public TransactionCollection collection(Model model, String name) {
+    return collection(model.wire(), name);
+  }
+
+  /**
+   * Applies the writes, and ends the transaction whether or not that succeeds. Fails with {@code
+   * TransactionConflictException} if something that it read has changed; then nothing was written.
+   *
+   * @throws ConfigurationException within {@code runTransaction}, which commits by itself
+   */
+  public void commit() {
+    if (!isExplicit) {
+      throw new ConfigurationException("runTransaction commits when its function returns");
+    }
+    client.run(attempt::commit);
+  }
+
+  /** Ends the transaction. Writes that were not committed are discarded. */
+  @Override
+  public void close() {
+    attempt.end();
+  }
+}

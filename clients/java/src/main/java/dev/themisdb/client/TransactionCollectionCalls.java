@@ -1,0 +1,134 @@
+package dev.themisdb.client;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.themisdb.client.core.Step;
+import dev.themisdb.client.core.TransactionFlows;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** What a transaction can read and write in one collection. */
+abstract class TransactionCollectionCalls {
+
+  TransactionCollectionCalls() {}
+
+  abstract TransactionFlows flows();
+
+  abstract <T> T run(Supplier<Step<T>> flow);
+
+  abstract <T> void perform(Supplier<Step<T>> flow);
+
+  /**
+   * Reads a document, with this transaction's writes applied.
+   *
+   * @param key its name, or its uuid
+   * @return a new copy; empty if there is none
+   */
+  public Optional<ObjectNode> get(String key) {
+    return run(() -> flows().get(key));
+  }
+
+  /**
+   * Reads a document as an object, with this transaction's writes applied.
+   *
+   * @param <T> the object's type
+   * @param key its name, or its uuid
+   * @param type the class to read it as
+   * @return empty if there is none
+   */
+  public <T> Optional<T> get(String key, Class<T> type) {
+    return run(() -> flows().get(key, type));
+  }
+
+  /**
+   * Whether there is such an entity. This counts as a read of it.
+   *
+   * @param key its name, or its uuid
+   * @return true or false
+   */
+  public boolean exists(String key) {
+    return run(() -> flows().get(key).map(Optional::isPresent));
+  }
+
+  /**
+   * Reads many documents at once.
+   *
+   * @param keys names and uuids
+   * @return the documents in input order
+   */
+  public List<Optional<ObjectNode>> batchGet(Collection<?> keys) {
+    return run(() -> flows().batchGet(keys));
+  }
+
+  /**
+   * Creates an entity at the commit. Fails with {@code DuplicateKeyException} if its key exists.
+   *
+   * @param document an {@code ObjectNode}, a map, or an object that Jackson makes a JSON object of
+   * @return its {@code _key}, else its primary key, else a new uuid
+   */
+  public String insert(Object document) {
+    return run(() -> flows().insert(document));
+  }
+
+  /**
+   * Creates or replaces an entity at the commit.
+   *
+   * @param key its name, or its uuid
+   * @param document an {@code ObjectNode}, a map, or an object that Jackson makes a JSON object of
+   */
+  public void put(String key, Object document) {
+    put(key, document, WriteOptions.DEFAULT);
+  }
+
+  /**
+   * Creates or replaces an entity at the commit.
+   *
+   * @param key its name, or its uuid
+   * @param document an {@code ObjectNode}, a map, or an object that Jackson makes a JSON object of
+   * @param options a condition, which reads the entity and fails at once, or a namespace
+   */
+  public void put(String key, Object document, WriteOptions options) {
+    perform(() -> flows().put(key, document, options));
+  }
+
+  /**
+   * Changes members of an entity at the commit (RFC 7396). It must exist.
+   *
+   * @param key its name, or its uuid
+   * @param changes the merge patch; a null removes its member
+   */
+  public void patch(String key, Object changes) {
+    patch(key, changes, WriteOptions.DEFAULT);
+  }
+
+  /**
+   * Changes members of an entity at the commit (RFC 7396). It must exist.
+   *
+   * @param key its name, or its uuid
+   * @param changes the merge patch; a null removes its member
+   * @param options a condition, which reads the entity and fails at once, or a namespace
+   */
+  public void patch(String key, Object changes, WriteOptions options) {
+    perform(() -> flows().patch(key, changes, options));
+  }
+
+  /**
+   * Deletes an entity at the commit, if it exists.
+   *
+   * @param key its name, or its uuid
+   */
+  public void delete(String key) {
+    delete(key, WriteOptions.DEFAULT);
+  }
+
+  /**
+   * Deletes an entity at the commit, if it exists.
+   *
+   * @param key its name, or its uuid
+   * @param options a condition, which reads the entity and fails at once, or a namespace
+   */
+  public void delete(String key, WriteOptions options) {
+    perform(() -> flows().delete(key, options));
+  }
+}

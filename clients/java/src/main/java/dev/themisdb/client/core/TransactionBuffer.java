@@ -1,0 +1,220 @@
+package dev.themisdb.client.core;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.themisdb.client.Urn;
+import dev.themisdb.client.errors.ApiException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a transaction has read and written so far, collapsed to one operation per entity. It does no
+ * I/O, and a method that throws changes nothing.
+ */
+final class TransactionBuffer {
+
+  static final int CHECKS_MAX = 10_000;
+  private static final int WRITES_MAX = 10_000;
+  private static final int BYTES_MAX = 8 * 1024 * 1024;
+  private static final Json.Encoded NO_BODY = new Json.Encoded(new byte[0]);
+
+  /** One operation of a commit request. */
+  record Entry(Urn urn, String encoded) {}
+
+  /** An entity as it was read. An absent one has version 0 and no document. */
+  private record Read(long version, @Nullable ObjectNode document) {}
+
+  private enum Op {
+    PUT,
+    PATCH,
+    DELETE
+  }
+
+  private record Write(Op op, Json.Encoded body, @Nullable String name) {}
+
+  private final Json json;
+  private final Map<Urn, Read> reads = new LinkedHashMap<>();
+  private final Map<Urn, Write> writes = new LinkedHashMap<>();
+  private long bytes;
+
+  TransactionBuffer(Json json) {
+    this.json = json;
+  }
+
+  synchronized boolean wasRead(Urn urn) {
+    return reads.containsKey(urn);
+  }
+
+  /** The version that was read; 0 if there was no entity, or no read. */
+  synchronized long version(Urn urn) {
+    Read read = reads.get(urn);
+    return read == null ? 0 : read.version;
+  }
+
+  /** Whether {@link #document} can answer without a read. */
+  synchronized boolean knows(Urn urn) {
+    return wasRead(urn) || (writes.containsKey(urn) && !isPatched(urn));
+  }
+
+  /** Whether the write of the entity is a patch, which needs it to exist. */
+  synchronized boolean isPatched(Urn urn) {
+    Write write = writes.get(urn);
+    return write != null && write.op == Op.PATCH;
+  }
+
+  /** Throws TooLargeException if, after so many more reads, no commit could validate them all. */
+  synchronized void checkRoomToRead(int count) {
+    if (reads.size() + count > WRITES_MAX + CHECKS_MAX) {
+      throw tooLarge((long) reads.size() + count, "entities read", WRITES_MAX + CHECKS_MAX);
+    }
+  }
+
+  /** Of concurrent reads of one entity the first counts, so that reads are repeatable. */
+  synchronized void recordRead(Urn urn, long version, @Nullable ObjectNode document) {
+    reads.putIfAbsent(urn, new Read(version, document));
+  }
+
+  /**
+   * A new copy of a known entity as the transaction sees it. Throws EntityNotFoundException if it
+   * was patched but does not exist.
+   */
+  synchronized @Nullable ObjectNode document(Address address) {
+    Write write = writes.get(address.urn());
+    if (write != null && write.op != Op.PATCH) {
+      return write.op == Op.PUT ? json.document(write.body) : null;
+    }
+    Read read = reads.get(address.urn());
+    ObjectNode stored = read == null || read.document == null ? null : read.document.deepCopy();
+    if (write == null) {
+      return stored;
+    }
+    if (stored == null) {
+      throw nothingToPatch(address);
+    }
+    return MergePatch.apply(stored, json.document(write.body));
+  }
+
+  /** Replaces any earlier write of the entity with a put. */
+  synchronized void put(Address address, Json.Encoded document) {
+    Write earlier = writes.get(address.urn());
+    String name = address.name() == null && earlier != null ? earlier.name : address.name();
+    store(address.urn(), new Write(Op.PUT, document, name));
+  }
+
+  /** Replaces any earlier write of the entity with a delete. */
+  synchronized void delete(Address address) {
+    store(address.urn(), new Write(Op.DELETE, NO_BODY, null));
+  }
+
+  /** Adds a patch; false if the entity must be read first. Throws EntityNotFoundException. */
+  synchronized boolean patch(Address address, Json.Encoded changes) {
+    Urn urn = address.urn();
+    ObjectNode current = knows(urn) ? document(address) : null;
+    if (current == null && knows(urn)) {
+      throw nothingToPatch(address);
+    }
+    Write earlier = writes.get(urn);
+    if (earlier == null) {
+      store(urn, new Write(Op.PATCH, changes, null));
+      return true;
+    }
+    if (earlier.op == Op.PATCH) {
+      ObjectNode composed = json.document(earlier.body);
+      if (MergePatch.compose(composed, json.document(changes))) {
+        store(urn, new Write(Op.PATCH, encoded(composed), null));
+        return true;
+      }
+    }
+    if (current != null) {
+      put(address, encoded(MergePatch.apply(current, json.document(changes))));
+    }
+    return current != null;
+  }
+
+  /** The writes, then a check for each entity that was only read. Throws TooLargeException. */
+  synchronized List<Entry> operations() {
+    List<Entry> checks = checks().stream().filter(each -> !writes.containsKey(each.urn)).toList();
+    if (checks.size() > CHECKS_MAX) {
+      throw tooLarge(checks.size(), "entities read but not written", CHECKS_MAX);
+    }
+    List<Entry> all = new ArrayList<>();
+    writes.forEach((urn, write) -> all.add(entry(urn, write)));
+    all.addAll(checks);
+    return all;
+  }
+
+  /** A check for each entity that was read. */
+  synchronized List<Entry> checks() {
+    return reads.keySet().stream().map(urn -> entry(urn, null)).toList();
+  }
+
+  private void store(Urn urn, Write write) {
+    Write earlier = writes.get(urn);
+    if (earlier == null && writes.size() >= WRITES_MAX) {
+      throw tooLarge(writes.size() + 1L, "writes", WRITES_MAX);
+    }
+    long total =
+        bytes + write.body.json().length - (earlier == null ? 0 : earlier.body.json().length);
+    if (total > BYTES_MAX) {
+      throw tooLarge(total, "bytes of documents", BYTES_MAX);
+    }
+    writes.put(urn, write);
+    bytes = total;
+  }
+
+  private Entry entry(Urn urn, @Nullable Write write) {
+    StringBuilder text = new StringBuilder("{\"urn\":\"").append(urn).append("\",\"op\":\"");
+    if (write == null || (write.op == Op.DELETE && wasRead(urn) && version(urn) == 0)) {
+      text.append("check\"");
+    } else {
+      text.append(write.op.name().toLowerCase(Locale.ROOT)).append('"');
+      if (write.op != Op.DELETE) {
+        text.append(",\"doc\":").append(new String(write.body.json(), StandardCharsets.UTF_8));
+      }
+      if (write.name != null) {
+        text.append(",\"name\":").append(Json.text(write.name));
+      }
+    }
+    if (wasRead(urn)) {
+      text.append(",\"if_match\":").append(version(urn));
+    }
+    return new Entry(urn, text.append('}').toString());
+  }
+
+  /** Not by the user's mapper, which may leave out the nulls of a patch. */
+  private static Json.Encoded encoded(ObjectNode tree) {
+    return new Json.Encoded(tree.toString().getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** What the server would respond with, for a problem found before the commit. */
+  static ApiException.Facts problem(int status, String code, String detail, ObjectNode members) {
+    members.put("status", status).put("code", code).put("detail", detail);
+    return new ApiException.Facts(status, members, false, 0, "-", false);
+  }
+
+  /** What messages call an entity. */
+  static String label(Address address) {
+    return address.urn().collection() + "/" + SystemAttributes.keyOf(address);
+  }
+
+  private static ApiException nothingToPatch(Address address) {
+    String detail = label(address) + " is patched, but does not exist.";
+    return ApiException.of(problem(404, "entity_not_found", detail, Json.object()));
+  }
+
+  private static ApiException tooLarge(long count, String what, int limit) {
+    String detail =
+        String.format(
+            Locale.US,
+            "The transaction has %,d %s (limit %,d); split it into smaller ones.",
+            count,
+            what,
+            limit);
+    return ApiException.of(
+        problem(413, "transaction_too_large", detail, Json.object().put("limit", limit)));
+  }
+}

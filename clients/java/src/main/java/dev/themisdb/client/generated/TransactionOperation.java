@@ -1,0 +1,42 @@
+// Generated from spec/ by `python -m tools.codegen`: do not edit.
+
+package dev.themisdb.client.generated;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a transaction does with one entity. A member that the operation does not take is an error.
+ *
+ * @param op what to do
+ * @param urn the entity
+ * @param doc for a put, the document; for a patch, the merge patch (RFC 7396); null if absent
+ * @param name for a put, the name that maps to the URN's uuid; it is stored with the entity; null
+ *     if absent
+ * @param ifMatch the version that the entity must have; 0 if it must not exist; null if absent
+ */
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record TransactionOperation(
+    TransactionOp op,
+    String urn,
+    @Nullable ObjectNode doc,
+    @Nullable String name,
+    @JsonProperty("if_match") @Nullable Long ifMatch) {
+  /**
+   * Checks what must be there, and copies the lists.
+   *
+   * @param op what to do
+   * @param urn the entity
+   * @param doc for a put, the document; for a patch, the merge patch (RFC 7396); null if absent
+   * @param name for a put, the name that maps to the URN's uuid; it is stored with the entity; null
+   *     if absent
+   * @param ifMatch the version that the entity must have; 0 if it must not exist; null if absent
+   */
+  public TransactionOperation {
+    Objects.requireNonNull(op, "op");
+    Objects.requireNonNull(urn, "urn");
+  }
+}

@@ -1,0 +1,112 @@
+package dev.themisdb.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.themisdb.client.errors.ConfigurationException;
+import dev.themisdb.client.errors.TransactionEndedException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+
+/** Transactions against a real node: contention, copies and misuse. Conformance has the wire. */
+@EnabledIf(value = "isPossible", disabledReason = "neither THEMIS_ENDPOINT nor themis-server")
+class TransactionLiveTest {
+
+  record Account(int n) {}
+
+  private static LiveNode node;
+
+  private final String namespace = "ns-" + UUID.randomUUID();
+  private final ThemisClient client =
+      ThemisClient.builder().endpoints(node.endpoint()).namespace(namespace).build();
+  private final AsyncThemisClient async =
+      AsyncThemisClient.builder().endpoints(node.endpoint()).namespace(namespace).build();
+
+  static boolean isPossible() {
+    return LiveNode.isPossible();
+  }
+
+  @BeforeAll
+  static void start() {
+    node = LiveNode.start();
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  @AfterEach
+  void disconnect() {
+    client.close();
+    async.close();
+  }
+
+  @Test
+  void sixteenCallersAllGetThroughOnTwoHotKeys() {
+    client.collection("accounts").putMany(Map.of("a", new Account(0), "b", new Account(0)));
+    List<CompletableFuture<Integer>> runs =
+        IntStream.range(0, 16).mapToObj(i -> async.runTransaction(this::transfer)).toList();
+    assertEquals(
+        IntStream.range(0, 16).boxed().toList(),
+        runs.stream().map(CompletableFuture::join).sorted().toList());
+  }
+
+  private CompletableFuture<Integer> transfer(AsyncTransaction tx) {
+    var a = tx.get("document", "accounts", "a", Account.class).thenApply(Optional::orElseThrow);
+    var b = tx.get("document", "accounts", "b", Account.class).thenApply(Optional::orElseThrow);
+    return CompletableFuture.allOf(a, b)
+        .thenRun(() -> assertEquals(0, a.join().n + b.join().n))
+        .thenCompose(none -> tx.put("document", "accounts", "a", new Account(a.join().n - 1)))
+        .thenCompose(none -> tx.put("document", "accounts", "b", new Account(b.join().n + 1)))
+        .thenApply(none -> b.join().n);
+  }
+
+  @Test
+  void whatIsReadIsACopy() {
+    client.put("document", "accounts", "a", new Account(1));
+    try (Transaction tx = client.transaction()) {
+      tx.get("document", "accounts", "a").orElseThrow().put("n", 2);
+      assertEquals(Optional.of(new Account(1)), tx.get("document", "accounts", "a", Account.class));
+    }
+  }
+
+  @Test
+  void aCancelledRunDoesNotCommit() {
+    CompletableFuture<Boolean> gate = new CompletableFuture<>();
+    async
+        .runTransaction(tx -> tx.put("document", "things", "a", Map.of()).thenCompose(no -> gate))
+        .cancel(true);
+    gate.complete(true);
+    assertFalse(async.exists("document", "things", "a").join());
+  }
+
+  @Test
+  void misuseIsRefused() {
+    Transaction closed = client.transaction();
+    closed.put("document", "things", "a", Map.of());
+    WriteOptions keyed = WriteOptions.builder().idempotencyKey("k").build();
+    assertThrows(
+        ConfigurationException.class, () -> closed.delete("document", "things", "a", keyed));
+    closed.close();
+    assertThrows(TransactionEndedException.class, closed::commit);
+    assertThrows(TransactionEndedException.class, () -> closed.get("document", "things", "a"));
+    assertFalse(client.exists("document", "things", "a"));
+
+    client.runTransaction(
+        tx -> {
+          assertThrows(ConfigurationException.class, client::transaction);
+          return assertThrows(ConfigurationException.class, tx::commit);
+        });
+  }
+}

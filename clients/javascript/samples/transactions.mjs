@@ -1,0 +1,29 @@
+// Place orders in transactions: an order and its stock change together, so nothing is sold twice.
+
+import assert from "node:assert/strict";
+import { ThemisClient } from "themis-js";
+
+const endpoint = process.env.THEMIS_ENDPOINT ?? "http://127.0.0.1:8080";
+const client = new ThemisClient({ endpoints: [endpoint], namespace: "samples" });
+const item = `lamp-${crypto.randomUUID().slice(0, 8)}`;
+await client.put("document", "stock", item, { left: 3 });
+
+// It runs again after a conflict, so it has no effects outside the transaction.
+async function order(tx) {
+  const { left } = await tx.get("document", "stock", item);
+  if (left === 0) return null;
+  await tx.patch("document", "stock", item, { left: left - 1 });
+  return tx.insert("document", "orders", { item });
+}
+
+const answers = await Promise.all(Array.from({ length: 5 }, () => client.runTransaction(order)));
+const orders = answers.filter((key) => key !== null);
+console.log(`5 customers, ${orders.length} orders, stock`, await client.get("document", "stock", item));
+assert.equal(orders.length, 3);
+
+// One attempt: a conflict would make `commit` reject with TransactionConflictError.
+const tx = client.transaction();
+await tx.collection("stock").delete(item);
+for (const key of orders) await tx.collection("orders").delete(key);
+await tx.commit();
+await client.close();

@@ -1,0 +1,294 @@
+/** Transactions: the objects that user code sees, and the loop that runs a function again. */
+
+import type { Model } from "./_generated/models.js";
+import { keysOf } from "./addresses.js";
+import { namespaceOf } from "./calls.js";
+import type { CollectionPlace } from "./collection.js";
+import type { Core } from "./core.js";
+import type { Document, VersionMatch } from "./entities.js";
+import { ConfigurationError } from "./errors.js";
+import { checkObject, checkSignal, checkTimeout, type NamespaceOption } from "./options.js";
+import { newScope } from "./platform.js";
+import { RetryPolicy } from "./retry.js";
+import { readAs, type TypeOption } from "./schema.js";
+import { Attempt, type CollectionRef } from "./transaction_attempt.js";
+import type { Urn } from "./urn.js";
+
+// The cap is low because a client that sleeps long keeps losing to those that have just begun.
+const BACKOFF = /* @__PURE__ */ new RetryPolicy({ backoffBaseMs: 10, backoffMaxMs: 500 });
+/** The attempts whose functions the current code runs in; some may have ended. */
+const enclosing = /* @__PURE__ */ newScope<readonly Attempt[]>();
+
+/** Options of `transaction`. */
+export interface TransactionOptions {
+  /** Cancels its requests. If that happens during the commit, the outcome is unknown. */
+  readonly signal?: AbortSignal;
+}
+
+/** Options of `runTransaction`. */
+export interface RunTransactionOptions extends TransactionOptions {
+  /** The maximum number of runs of the function; by default only time limits them. */
+  readonly maxAttempts?: number;
+  /** Milliseconds after which no new run begins; by default the client's `timeout`. */
+  readonly maxElapsed?: number;
+}
+
+/** Options of `patch` and `delete` in a transaction. */
+export interface TransactionChangeOptions {
+  /** Reads the entity, and rejects with PreconditionFailedError unless it has this version (or one of these). */
+  readonly ifMatch?: VersionMatch;
+}
+
+/** Options of `put` in a transaction. */
+export interface TransactionPutOptions extends TransactionChangeOptions {
+  /** "*": reads the entity, and rejects with PreconditionFailedError if it exists. */
+  readonly ifNoneMatch?: "*";
+}
+
+/** One collection within a transaction, created by `tx.collection("accounts")`. */
+export class TransactionCollection<T extends object = Document> {
+  readonly #attempt: Attempt;
+  readonly #collection: CollectionRef;
+
+  /** @internal */
+  constructor(attempt: Attempt, collection: CollectionRef) {
+    this.#attempt = attempt;
+    this.#collection = collection;
+  }
+
+  /** Read a document, with this transaction's writes applied: a new copy, or null if there is none. */
+  async get<R = T>(key: string | Urn, options: TypeOption<R> = {}): Promise<R | null> {
+    const { type } = only(options, "type");
+    const found = await this.#attempt.get(this.#collection, key);
+    return found === null || type === undefined ? (found as R | null) : readAs(found, type, String(key));
+  }
+
+  /** Whether there is a document of this key. This counts as a read of it. */
+  async exists(key: string | Urn): Promise<boolean> {
+    return (await this.#attempt.get(this.#collection, key)) !== null;
+  }
+
+  /** Read many documents at once: in input order, with null for missing ones. */
+  async batchGet(keys: Iterable<string | Urn>): Promise<(T | null)[]> {
+    if (typeof keys === "string") {
+      throw new ConfigurationError("batchGet takes a list of keys, not a single one");
+    }
+    return (await this.#attempt.batchGet(this.#collection, [...keys])) as (T | null)[];
+  }
+
+  /** Create or replace a document at the commit. */
+  async put(key: string | Urn, data: T, options: TransactionPutOptions = {}): Promise<void> {
+    const { ifMatch, ifNoneMatch } = only(options, "ifMatch", "ifNoneMatch");
+    if (ifNoneMatch !== undefined && (ifNoneMatch as unknown) !== "*") {
+      throw new ConfigurationError('ifNoneMatch of a write is "*": only if there is no entity yet');
+    }
+    return this.#attempt.put(this.#collection, key, data, ifMatch, ifNoneMatch !== undefined);
+  }
+
+  /**
+   * Create a document at the commit, and return its key: its `_key`, else its primary key, else a new uuid.
+   *
+   * @throws DuplicateKeyError if the key exists.
+   */
+  async insert(data: T): Promise<string> {
+    return this.#attempt.insert(this.#collection, data);
+  }
+
+  /**
+   * Change members of a document at the commit (JSON Merge Patch, RFC 7396); a null removes its member.
+   *
+   * @throws EntityNotFoundError as soon as the document is known to be missing, at the latest from the commit.
+   */
+  async patch(key: string | Urn, changes: object, options: TransactionChangeOptions = {}): Promise<void> {
+    return this.#attempt.patch(this.#collection, key, changes, only(options, "ifMatch").ifMatch);
+  }
+
+  /** Delete a document at the commit, if it exists. */
+  async delete(key: string | Urn, options: TransactionChangeOptions = {}): Promise<void> {
+    return this.#attempt.delete(this.#collection, key, only(options, "ifMatch").ifMatch);
+  }
+}
+
+/** A serializable transaction. Its writes are buffered, and take effect together at the commit or not at all. */
+export class Transaction {
+  readonly #attempt: Attempt;
+
+  /** @internal */
+  constructor(attempt: Attempt) {
+    this.#attempt = attempt;
+  }
+
+  /** A handle to one collection within this transaction. Without a `model`, that is looked up. */
+  collection<T extends object = Document>(name: string, options: CollectionPlace = {}): TransactionCollection<T> {
+    const { model } = only(options, "model", "namespace");
+    const namespace = namespaceOf(this.#attempt.core, options.namespace);
+    // Validates the names.
+    keysOf(model ?? "document", namespace, name);
+    return new TransactionCollection<T>(this.#attempt, { model, namespace, name });
+  }
+
+  /** Read a document, with this transaction's writes applied: a new copy, or null if there is none. */
+  async get<T = Document>(
+    model: Model,
+    collection: string,
+    key: string | Urn,
+    options: NamespaceOption & TypeOption<T> = {},
+  ): Promise<T | null> {
+    const [handle, rest] = this.#in(model, collection, options);
+    return handle.get<T>(key, rest);
+  }
+
+  /** Whether there is such an entity. This counts as a read of it. */
+  async exists(model: Model, collection: string, key: string | Urn, options: NamespaceOption = {}): Promise<boolean> {
+    return this.#in(model, collection, only(options, "namespace"))[0].exists(key);
+  }
+
+  /** Read many documents at once: in input order, with null for missing ones. */
+  async batchGet<T = Document>(
+    model: Model,
+    collection: string,
+    keys: Iterable<string | Urn>,
+    options: NamespaceOption = {},
+  ): Promise<(T | null)[]> {
+    return (await this.#in(model, collection, only(options, "namespace"))[0].batchGet(keys)) as (T | null)[];
+  }
+
+  /** Create or replace an entity at the commit. */
+  async put(
+    model: Model,
+    collection: string,
+    key: string | Urn,
+    data: object,
+    options: TransactionPutOptions & NamespaceOption = {},
+  ): Promise<void> {
+    const [handle, rest] = this.#in(model, collection, options);
+    return handle.put(key, data, rest);
+  }
+
+  /** Create an entity at the commit, as {@link TransactionCollection.insert} does, and return its key. */
+  async insert(model: Model, collection: string, data: object, options: NamespaceOption = {}): Promise<string> {
+    return this.#in(model, collection, only(options, "namespace"))[0].insert(data);
+  }
+
+  /** Change members of an entity at the commit, as {@link TransactionCollection.patch} does. */
+  async patch(
+    model: Model,
+    collection: string,
+    key: string | Urn,
+    changes: object,
+    options: TransactionChangeOptions & NamespaceOption = {},
+  ): Promise<void> {
+    const [handle, rest] = this.#in(model, collection, options);
+    return handle.patch(key, changes, rest);
+  }
+
+  /** Delete an entity at the commit, if it exists. */
+  async delete(
+    model: Model,
+    collection: string,
+    key: string | Urn,
+    options: TransactionChangeOptions & NamespaceOption = {},
+  ): Promise<void> {
+    const [handle, rest] = this.#in(model, collection, options);
+    return handle.delete(key, rest);
+  }
+
+  #in<O extends NamespaceOption>(
+    model: Model,
+    collection: string,
+    options: O,
+  ): [TransactionCollection<object>, Omit<O, "namespace">] {
+    const { namespace, ...rest } = options;
+    return [this.collection(collection, { model, namespace: namespaceOf(this.#attempt.core, namespace) }), rest];
+  }
+}
+
+/** One attempt at a transaction, created by `client.transaction()`. Nothing is written unless it is committed. */
+export class ExplicitTransaction extends Transaction {
+  readonly #attempt: Attempt;
+
+  /** @internal */
+  constructor(attempt: Attempt) {
+    super(attempt);
+    this.#attempt = attempt;
+  }
+
+  /**
+   * Apply the writes, and end the transaction whether or not that succeeds.
+   *
+   * @throws TransactionConflictError if something that it read has changed. Nothing was written.
+   */
+  async commit(): Promise<void> {
+    await this.#attempt.commit();
+  }
+
+  /** End the transaction without writing. It does nothing after a commit. */
+  discard(): void {
+    this.#attempt.end();
+  }
+
+  /** `discard`, for `using`. */
+  [Symbol.dispose](): void {
+    this.discard();
+  }
+}
+
+/** Begin one attempt. */
+export function beginTransaction(core: Core, options: TransactionOptions): ExplicitTransaction {
+  checkNotNested(core);
+  return new ExplicitTransaction(new Attempt(core, checkSignal(only(options, "signal").signal)));
+}
+
+/** Run a function until an attempt commits, fails for another reason than a conflict, or a limit is reached. */
+export async function runTransaction<T>(
+  core: Core,
+  run: (transaction: Transaction) => T | Promise<T>,
+  options: RunTransactionOptions,
+): Promise<T> {
+  const { maxAttempts = Infinity, maxElapsed } = only(options, "signal", "maxAttempts", "maxElapsed");
+  if (typeof maxAttempts !== "number" || !(maxAttempts >= 1)) {
+    throw new ConfigurationError(`maxAttempts must be at least 1, not ${String(maxAttempts)}`);
+  }
+  const signal = checkSignal(options.signal);
+  const { clock, uniform, sleep } = core.world;
+  const deadline = clock() + checkTimeout(maxElapsed ?? core.options.timeoutMs);
+  const outer = checkNotNested(core);
+  for (let attempts = 1; ; attempts++) {
+    const attempt = new Attempt(core, signal);
+    try {
+      const value = await enclosing.run([...outer, attempt], () => run(new Transaction(attempt)));
+      await attempt.commit();
+      return value;
+    } catch (error) {
+      attempt.end();
+      const cause = await attempt.causeForRerun(error);
+      const waitMs = BACKOFF.waitMs(attempts, null, uniform);
+      if (cause === null || attempts >= maxAttempts || clock() + waitMs >= deadline) {
+        throw cause ?? error;
+      }
+      await sleep(waitMs, signal);
+    }
+  }
+}
+
+/** The open transactions of other clients that enclose the caller; throws if one is of this client. */
+function checkNotNested(core: Core): Attempt[] {
+  const outer = (enclosing.getStore() ?? []).filter((attempt) => attempt.isOpen);
+  if (outer.some((attempt) => attempt.core === core)) {
+    throw new ConfigurationError("transactions cannot be nested: pass the open transaction on instead");
+  }
+  return outer;
+}
+
+/** The options, unchanged. Those of plain calls, such as `consistency` or `idempotencyKey`, must not be ignored. */
+function only<O extends object>(options: O, ...allowed: (keyof O & string)[]): O {
+  checkObject(options, "options", `{ ${allowed.join(", ")} }`);
+  for (const [name, value] of Object.entries(options)) {
+    if (value !== undefined && !(allowed as string[]).includes(name)) {
+      throw new ConfigurationError(
+        `a transaction cannot honor the option ${name} here; it takes ${allowed.join(", ")}`,
+      );
+    }
+  }
+  return options;
+}

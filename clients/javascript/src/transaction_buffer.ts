@@ -1,0 +1,181 @@
+/** What a transaction has read and written so far, collapsed to one operation per entity. It does no I/O. */
+
+import type { Address } from "./addresses.js";
+import { type ApiError, apiError, counted } from "./errors.js";
+import { utf8Length } from "./json.js";
+import { applyPatch, composePatches } from "./merge_patch.js";
+import type { Urn } from "./urn.js";
+
+const WRITES_MAX = 10_000;
+const BYTES_MAX = 8 * 1024 * 1024;
+/** How many entities a commit can check beside those that it writes. */
+export const CHECKS_MAX = 10_000;
+
+/** One operation of a commit request. */
+export interface CommitOperation {
+  readonly urn: Urn;
+  readonly encoded: string;
+}
+
+/** An entity as it was read. An absent one has version 0 and no document. */
+export interface Read {
+  readonly urn: Urn;
+  readonly version: number;
+  readonly document: string | null;
+  /** Whether the document was parsed and encoded again, which may have rounded its numbers. */
+  readonly isRounded?: boolean;
+}
+
+interface Write extends Address {
+  readonly op: "put" | "patch" | "delete";
+  readonly body: string;
+  readonly bytes: number;
+}
+
+/** The read set and the write set of one attempt. A method that throws changes nothing. */
+export class TransactionBuffer {
+  readonly #reads = new Map<string, Read>();
+  readonly #writes = new Map<string, Write>();
+  #bytes = 0;
+
+  /** The version that was read: 0 if there was no entity, undefined if it was not read. */
+  version(urn: Urn): number | undefined {
+    return this.#reads.get(String(urn))?.version;
+  }
+
+  /** Whether `document` can answer without a read. */
+  knows(urn: Urn): boolean {
+    return this.#reads.has(String(urn)) || (this.#writes.has(String(urn)) && !this.isPatched(urn));
+  }
+
+  /** Whether the write of the entity is a patch, which needs it to exist. */
+  isPatched(urn: Urn): boolean {
+    return this.#writes.get(String(urn))?.op === "patch";
+  }
+
+  /** Throws TooLargeError if, after so many more reads, no commit could validate them all. */
+  checkRoomToRead(count: number): void {
+    if (this.#reads.size + count > WRITES_MAX + CHECKS_MAX) {
+      throw tooLarge(this.#reads.size + count, "entities read", WRITES_MAX + CHECKS_MAX);
+    }
+  }
+
+  /** Records a read. Of several reads of one entity the first counts, so that reads are repeatable. */
+  recordRead(read: Read): void {
+    const first = this.#reads.get(String(read.urn));
+    if (first === undefined) {
+      this.#reads.set(String(read.urn), read);
+    } else if (first.isRounded === true && read.isRounded !== true) {
+      // If the version has changed the commit fails, so rounded numbers are never written.
+      this.#reads.set(String(read.urn), first.version === read.version ? read : { ...first, isRounded: false });
+    }
+  }
+
+  /** A known entity as the transaction sees it. Throws EntityNotFoundError if it was patched but does not exist. */
+  document(address: Address): string | null {
+    const write = this.#writes.get(String(address.urn));
+    if (write !== undefined && write.op !== "patch") {
+      return write.op === "put" ? write.body : null;
+    }
+    const stored = this.#reads.get(String(address.urn))?.document ?? null;
+    if (write === undefined) {
+      return stored;
+    }
+    if (stored === null) {
+      throw nothingToPatch(address);
+    }
+    return applyPatch(stored, write.body);
+  }
+
+  /** Replaces any earlier write of the entity with a put. */
+  put({ urn, name }: Address, document: string): void {
+    this.#store(urn, "put", document, name ?? this.#writes.get(String(urn))?.name);
+  }
+
+  /** Replaces any earlier write of the entity with a delete. */
+  delete({ urn }: Address): void {
+    this.#store(urn, "delete", "");
+  }
+
+  /** Adds a patch. Returns false if the entity must be read first; throws EntityNotFoundError. */
+  patch(address: Address, changes: string): boolean {
+    const { urn } = address;
+    const earlier = this.#writes.get(String(urn));
+    const current = this.knows(urn) ? this.document(address) : undefined;
+    if (current === null) {
+      throw nothingToPatch(address);
+    }
+    if (earlier?.op !== "put") {
+      const composed = earlier === undefined ? changes : composePatches(earlier.body, changes);
+      if (composed !== null) {
+        this.#store(urn, "patch", composed);
+        return true;
+      }
+    }
+    if (current === undefined || (this.isPatched(urn) && this.#reads.get(String(urn))?.isRounded === true)) {
+      return false;
+    }
+    this.put(address, applyPatch(current, changes));
+    return true;
+  }
+
+  /** The writes, then a check for each entity that was only read. Throws TooLargeError. */
+  operations(): CommitOperation[] {
+    const checks = this.checks().filter(({ urn }) => !this.#writes.has(String(urn)));
+    if (checks.length > CHECKS_MAX) {
+      throw tooLarge(checks.length, "entities read but not written", CHECKS_MAX);
+    }
+    return [...Array.from(this.#writes.values(), (write) => this.#operation(write.urn, write)), ...checks];
+  }
+
+  /** A check for each entity that was read. */
+  checks(): CommitOperation[] {
+    return Array.from(this.#reads.values(), ({ urn }) => this.#operation(urn));
+  }
+
+  #store(urn: Urn, op: Write["op"], body: string, name: string | null = null): void {
+    const earlier = this.#writes.get(String(urn));
+    if (earlier === undefined && this.#writes.size >= WRITES_MAX) {
+      throw tooLarge(this.#writes.size + 1, "writes", WRITES_MAX);
+    }
+    const bytes = utf8Length(body);
+    const total = this.#bytes + bytes - (earlier?.bytes ?? 0);
+    if (total > BYTES_MAX) {
+      throw tooLarge(total, "bytes of documents", BYTES_MAX);
+    }
+    this.#writes.set(String(urn), { urn, name, op, body, bytes });
+    this.#bytes = total;
+  }
+
+  #operation(urn: Urn, write?: Write): CommitOperation {
+    const version = this.version(urn);
+    let members = '"op":"check"';
+    if (write !== undefined && !(write.op === "delete" && version === 0)) {
+      members = `"op":"${write.op}"`;
+      members += write.body === "" ? "" : `,"doc":${write.body}`;
+      members += write.name === null ? "" : `,"name":${JSON.stringify(write.name)}`;
+    }
+    const condition = version === undefined ? "" : `,"if_match":${String(version)}`;
+    return { urn, encoded: `{"urn":"${String(urn)}",${members}${condition}}` };
+  }
+}
+
+/** The error that the server would respond with, for a problem found before the commit. */
+export function localError(status: number, problem: Readonly<Record<string, unknown>>): ApiError {
+  return apiError(status, { status, ...problem }, { attempts: 0, requestId: "-" });
+}
+
+/** What messages call an entity: `users/alice`, or its URN if it has no name. */
+export function labelOf({ urn, name }: Address): string {
+  return name === null ? String(urn) : `${urn.collection}/${name}`;
+}
+
+function nothingToPatch(address: Address): ApiError {
+  const detail = `${labelOf(address)} is patched, but does not exist.`;
+  return localError(404, { code: "entity_not_found", title: "Entity not found", detail });
+}
+
+function tooLarge(count: number, what: string, limit: number): ApiError {
+  const detail = `The transaction has ${counted(count)} ${what} (limit ${counted(limit)}); split it into smaller ones.`;
+  return localError(413, { code: "transaction_too_large", title: "Transaction too large", detail, limit });
+}

@@ -1,0 +1,90 @@
+// Transactions against a real server: a model of their writes, contention, and misuse. Conformance has the wire.
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { ConfigurationError, EntityNotFoundError, TransactionEndedError } from "../dist/esm/index.js";
+import { connect, newUuid } from "./connect.mjs";
+import { noServer, startNode } from "./node_process.mjs";
+
+let node;
+before(async () => {
+  node = noServer === false ? await startNode() : undefined;
+});
+after(() => node?.stop());
+
+const live = (name, run) =>
+  test(name, { skip: noServer }, (t) => run(connect(t, [node.endpoint], { namespace: `ns-${newUuid()}` })));
+
+live("a transaction does what the same plain calls do", async (client) => {
+  let seed = 1;
+  const pick = (choices) => choices[(seed = (seed * 48271) % 0x7fffffff) % choices.length];
+  const value = (depth) => (depth > 0 && pick([true, false]) ? object(depth - 1) : pick([null, '},"', [{}, null]]));
+  const object = (depth = 2) => Object.fromEntries([0, 1].map(() => [pick(["a", '\\":{']), value(depth)]));
+  const play = async (handle, key, steps) => {
+    const seen = [];
+    for (const [op, ...args] of steps) {
+      const result = await handle[op](key, ...args);
+      if (op === "get") seen.push(result);
+    }
+    return seen;
+  };
+  for (let number = 0; number < 80; number++) {
+    const [key, first] = [`k${number}`, object()];
+    const steps = [0, 1, 2].map(() => pick([["get"], ["put", object()], ...Array(5).fill(["patch", object()])]));
+    await client.batchPutByUrn({ [`plain/${key}`]: first, [`buffered/${key}`]: first });
+    const expected = await play(client.collection("plain"), key, steps);
+    assert.deepEqual(await client.runTransaction((tx) => play(tx.collection("buffered"), key, steps)), expected);
+    assert.deepEqual(await client.getByUrn(`buffered/${key}`), await client.getByUrn(`plain/${key}`));
+  }
+});
+
+live("sixteen callers all get through on two hot keys", async (client) => {
+  await client.batchPut("document", "accounts", { a: { n: 0 }, b: { n: 0 } });
+  const transfer = async (tx) => {
+    const [a, b] = await Promise.all(["a", "b"].map((key) => tx.get("document", "accounts", key)));
+    assert.equal(a.n + b.n, 0);
+    await tx.put("document", "accounts", "a", { n: a.n - 1 });
+    await tx.put("document", "accounts", "b", { n: b.n + 1 });
+    return b.n;
+  };
+  const seen = await Promise.all(Array.from({ length: 16 }, () => client.runTransaction(transfer)));
+  assert.deepEqual(new Set(seen), new Set(Array(16).keys()));
+});
+
+live("writes that are not awaited are committed in order, as they were at the call", async (client) => {
+  await client.runTransaction((tx) => {
+    const document = { n: 1 };
+    void tx.collection("things").put("a", document);
+    document.n = 2;
+    void tx.patch("document", "things", "a", { m: 1 });
+  });
+  assert.deepEqual(await client.get("document", "things", "a"), { n: 1, m: 1 });
+
+  const failing = client.runTransaction((tx) => {
+    void tx.collection("things").delete("a");
+    tx.patch("document", "things", "a", {}).catch(() => {});
+  });
+  await assert.rejects(failing, EntityNotFoundError);
+  assert.ok(await client.exists("document", "things", "a"));
+});
+
+live("misuse is refused", async (client) => {
+  const ended = await client.runTransaction(async (tx) => {
+    await tx.get("document", "things", "a");
+    await assert.rejects(
+      client.runTransaction(() => {}),
+      /nested/,
+    );
+    await assert.rejects(tx.get("document", "things", "a", { consistency: "eventual" }), /option consistency/);
+    await assert.rejects(tx.put("document", "things", "a", {}, { idempotencyKey: "k" }), /option idempotencyKey/);
+    return tx;
+  });
+  await assert.rejects(ended.put("document", "things", "a", {}), TransactionEndedError);
+  await assert.rejects(client.runTransaction(assert.fail, { maxAttempts: 0 }), ConfigurationError);
+
+  const discarded = client.transaction();
+  await discarded.put("document", "things", "a", {});
+  discarded.discard();
+  await assert.rejects(discarded.commit(), TransactionEndedError);
+  assert.equal(await client.get("document", "things", "a"), null);
+});

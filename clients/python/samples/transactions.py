@@ -1,0 +1,37 @@
+"""Place orders in transactions: an order and its stock change together, so nothing is sold twice."""
+
+import os
+from concurrent.futures import ThreadPoolExecutor
+from uuid import uuid4
+
+from themis import ThemisClient, Transaction
+
+
+def main() -> None:
+    endpoint = os.environ.get("THEMIS_ENDPOINT", "http://127.0.0.1:8080")
+    with ThemisClient([endpoint], namespace="samples") as db:
+        item = f"lamp-{uuid4().hex[:8]}"
+        db.put("document", "stock", item, {"left": 3})
+
+        # It runs again after a conflict, so it has no effects outside the transaction.
+        def order(tx: Transaction) -> str | None:
+            stock = tx.get("document", "stock", item)
+            if stock is None or stock["left"] == 0:
+                return None
+            tx.patch("document", "stock", item, {"left": stock["left"] - 1})
+            return tx.insert("document", "orders", {"item": item})
+
+        with ThreadPoolExecutor(5) as customers:
+            orders = [key for key in customers.map(db.run_transaction, [order] * 5) if key is not None]
+        print(f"5 customers, {len(orders)} orders, stock {db.get('document', 'stock', item)}")
+        assert len(orders) == 3
+
+        # One attempt: a conflict would raise TransactionConflict at the end of the block.
+        with db.transaction() as tx:
+            tx.collection("stock").delete(item)
+            for key in orders:
+                tx.collection("orders").delete(key)
+
+
+if __name__ == "__main__":
+    main()

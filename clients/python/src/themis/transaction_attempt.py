@@ -1,0 +1,351 @@
+"""One attempt at a transaction, and the rule for running it again, as flows.
+
+    reads ──▶ strong reads, recorded with their versions      writes ──▶ the buffer
+    commit ─▶ one request: the writes, and the versions that were read (optimistic concurrency control)
+
+The server holds nothing until the commit, so an abandoned attempt needs no rollback. The commit has one idempotency
+key across its retries. An attempt is run again only if it certainly wrote nothing.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Generator, Sequence
+from contextlib import contextmanager
+from contextvars import ContextVar
+from typing import Any, Final, Literal, NamedTuple, TypeVar
+from uuid import uuid4
+from weakref import ref
+
+import msgspec
+
+from themis import batch, entities
+from themis._generated.models import CollectionSchema, Model, TransactionResponse
+from themis.calls import call_operation, decode_body, key_header
+from themis.core import OPERATION, Call, Core, perform
+from themis.documents import primary_key_of, split_address, strip_system_attributes
+from themis.entities import IfMatch
+from themis.errors import (
+    ApiError,
+    ConfigurationError,
+    ModelMismatch,
+    NotFound,
+    ThemisError,
+    TransactionConflict,
+    TransactionEnded,
+    duplicate_key,
+)
+from themis.flow import Flow, Sleep
+from themis.json_codec import Document, decode_as, decode_document, encode_document
+from themis.keys import Address, CollectionKeys, EntityKey, find_model, keys_in
+from themis.options import STRONG, check_timeout
+from themis.placement import key_hash
+from themis.retry import RetryPolicy
+from themis.transaction_buffer import CHECKS_MAX, Operation, TransactionBuffer, local_error
+from themis.urn import Urn
+
+__all__ = ["Attempt", "CollectionRef", "RerunPolicy"]
+
+_T = TypeVar("_T")
+
+_COMMIT: Final = OPERATION["commitTransaction"]
+# The cap is low because a client that sleeps long keeps losing to those that have just begun.
+_BACKOFF: Final = RetryPolicy(backoff_base_s=0.01, backoff_max_s=0.5)
+# Rejections of what a commit writes, which may have been computed from inconsistent reads.
+_DATA_STATUSES: Final = frozenset({404, 409, 422})
+_NO_SCHEMA_CODES: Final = frozenset({"schema_not_found", "collection_not_found", "namespace_not_found"})
+
+_begun: Final[ContextVar[tuple[ref[Attempt], ...]]] = ContextVar("themis_transactions", default=())
+"""The attempts that this thread or task has begun; some may have ended."""
+
+
+class CollectionRef(NamedTuple):
+    """A collection as the caller named it. Without a model, that is looked up."""
+
+    model: Model | None
+    namespace: str
+    name: str
+
+
+class Attempt:
+    """The state of one attempt, and its operations. Raises ConfigurationError for options that it cannot honor."""
+
+    def __init__(self, core: Core) -> None:
+        if core.options.query_idempotency_key is not None:
+            raise ConfigurationError(
+                "a transaction cannot honor query_idempotency_key, because each attempt needs a key of its own: "
+                "use a client without it"
+            )
+        self.core = core
+        self._state: Literal["new", "open", "ended"] = "new"
+        self._buffer = TransactionBuffer()
+        self._models: dict[CollectionRef, Model] = {}
+        self._schemas: dict[CollectionRef, CollectionSchema | None] = {}
+        self._calls_running = 0
+        self._commit_error: ThemisError | None = None
+
+    def begin(self) -> None:
+        """Open the attempt. Raises ConfigurationError inside another transaction of the same client."""
+        if self._state != "new":
+            raise TransactionEnded("a transaction can be entered only once: call transaction() again")
+        outer = [attempt for each in _begun.get() if (attempt := each()) is not None and attempt._state == "open"]
+        # Copies from `with_options` share the router.
+        if any(attempt.core.router is self.core.router for attempt in outer):
+            raise ConfigurationError("transactions cannot be nested: pass the open transaction on instead")
+        _begun.set(tuple([ref(attempt) for attempt in (*outer, self)]))
+        self._state = "open"
+
+    def end(self) -> None:
+        """Refuse all further reads and writes."""
+        self._state = "ended"
+
+    # Reading
+
+    def get(self, collection: CollectionRef, key: EntityKey, kind: type[_T] | None) -> Flow[dict[str, Any] | _T | None]:
+        """A new copy of the document; None if there is none."""
+        with self._call():
+            where = (yield from self._keys(collection)).address(key)
+            document = yield from self._document(where)
+        if document is None:
+            return None
+        return decode_document(document) if kind is None else decode_as(document, kind, where.label)
+
+    def exists(self, collection: CollectionRef, key: EntityKey) -> Flow[bool]:
+        """Whether there is such an entity."""
+        with self._call():
+            where = (yield from self._keys(collection)).address(key)
+            return (yield from self._document(where)) is not None
+
+    def batch_get(self, collection: CollectionRef, given: Sequence[EntityKey]) -> Flow[list[dict[str, Any] | None]]:
+        """The documents in input order. Those not yet known are read as one batch."""
+        with self._call():
+            keys = yield from self._keys(collection)
+            wanted = [keys.address(key) for key in given]
+            unread = list({where.urn: where for where in wanted if not self._buffer.knows(where.urn)}.values())
+            self._buffer.check_room_to_read(len(unread))
+            result = yield from batch.batch_get(self.core, keys, unread, STRONG, None, exact_numbers=True)
+            if result.failed:
+                raise result.failed[0].error
+            for entity in result.ok:
+                self._buffer.record_read(entity.urn, entity.version, msgspec.json.encode(entity.doc))
+            for urn in result.missing:
+                self._buffer.record_read(urn, 0, None)
+            documents = [self._buffer.document(where) for where in wanted]
+        return [None if document is None else decode_document(document) for document in documents]
+
+    # Writing
+
+    def put(
+        self,
+        collection: CollectionRef,
+        key: EntityKey,
+        data: Document,
+        if_match: IfMatch | None,
+        if_none_match: Literal["*"] | None,
+    ) -> Flow[None]:
+        """Buffer a put."""
+        if if_none_match not in (None, "*"):
+            raise ConfigurationError("if_none_match of a write must be '*' (create only if the entity does not exist)")
+        with self._call():
+            where, document = self._encode((yield from self._keys(collection)), key, data)
+            yield from self._require_version(where, if_match)
+            if if_none_match is not None and (yield from self._document(where)) is not None:
+                raise self._precondition_failed(where, "already exists")
+            yield from self._validate_patch(where)
+            self._buffer.put(where, document)
+
+    def insert(self, collection: CollectionRef, data: Document) -> Flow[str]:
+        """Buffer the creation of an entity, and return its key."""
+        with self._call():
+            keys, formats = (yield from self._keys(collection)), self.core.options.formats
+            where, rest = split_address(data, keys, formats)
+            document = encode_document(rest, formats=formats)
+            if where is None and (key := (yield from self._primary_key(collection, document))) is not None:
+                where = keys.address(key)
+            if where is None:
+                where = keys.address(uuid4())
+            elif (yield from self._document(where)) is not None:
+                raise duplicate_key(self._precondition_failed(where, "already exists"), collection.name, where.key)
+            self._buffer.put(where, document)
+            return where.key
+
+    def patch(
+        self, collection: CollectionRef, key: EntityKey, changes: Document, if_match: IfMatch | None
+    ) -> Flow[None]:
+        """Buffer a patch."""
+        with self._call():
+            where, patch = self._encode((yield from self._keys(collection)), key, changes)
+            yield from self._require_version(where, if_match)
+            while not self._buffer.patch(where, patch):
+                yield from self._read(where.urn)
+
+    def delete(self, collection: CollectionRef, key: EntityKey, if_match: IfMatch | None) -> Flow[None]:
+        """Buffer a delete."""
+        with self._call():
+            where = (yield from self._keys(collection)).address(key)
+            yield from self._require_version(where, if_match)
+            yield from self._validate_patch(where)
+            self._buffer.delete(where)
+
+    # Ending
+
+    def commit(self) -> Flow[None]:
+        """Send the writes with the versions that were read."""
+        if self._calls_running:
+            raise ConfigurationError("a call of the transaction is still running, so nothing was written: await it")
+        operations = self._buffer.operations()
+        if not operations:
+            return
+        try:
+            yield from self._send(operations)
+        except ThemisError as error:
+            self._commit_error = error
+            self._forget_models(error)
+            raise
+
+    def cause_for_rerun(self, error: Exception) -> Flow[ApiError | None]:
+        """The conflict or lock timeout that explains why the attempt failed with `error`; None if `error` stands."""
+        if getattr(error, "outcome_unknown", False):
+            return None
+        if isinstance(error, ApiError) and error.code == "lock_timeout":
+            return error
+        if error is self._commit_error:
+            if isinstance(error, TransactionConflict):
+                return error
+            if not isinstance(error, ApiError) or error.status not in _DATA_STATUSES:
+                return None
+        checks = self._buffer.checks()
+        # A single read is consistent by itself. Several may have straddled another transaction's commit.
+        if len(checks) < 2:
+            return None
+        try:
+            for start in range(0, len(checks), CHECKS_MAX):
+                yield from self._send(checks[start : start + CHECKS_MAX])
+        except ThemisError as failure:
+            if isinstance(failure, TransactionConflict) or (
+                isinstance(failure, ApiError) and failure.code == "lock_timeout"
+            ):
+                return failure
+            error.add_note(f"The transaction's reads may have been inconsistent; validating them failed: {failure}")
+        return None
+
+    def _send(self, operations: list[Operation]) -> Flow[None]:
+        key = key_header(self.core, None)
+        call = Call(
+            _COMMIT,
+            _COMMIT.path,
+            self.core.options.timeout_s,
+            {"Content-Type": "application/json", **key},
+            b'{"operations":[%b]}' % b",".join([operation.encoded for operation in operations]),
+            # The shard of the first operation holds the commit record, so its leader saves a hop.
+            key_hash(operations[0].urn.uuid),
+            repeatable=bool(key),
+        )
+        reply = yield from perform(self.core, call)
+        count = len(decode_body(reply, TransactionResponse).items)
+        if count != len(operations):
+            raise reply.malformed(f"it has {count} items instead of {len(operations)}")
+
+    @contextmanager
+    def _call(self) -> Generator[None]:
+        if self._state == "new":
+            raise ConfigurationError("the transaction has not begun: use it in a `with` statement")
+        if self._state == "ended":
+            raise TransactionEnded("the transaction has ended: use it only inside its function or `with` block")
+        self._calls_running += 1
+        try:
+            yield
+        except ThemisError as error:
+            self._forget_models(error)
+            raise
+        finally:
+            self._calls_running -= 1
+
+    def _forget_models(self, error: ThemisError) -> None:
+        if isinstance(error, ModelMismatch):
+            # A collection may have been recreated with another model than the cached one.
+            self.core.models.clear()
+
+    def _keys(self, collection: CollectionRef) -> Flow[CollectionKeys]:
+        model = collection.model or self._models.get(collection)
+        if model is None:
+            found = yield from find_model(self.core, collection.namespace, collection.name, None, None)
+            model = self._models.setdefault(collection, found)
+        return keys_in(model, collection.namespace, collection.name)
+
+    def _primary_key(self, collection: CollectionRef, document: bytes) -> Flow[str | None]:
+        if collection not in self._schemas:
+            path = {"namespace": collection.namespace, "collection": collection.name}
+            try:
+                found = yield from call_operation(self.core, "getSchema", CollectionSchema, None, path=path)
+            except NotFound as error:
+                if error.code not in _NO_SCHEMA_CODES:
+                    raise
+                found = None
+            self._schemas[collection] = found
+        schema = self._schemas[collection]
+        return primary_key_of(msgspec.Raw(document), schema) if schema is not None and schema.primary_key else None
+
+    def _encode(self, keys: CollectionKeys, key: EntityKey, data: Document) -> tuple[Address, bytes]:
+        formats = self.core.options.formats
+        return keys.address(key), encode_document(strip_system_attributes(data, key, keys, formats), formats=formats)
+
+    def _read(self, urn: Urn) -> Flow[None]:
+        self._buffer.check_room_to_read(1)
+        version, document = yield from entities.get_encoded(self.core, urn)
+        self._buffer.record_read(urn, version, document)
+
+    def _document(self, where: Address) -> Flow[bytes | None]:
+        if not self._buffer.knows(where.urn):
+            yield from self._read(where.urn)
+        return self._buffer.document(where)
+
+    def _validate_patch(self, where: Address) -> Flow[None]:
+        """A patch of a missing entity must fail the transaction even if a later write replaces it."""
+        if self._buffer.is_patched(where.urn):
+            yield from self._document(where)
+
+    def _require_version(self, where: Address, if_match: IfMatch | None) -> Flow[None]:
+        """Evaluate a condition by a read. Left to the commit, its failure would look like a conflict and be rerun."""
+        if if_match is None:
+            return
+        tags = entities.format_etags(if_match, "if_match")
+        if self._buffer.version(where.urn) is None:
+            yield from self._read(where.urn)
+        if self._buffer.document(where) is None:
+            raise self._precondition_failed(where, "does not exist")
+        if tags != "*" and f'"{self._buffer.version(where.urn)}"' not in tags:
+            raise self._precondition_failed(where, f"does not have the version {tags}")
+
+    def _precondition_failed(self, where: Address, reason: str) -> ApiError:
+        version = self._buffer.version(where.urn) or None
+        return local_error(
+            412, "precondition_failed", "Precondition failed", f"{where.label} {reason}.", version=version
+        )
+
+
+class RerunPolicy:
+    """Decides whether and when `run_transaction` runs its function again. Raises ConfigurationError."""
+
+    def __init__(self, core: Core, max_attempts: int | None, max_elapsed_s: float | None) -> None:
+        if max_attempts is not None and not max_attempts >= 1:
+            raise ConfigurationError(f"max_attempts must be at least 1, not {max_attempts!r}")
+        allowed_s = core.options.timeout_s if max_elapsed_s is None else check_timeout(max_elapsed_s, "max_elapsed")
+        self._core = core
+        self._attempts_max = max_attempts
+        self._deadline = core.clock() + allowed_s
+        self._attempts = 0
+
+    def should_rerun(self, attempt: Attempt, error: Exception) -> Flow[bool]:
+        """Back off and return True, or return False if `error` stands. Raises the conflict at the limits."""
+        self._attempts += 1
+        cause = yield from attempt.cause_for_rerun(error)
+        if cause is None:
+            return False
+        wait_s = _BACKOFF.wait_s(self._attempts, None, self._core.uniform)
+        is_last = self._attempts_max is not None and self._attempts >= self._attempts_max
+        if is_last or self._core.clock() + wait_s >= self._deadline:
+            limit = "max_attempts" if is_last else "max_elapsed"
+            cause.add_note(f"run_transaction gave up after attempt {self._attempts}; raise {limit} to try longer.")
+            raise cause
+        yield Sleep(wait_s)
+        return True
