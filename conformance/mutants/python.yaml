@@ -412,3 +412,27 @@
   replace: "limit = deadline"
   cases:
   - scenarios/retry-limits/connecting-has-a-time-of-its-own
+
+- name: reads-not-validated
+  about: "A commit leaves out the entities that the transaction only read."
+  file: themis/transaction_buffer.py
+  find: "self._writes.items()] + checks"
+  replace: "self._writes.items()]"
+  cases:
+  - live/transactions/a-changed-read-runs-the-function-again[created]
+
+- name: transaction-in-doubt-run-again
+  about: "A transaction whose commit may have happened is run again."
+  file: themis/transaction_attempt.py
+  find: "if getattr(error, \"outcome_unknown\", False):"
+  replace: "if False:"
+  cases:
+  - live/transactions/a-lock-timeout-does-not-end-a-doubt
+
+- name: patches-always-composed
+  about: "An object in a second patch is merged with what the first one removed."
+  file: themis/merge_patch.py
+  find: "if name not in first or not isinstance(value, dict):"
+  replace: "if not isinstance(first.get(name), dict) or not isinstance(value, dict):"
+  cases:
+  - live/transactions/writes-of-one-key-collapse[object-after-null]

@@ -6,6 +6,7 @@
 import { createInterface } from "node:readline";
 import { pathToFileURL } from "node:url";
 import * as wire from "./wire.mjs";
+import { transaction } from "./transactions.mjs";
 import { applyVector } from "./vectors.mjs";
 
 const given = process.env.THEMIS_JS;
@@ -35,6 +36,7 @@ const FEATURES = [
   "queries",
   "console",
   "files",
+  "transactions",
 ];
 
 /** The adapter does not understand a command or one of its members. */
@@ -297,6 +299,9 @@ async function call(id, { client: name, op, args }) {
   const controller = new AbortController();
   running.set(id, controller);
   try {
+    if (op === "transaction") {
+      return await transaction(client, args, controller.signal);
+    }
     if (op === "query" || op === "explain") {
       const [text, params, options] = asked(args);
       const signalled = { ...options, signal: controller.signal };

@@ -20,6 +20,7 @@ import vectors
 import wire
 from arguments import Unsupported, bind, bind_iterate, bind_query, client_options
 from recorder import FailingHooks, Recorder
+from transactions import Script
 
 import themis
 from themis import AsyncRowStream, AsyncThemisClient, Hooks, RowStream, ThemisClient
@@ -30,6 +31,7 @@ _FEATURES = (
     *("vectors", "entities", "batches", "iterate", "catalogue", "cluster", "cancel", "hooks", "tokens", "tls"),
     *("administration", "replicas", "sessions", "names", "queries", "indexes", "schemas", "points", "console"),
     "files",
+    "transactions",
 )
 
 
@@ -117,6 +119,10 @@ class Adapter:
         op = command["op"]
         if op == "session_token":
             self._answer(ident, {"token": client.session_token})
+            return
+        if op == "transaction":
+            script = Script(command["args"])
+            self._start(ident, mode, script.run if mode == "sync" else script.run_async, [client], {}, lambda v: v)
             return
         if op in ("query", "explain"):
             options, text, params = bind_query(command["args"])

@@ -41,6 +41,7 @@ FEATURES: Final = (
     "schemas",
     "console",
     "files",
+    "transactions",
 )
 MODES: Final = ("sync", "async")
 

@@ -268,6 +268,7 @@ CALL_FEATURES = {
     "merge_session": "sessions",
     "forget_session": "sessions",
     "insert": "names",
+    "transaction": "transactions",
     "query": "queries",
     "explain": "queries",
     "running_queries": "queries",

@@ -36,7 +36,7 @@ public final class Adapter {
   private static final String[] FEATURES = {
     "vectors", "entities", "batches", "iterate", "catalogue", "cluster", "cancel", "hooks",
     "tokens", "tls", "administration", "replicas", "sessions", "names", "queries", "indexes",
-    "schemas", "points", "console", "files"
+    "schemas", "points", "console", "files", "transactions"
   };
 
   private record Client(AutoCloseable client, Recorder recorder) {}
@@ -149,6 +149,15 @@ public final class Adapter {
     AutoCloseable client = clients.get(command.get("client").textValue()).client;
     String op = command.get("op").textValue();
     Arguments args = new Arguments(op, command.get("args"));
+    if (op.equals("transaction")) {
+      TransactionScript script = new TransactionScript(args);
+      if (client instanceof AsyncThemisClient async) {
+        start(id, script.run(async), JsonNode.class::cast);
+      } else {
+        start(id, () -> script.run((ThemisClient) client));
+      }
+      return;
+    }
     if (client instanceof AsyncThemisClient async) {
       start(id, AsyncOps.call(async, op, args), value -> Wire.shape(op, value));
       return;

@@ -1,0 +1,189 @@
+package dev.themisdb.adapter;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import dev.themisdb.client.AsyncThemisClient;
+import dev.themisdb.client.AsyncTransaction;
+import dev.themisdb.client.QueryResult;
+import dev.themisdb.client.ThemisClient;
+import dev.themisdb.client.Transaction;
+import dev.themisdb.client.TransactionOptions;
+import dev.themisdb.client.WriteOptions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** The op transaction: a list of steps as the function of a transaction, for either client. */
+final class TransactionScript {
+
+  /** What the step raise throws. */
+  private static final class Raised extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
+
+  private final JsonNode steps;
+  private final boolean once;
+  private final TransactionOptions options;
+  private int attempts;
+
+  TransactionScript(Arguments args) {
+    steps = args.node("steps");
+    once = args.flag("once");
+    options =
+        args.has("max_attempts")
+            ? TransactionOptions.DEFAULT.withMaxAttempts(args.number("max_attempts"))
+            : TransactionOptions.DEFAULT;
+    args.done();
+  }
+
+  JsonNode run(ThemisClient client) {
+    try {
+      if (!once) {
+        return outcome(client.runTransaction(tx -> attempt(client, tx), options));
+      }
+      try (Transaction tx = client.transaction()) {
+        ArrayNode results = attempt(client, tx);
+        tx.commit();
+        return outcome(results);
+      }
+    } catch (Raised raised) {
+      return outcome(null);
+    }
+  }
+
+  CompletableFuture<JsonNode> run(AsyncThemisClient client) {
+    CompletableFuture<ArrayNode> done;
+    if (once) {
+      AsyncTransaction tx = client.transaction();
+      done = attempt(client, tx).thenCompose(results -> tx.commit().thenApply(none -> results));
+    } else {
+      done = client.runTransaction(tx -> attempt(client, tx), options);
+    }
+    return done.handle(
+        (results, error) -> {
+          if (error == null || error instanceof Raised || error.getCause() instanceof Raised) {
+            return outcome(results);
+          }
+          throw error instanceof CompletionException it ? it : new CompletionException(error);
+        });
+  }
+
+  private JsonNode outcome(ArrayNode results) {
+    var found = Wire.object().put("attempts", attempts);
+    return results == null ? found.put("raised", true) : found.set("results", results);
+  }
+
+  private ArrayNode attempt(ThemisClient client, Transaction tx) {
+    attempts++;
+    ArrayNode results = Wire.MAPPER.createArrayNode();
+    for (JsonNode step : steps) {
+      results.add(shape(isSkipped(step) ? null : step(client, tx, step, results)));
+    }
+    return results;
+  }
+
+  private CompletableFuture<ArrayNode> attempt(AsyncThemisClient client, AsyncTransaction tx) {
+    attempts++;
+    var done = CompletableFuture.completedFuture(Wire.MAPPER.createArrayNode());
+    for (JsonNode step : steps) {
+      done =
+          isSkipped(step)
+              ? done.thenApply(ArrayNode::addNull)
+              : done.thenCompose(
+                  results -> step(client, tx, step, results).thenApply(v -> results.add(shape(v))));
+    }
+    return done;
+  }
+
+  private static Object step(
+      ThemisClient client, Transaction tx, JsonNode step, ArrayNode results) {
+    String op = opOf(step);
+    if (op.equals("query_outside")) {
+      return client.query(step.get("query").textValue());
+    }
+    String name = step.get("collection").textValue();
+    var handle =
+        step.has("model") ? tx.collection(step.get("model").asText(), name) : tx.collection(name);
+    String key = step.path("uuid").textValue();
+    switch (op) {
+      case "put" -> handle.put(key, data(step, results), conditions(step));
+      case "patch" -> handle.patch(key, step.get("changes"), conditions(step));
+      case "delete" -> handle.delete(key, conditions(step));
+      default -> {
+        return switch (op) {
+          case "get" -> handle.get(key);
+          case "exists" -> handle.exists(key);
+          case "batch_get" -> handle.batchGet(keys(step));
+          case "insert" -> handle.insert(data(step, results));
+          default -> throw new Unsupported("the step " + op);
+        };
+      }
+    }
+    return null;
+  }
+
+  private static CompletableFuture<?> step(
+      AsyncThemisClient client, AsyncTransaction tx, JsonNode step, ArrayNode results) {
+    String op = opOf(step);
+    if (op.equals("query_outside")) {
+      return client.query(step.get("query").textValue());
+    }
+    String name = step.get("collection").textValue();
+    var handle =
+        step.has("model") ? tx.collection(step.get("model").asText(), name) : tx.collection(name);
+    String key = step.path("uuid").textValue();
+    return switch (op) {
+      case "get" -> handle.get(key);
+      case "exists" -> handle.exists(key);
+      case "batch_get" -> handle.batchGet(keys(step));
+      case "insert" -> handle.insert(data(step, results));
+      case "put" -> handle.put(key, data(step, results), conditions(step));
+      case "patch" -> handle.patch(key, step.get("changes"), conditions(step));
+      case "delete" -> handle.delete(key, conditions(step));
+      default -> throw new Unsupported("the step " + op);
+    };
+  }
+
+  private boolean isSkipped(JsonNode step) {
+    return attempts > step.path("until_attempt").asInt(attempts);
+  }
+
+  private static String opOf(JsonNode step) {
+    String op = step.get("op").textValue();
+    if (op.equals("raise")) {
+      throw new Raised();
+    }
+    return op;
+  }
+
+  private static JsonNode data(JsonNode step, ArrayNode results) {
+    return step.has("data_of") ? results.get(step.get("data_of").intValue()) : step.get("data");
+  }
+
+  private static List<String> keys(JsonNode step) {
+    List<String> keys = new ArrayList<>();
+    step.get("uuids").forEach(key -> keys.add(key.textValue()));
+    return keys;
+  }
+
+  private static WriteOptions conditions(JsonNode step) {
+    WriteOptions.Builder builder = WriteOptions.builder();
+    if (step.has("if_match")) {
+      builder.ifMatch(Arguments.match(step.get("if_match")));
+    }
+    if (step.has("if_none_match")) {
+      builder.ifNoneMatch(Arguments.match(step.get("if_none_match")));
+    }
+    return builder.build();
+  }
+
+  private static JsonNode shape(Object value) {
+    if (value instanceof List<?> || value instanceof QueryResult<?>) {
+      ArrayNode found = Wire.MAPPER.createArrayNode();
+      ((Iterable<?>) value).forEach(each -> found.add(shape(each)));
+      return found;
+    }
+    return Wire.shape("transaction", value);
+  }
+}

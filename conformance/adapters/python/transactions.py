@@ -1,0 +1,90 @@
+"""The op `transaction`: a list of steps as the function of a transaction, for either client."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from arguments import Unsupported
+
+from themis import AsyncThemisClient, AsyncTransaction, ThemisClient, Transaction
+
+JSON = dict[str, Any]
+_POSITIONAL = {
+    "get": ("uuid",),
+    "exists": ("uuid",),
+    "batch_get": ("uuids",),
+    "put": ("uuid", "data"),
+    "insert": ("data",),
+    "patch": ("uuid", "changes"),
+    "delete": ("uuid",),
+}
+
+
+class _Raised(Exception):
+    """What the step `raise` raises."""
+
+
+class Script:
+    """The steps of one call, and what its latest attempt made of them."""
+
+    def __init__(self, args: JSON) -> None:
+        if strange := set(args) - {"steps", "once", "max_attempts"}:
+            raise Unsupported(f"transaction with {sorted(strange)}")
+        self._args = args
+        self._attempts = 0
+
+    def run(self, client: ThemisClient) -> JSON:
+        """Run it with the blocking client."""
+
+        def function(tx: Transaction) -> list[Any]:
+            self._attempts += 1
+            results: list[Any] = []
+            for step in self._args["steps"]:
+                results.append(self._step(client, tx, step, results))
+            return results
+
+        try:
+            if self._args.get("once"):
+                with client.transaction() as tx:
+                    results = function(tx)
+            else:
+                results = client.run_transaction(function, max_attempts=self._args.get("max_attempts"))
+        except _Raised:
+            return {"raised": True, "attempts": self._attempts}
+        return {"results": results, "attempts": self._attempts}
+
+    async def run_async(self, client: AsyncThemisClient) -> JSON:
+        """Run it with the async client."""
+
+        async def function(tx: AsyncTransaction) -> list[Any]:
+            self._attempts += 1
+            results: list[Any] = []
+            for step in self._args["steps"]:
+                pending = self._step(client, tx, step, results)
+                results.append(pending and await pending)
+            return results
+
+        try:
+            if self._args.get("once"):
+                async with client.transaction() as tx:
+                    results = await function(tx)
+            else:
+                results = await client.run_transaction(function, max_attempts=self._args.get("max_attempts"))
+        except _Raised:
+            return {"raised": True, "attempts": self._attempts}
+        return {"results": results, "attempts": self._attempts}
+
+    def _step(self, client: Any, tx: Any, step: JSON, results: list[Any]) -> Any:
+        op = step["op"]
+        if self._attempts > step.get("until_attempt", self._attempts):
+            return None
+        if op == "raise":
+            raise _Raised
+        if op == "query_outside":
+            return client.query(step["query"])
+        if op not in _POSITIONAL:
+            raise Unsupported(f"the step {op}")
+        given = {**step, "data": results[step["data_of"]]} if "data_of" in step else step
+        conditions = {name: step[name] for name in ("if_match", "if_none_match") if name in step}
+        handle = tx.collection(step["collection"], model=step.get("model"))
+        return getattr(handle, op)(*[given[name] for name in _POSITIONAL[op]], **conditions)
