@@ -10,6 +10,7 @@ again only if it is idempotent. Must not know: HTTP, query plans.
     context, resolve, catalog_sync      the request; names to collections, in a catalog that may lag
     write, validation, commands         the write path and its one retry loop
     entities, batch, scan, records      operations on single entities, batches, whole collections, CAS records
+    expiry                              the deletes of TTL indexes
     read_session, local_state              the reads of one query; direct reads of this node's files
     transactions/                       two-phase commit, and the enforcement of constraints
     series/                             time series

@@ -456,8 +456,9 @@ class Node:
         self._gauges = self._make_gauges()
         self._spawn("catalog-tidy", clean_catalog(services.changes, lambda: self._metadata.is_controller))
         self._spawn("lag-watch", self._group_stats.watch(self._replication.thread))
+        state, storage = self._stores.state, self.config.storage
         maintenance = ShardMaintenance(
-            self._replicas, self._view, self._catalog, self._clock, self._stores.state, self.config.storage
+            self._replicas, self._view, self._catalog, self._clock, state, storage, services.expiry.delete
         )
         jobs = {**maintenance.tasks(), **services.jobs}
         indexing = IndexBuilder(self._replicas, self._catalog, self._groups.step_sizes)

@@ -16,7 +16,7 @@ from themis_server.shard.point_compaction import PointCompactor
 from themis_server.shard.replicas import Replicas
 from themis_server.shard.schema_validation import SchemaScanner
 from themis_server.shard.size_backfill import SizeBackfill
-from themis_server.shard.ttl import TtlSweeper
+from themis_server.shard.ttl import Delete, TtlSweeper
 from themis_server.storage.engine import Engine
 
 _EVERY_S: Final = 2.0
@@ -40,6 +40,7 @@ class ShardMaintenance:
         clock: Clock,
         state: Engine,
         storage: Storage,
+        delete_expired: Delete,
     ) -> None:
         self._replicas = replicas
         self._topology = topology
@@ -48,7 +49,7 @@ class ShardMaintenance:
         self._trim_at_s = 0.0
         self._arranging = CatalogSync(replicas, catalog)
         self._measuring = SizeBackfill(state.snapshot)
-        self._expiring = TtlSweeper(replicas, catalog)
+        self._expiring = TtlSweeper(replicas, catalog, delete_expired)
         self._packing = PointCompactor(replicas, catalog, state.snapshot)
         self._conforming = SchemaScanner(replicas, catalog)
 

@@ -58,6 +58,7 @@ from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.cluster_health import ClusterHealth
 from themis_server.gateway.commands import WriteLimits
+from themis_server.gateway.expiry import ExpiryWriter
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.local_state import LocalState, StateDatabase, intact_shards
 from themis_server.gateway.node_calls import NodeCalls
@@ -129,6 +130,7 @@ class Services:
     snapshots: Snapshots
     jobs: Mapping[str, Callable[[], Awaitable[None]]]
     """Background jobs that run as long as the node, by name."""
+    expiry: ExpiryWriter
 
     async def stop_work(self, grace_s: float) -> None:
         """Stop feeds and imports now and queries after `grace_s`; save the manifests of the derived files."""
@@ -264,7 +266,10 @@ def build_services(components: Components) -> Services:
         "transaction-expiry": gateway.transaction_recovery.expire_records,
     }
     derived_files = _recover_derived_files(components, data)
-    return Services(edge, changes, operations, methods, queries, imports, feeds, derived_files, gateway.snapshots, jobs)
+    expiry = ExpiryWriter(gateway, components.instruments.ttl_refused)
+    return Services(
+        edge, changes, operations, methods, queries, imports, feeds, derived_files, gateway.snapshots, jobs, expiry
+    )
 
 
 def _build_file_services(

@@ -126,6 +126,11 @@ POINTS_DROPPED: Final = MetricSpec(
     "`histogram`, an `exemplar`.",
     ("reason",),
 )
+TTL_REFUSED: Final = MetricSpec(
+    "themis_ttl_deletes_refused_total",
+    Kind.COUNTER,
+    "Attempts to delete an expired document that a constraint refused. The document stays and is tried again.",
+)
 QUERIES: Final = MetricSpec(
     "themis_queries_total",
     Kind.COUNTER,

@@ -2,7 +2,7 @@
 
 A TTL index covers a timestamp: seconds since 1970, or a date string. A document is due once its timestamp is older than
 the index's expiry time. The delete is conditional on the version that was found due, so a concurrently renewed document
-survives.
+survives. It goes through the gateway, which enforces constraints; a document that they keep is skipped.
 
 String order is not time order: dates have offsets and unpadded fields, and other strings sort between them. The index
 is therefore swept in bounded steps, with a cursor that skips whatever is not due.
@@ -11,14 +11,13 @@ is therefore swept in bounded steps, with a cursor that skips whatever is not du
 from __future__ import annotations
 
 import re
-from contextlib import suppress
+from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
 from math import inf
 from typing import Any, Final
 
 import orjson
 
-from themis_server.errors import ThemisServerError
 from themis_server.indexes.secondary.entries import Span, value_of
 from themis_server.indexes.secondary.key_encoding import decode_string, encode_sortable, string_prefix
 from themis_server.metadata.catalog import Catalog, Collection
@@ -26,7 +25,6 @@ from themis_server.metadata.catalog_records import IndexRecord
 from themis_server.query.values import calendar
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
-from themis_server.statemachine.command import Mutate, Write, WriteOp
 from themis_server.storage import keys, values
 from themis_server.storage.keys import METADATA_GROUP, after_prefix
 
@@ -36,10 +34,15 @@ _PAUSE_MS: Final = 4000
 """Between two sweeps of a range."""
 _PAUSE_PER_SKIPPED_MS: Final = 0.5
 """A sweep that skipped many entries is repeated less often, which bounds its share of the CPU."""
+_SKIPS_PER_REFUSAL: Final = 20
+"""A refused delete costs about as much as this many skipped entries."""
 _UUID_BYTES: Final = 16
 _YEAR: Final = re.compile(r"\s*\+?\d{4}", re.ASCII)
 """Date functions parse "30" and "12-05-30" as dates in antiquity; such strings must not expire a document."""
 _PADDED_DAY: Final = re.compile(r"\d{4}-\d\d-\d\d", re.ASCII)
+
+Delete = Callable[[Collection, Mapping[bytes, int]], Awaitable[int]]
+"""Deletes documents, by uuid, that still have these versions; returns how many deletes a constraint refused."""
 
 
 @dataclass(slots=True)
@@ -55,9 +58,10 @@ class _Sweep:
 class TtlSweeper:
     """The background job that deletes expired documents. Event loop only."""
 
-    def __init__(self, replicas: Replicas, catalog: Catalog) -> None:
+    def __init__(self, replicas: Replicas, catalog: Catalog, delete: Delete) -> None:
         self._replicas = replicas
         self._catalog = catalog
+        self._delete = delete
         self._sweeps: dict[tuple[int, int, int, int], _Sweep] = {}
         """By shard, collection, index and range."""
 
@@ -71,7 +75,8 @@ class TtlSweeper:
                 sweep = self._sweeps[sweep_key] = known.get(sweep_key) or _Sweep()
                 if not 0 <= now_ms - sweep.ended_ms < sweep.pause_ms:
                     found = _advance(sweep, replica, collection.id, record.number, span, before_ms)
-                    await _delete_due(replica, collection, record, found, before_ms)
+                    if due := _due_versions(replica, collection, record, found, before_ms):
+                        sweep.skipped += _SKIPS_PER_REFUSAL * await self._delete(collection, due)
                     if not sweep.cursor:
                         pause_ms = max(_PAUSE_MS, sweep.skipped * _PAUSE_PER_SKIPPED_MS)
                         self._sweeps[sweep_key] = _Sweep(ended_ms=now_ms, pause_ms=pause_ms)
@@ -136,19 +141,15 @@ def _advance(sweep: _Sweep, replica: Replica, collection: int, index: int, span:
     return found
 
 
-async def _delete_due(
+def _due_versions(
     replica: Replica, collection: Collection, record: IndexRecord, uuids: list[bytes], before_ms: int
-) -> None:
-    emit_event = collection.record.options.change_feed
-    due = [
-        Write(WriteOp.DELETE, collection.id, uuid, b"", (values.version_of(stored),), emit_event)
+) -> dict[bytes, int]:
+    return {
+        uuid: values.version_of(stored)
         for uuid in uuids
         if (stored := replica.get(collection.id, uuid)) is not None
         and _is_due(value_of(orjson.loads(values.document_of(stored)), record.fields[0]), before_ms)
-    ]
-    if due:
-        with suppress(ThemisServerError):  # the next sweep finds them again
-            await replica.mutate(Mutate(tuple(due), 0))
+    }
 
 
 def _is_due(timestamp: Any, before_ms: int) -> bool:

@@ -12,9 +12,12 @@ import pytest
 
 from server.tests.unit.inprocess import InProcess, prefix
 from server.tests.unit.inprocess_cluster import put
+from themis_server.gateway.expiry import ExpiryWriter
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import IndexRecord
+from themis_server.observability import definitions
+from themis_server.observability.metrics import Counter
 from themis_server.shard import ttl
 from themis_server.shard.index_build import IndexBuilder
 from themis_server.shard.step_sizes import StepSizes
@@ -56,7 +59,8 @@ async def _expire(moments: Sequence[Any], *hours: int) -> tuple[list[list[Any]],
         indexing = IndexBuilder(node.replicas, node.catalog, StepSizes(lambda: 0.0))
         while [steps async for steps in indexing.steps()]:
             pass
-        sweeper, left, steps = ttl.TtlSweeper(node.replicas, node.catalog), [], 0
+        writer = ExpiryWriter(node.gateway, Counter(definitions.TTL_REFUSED))
+        sweeper, left, steps = ttl.TtlSweeper(node.replicas, node.catalog, writer.delete), [], 0
         for hour in hours:
             steps = 1
             while await sweeper.run_once(int(_NOW.timestamp() + 3600 * hour) * 1000):

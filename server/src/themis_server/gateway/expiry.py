@@ -1,0 +1,43 @@
+"""Deletes expired documents through the write path, so that constraints apply to them as to any other delete."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+from themis_server.errors import ThemisServerError
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.provenance import Provenance
+from themis_server.gateway.resolve import Action
+from themis_server.gateway.write import EntityWrite, WriteOptions
+from themis_server.metadata.catalog import Collection
+from themis_server.observability.log import get_logger
+from themis_server.observability.metrics import Counter
+from themis_server.statemachine.command import WriteOp
+
+_log: Final = get_logger(__name__).limited(burst=3, interval_s=60.0)
+
+
+class ExpiryWriter:
+    """Writes for `shard.ttl.TtlSweeper`. Event loop only."""
+
+    def __init__(self, gateway: Gateway, refused: Counter) -> None:
+        self._gateway = gateway
+        self._refused = refused
+
+    async def delete(self, collection: Collection, versions: Mapping[bytes, int]) -> int:
+        """Delete documents, by uuid, that still have these versions. Return how many deletes were refused for good."""
+        gateway = self._gateway
+        handle = gateway.resolver.resolve_cached(gateway.context(), collection.prefix.text, Action.WRITE)
+        if handle is None or handle.collection.id != collection.id:
+            return 0
+        deletes = [EntityWrite(WriteOp.DELETE, uuid, expect=(version,)) for uuid, version in versions.items()]
+        options = WriteOptions(independent=True)
+        results = await gateway.writes.write(handle, deletes, options, Provenance(gateway.routing.me))
+        # After a transient error the next sweep finds the document again.
+        refusals = [one for one in results if isinstance(one, ThemisServerError) and not one.retryable(with_key=True)]
+        if refusals:
+            self._refused.inc(len(refusals))
+            where = f"{collection.namespace}/{collection.name}"
+            _log.warning("ttl.refused", collection=where, documents=len(refusals), code=refusals[0].code)
+        return len(refusals)
