@@ -40,6 +40,7 @@ class ChangeHandlers:
     def __init__(self, feeds: FeedReader) -> None:
         self._feeds = feeds
         self._streams: set[asyncio.Transport] = set()
+        self._is_closed = False
 
     def handlers(self) -> Mapping[str, Handler]:
         """Return operationId -> handler."""
@@ -47,6 +48,7 @@ class ChangeHandlers:
 
     def close(self) -> None:
         """End all long polls and streams, so that they do not delay the node's shutdown."""
+        self._is_closed = True
         self._feeds.close()
         for transport in self._streams:
             if transport.get_write_buffer_size():  # its consumer is not reading, and would not see a farewell
@@ -93,7 +95,8 @@ class ChangeHandlers:
             batch = first.pop()
             await send(_RECONNECT)
             while True:
-                await send(_events(batch))
+                if not self._is_closed:  # sending may block; the consumer gets this batch from another node
+                    await send(_events(batch))
                 try:
                     batch = await read(batch.position)
                 except ThemisServerError as error:
