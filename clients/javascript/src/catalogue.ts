@@ -2,6 +2,7 @@
 
 import { type AlterCollectionOptions, type AlterNamespaceOptions, OperationMethods } from "./_generated/methods.js";
 import type { Topology } from "./_generated/models.js";
+import { ChangeFeed, type ChangeFeedOptions } from "./changes.js";
 import * as cluster from "./cluster.js";
 import type { Core } from "./core.js";
 import type { Document } from "./entities.js";
@@ -56,6 +57,18 @@ export abstract class CatalogueMethods extends OperationMethods {
    */
   iterate<T = Document>(collection: string, options: ListOptions & NamespaceOption = {}): EntityIterator<T> {
     return new EntityIterator<T>(pageFetcher(this.#core, collection, options), options.cursor ?? null);
+  }
+
+  /**
+   * Iterate over the changes to a collection: at least once, and in order for each entity.
+   *
+   * A put that was overwritten before it is read is skipped in favor of the later change. The first request is sent by
+   * `open` or the first iteration.
+   *
+   * @throws PositionExpiredError when the feed cannot continue without a gap; start over with `since: "start"`.
+   */
+  changes<T = Document>(collection: string, options: ChangeFeedOptions & NamespaceOption = {}): ChangeFeed<T> {
+    return new ChangeFeed<T>(this.#core, collection, options);
   }
 
   /** Nodes, shards and the token table, as a node knows them now. */

@@ -5,6 +5,7 @@ import type { Model } from "./_generated/models.js";
 import { isUrn, keysOf, type Locate } from "./addresses.js";
 import type { DeleteItem, PutItems } from "./batch.js";
 import { type BatchGetResult, BatchResult, type PutManyResult } from "./batch_result.js";
+import type { ChangeFeed, ChangeFeedOptions } from "./changes.js";
 import type { ThemisClient } from "./client.js";
 import { type Keys, unnamed, withoutNames } from "./documents.js";
 import type {
@@ -162,6 +163,11 @@ export class CollectionHandle<T extends object = Document> extends HandleOperati
     options: Omit<AppendPointsOptions, "namespace"> = {},
   ): Promise<number> {
     return this.client.appendPoints(this.name, points, this.#here(options));
+  }
+
+  /** The changes to this collection, as the client's `changes` gives them. */
+  changes(options: ChangeFeedOptions = {}): ChangeFeed<T> {
+    return this.client.changes<T>(this.name, this.#here(options));
   }
 
   /** All entities with their versions, as the client's `iterate` gives them. */

@@ -30,6 +30,7 @@
  *     │   ├── ModelMismatchError       collection_model_mismatch
  *     │   ├── TransactionConflictError something that a transaction read has changed
  *     │   └── NamespaceNotEmptyError
+ *     ├── PositionExpiredError         410: a change feed cannot continue; start over
  *     ├── PreconditionFailedError      412; `version` is the current one, null if there is no entity
  *     │   └── DuplicateKeyError        `insert` of a `key` that is taken
  *     ├── IdempotencyKeyReusedError    422
@@ -303,6 +304,9 @@ export class NamespaceNotEmptyError extends ConflictError {}
 /** A transaction read something that has changed since, or lost against another one. Nothing was written. */
 export class TransactionConflictError extends ConflictError {}
 
+/** 410: a change feed cannot continue from its position without a gap. Start over with `since: "start"`. */
+export class PositionExpiredError extends ApiError {}
+
 /** 412: the entity does not have the version asked for. */
 export class PreconditionFailedError extends ApiError {
   /** The version the entity has now; null if it does not exist. */
@@ -468,6 +472,7 @@ for (const [name, kind] of Object.entries({
   NamespaceNotEmptyError,
   TransactionConflictError,
   TransactionEndedError,
+  PositionExpiredError,
   PreconditionFailedError,
   IdempotencyKeyReusedError,
   WrongShardError,
@@ -511,6 +516,7 @@ const BY_CODE: ReadonlyMap<string, ApiErrorKind> = new Map<string, ApiErrorKind>
   ["collection_model_mismatch", ModelMismatchError],
   ["namespace_not_empty", NamespaceNotEmptyError],
   ["transaction_conflict", TransactionConflictError],
+  ["position_expired", PositionExpiredError],
   ["outcome_unknown", OutcomeUnknownError],
   ["lag_exceeded", LagExceededError],
   ["session_not_reached", SessionNotReachedError],

@@ -23,6 +23,7 @@ export type {
   AdminTransferLeaderOptions as TargetOptions,
 } from "./_generated/methods.js";
 export {
+  ChangeType,
   EdgeDirection,
   ExportFormat,
   ImportDuplicates,
@@ -92,6 +93,7 @@ export {
   NamespaceNotFoundError,
   NotFoundError,
   OutcomeUnknownError,
+  PositionExpiredError,
   PreconditionFailedError,
   DuplicateKeyError,
   PutManyError,
@@ -116,6 +118,7 @@ export type { Consistency } from "./freshness.js";
 export type { Hooks, RequestEnd, RequestRetry, RequestStart } from "./hooks.js";
 export type { Integers } from "./json.js";
 export type { AppendPointsOptions, PointColumns, PointValue, SeriesPoint, Time } from "./points.js";
+export { type Change, ChangeFeed, type ChangeFeedOptions } from "./changes.js";
 export { EntityIterator, type ListedEntity, type ListOptions } from "./listing.js";
 export type {
   CallOptions,

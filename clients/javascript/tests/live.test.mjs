@@ -388,3 +388,27 @@ live("columns of points may be typed arrays, with gaps and infinities", async ({
   const [series] = await cpu.queryPoints();
   assert.deepEqual([series.values.load, series.infinite_fields], [[0.5, null, "-Infinity"], ["load"]]);
 });
+
+live("a change feed that waits is ended by close and by its signal", async ({ client }) => {
+  const users = client.collection("users");
+  await users.put("alice", {});
+  const closed = await users.changes().open();
+  const waiting = closed.next();
+  closed.close();
+  assert.deepEqual(await waiting, { done: true, value: undefined });
+
+  const controller = new AbortController();
+  const aborted = await users.changes({ signal: controller.signal }).open();
+  const pending = aborted.next();
+  controller.abort();
+  await assert.rejects(pending, { name: "AbortError" });
+
+  await users.delete("alice");
+  const resumed = users.changes({ since: aborted.position, follow: false });
+  const before = resumed.position;
+  const [first, second] = await Promise.all([resumed.next(), resumed.next()]);
+  assert.deepEqual([first.value.key, second.done, resumed.position], ["alice", true, before]);
+  for (const wrong of [{ since: "" }, { types: "put" }, { types: [] }, { keyPrefix: 1 }, { follow: "no" }]) {
+    assert.throws(() => users.changes(wrong), { name: "ConfigurationError" });
+  }
+});

@@ -105,6 +105,25 @@ public final class AsyncCollectionHandle extends AsyncHandleOperationCalls {
     return entities.forEach(entity -> consumer.accept(entity.named()));
   }
 
+  /**
+   * The changes to this collection from now on.
+   *
+   * @return the feed
+   */
+  public AsyncChangeFeed changes() {
+    return changes(ChangeFeedOptions.DEFAULT);
+  }
+
+  /**
+   * The changes to this collection, as the client's {@code changes} gives them.
+   *
+   * @param options where to begin, and which changes to deliver
+   * @return the feed
+   */
+  public AsyncChangeFeed changes(ChangeFeedOptions options) {
+    return client.changes(name(), options.within(namespace()));
+  }
+
   @Override
   public String toString() {
     return "AsyncCollectionHandle[" + model() + " " + namespace() + "/" + name() + "]";

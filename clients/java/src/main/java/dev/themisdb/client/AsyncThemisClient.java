@@ -1,6 +1,7 @@
 package dev.themisdb.client;
 
 import dev.themisdb.client.core.AsyncDriver;
+import dev.themisdb.client.core.ChangeReader;
 import dev.themisdb.client.core.CollectionRef;
 import dev.themisdb.client.core.Core;
 import dev.themisdb.client.core.Options;
@@ -237,6 +238,30 @@ public final class AsyncThemisClient extends AsyncQueryCalls implements AutoClos
   @Override
   public void close() {
     driver.close();
+  }
+
+  /**
+   * The changes to a collection from now on.
+   *
+   * @param collection the collection
+   * @return the feed
+   */
+  public AsyncChangeFeed changes(String collection) {
+    return changes(collection, ChangeFeedOptions.DEFAULT);
+  }
+
+  /**
+   * The changes to a collection: at least once, and in order for each entity. A put that was
+   * overwritten before it is read is skipped in favor of the later change. The first request is
+   * sent by {@link AsyncChangeFeed#open}, or when a change is asked for.
+   *
+   * @param collection the collection
+   * @param options where to begin, and which changes to deliver
+   * @return the feed, which fails with {@link dev.themisdb.client.errors.PositionExpiredException}
+   *     if it cannot continue without a gap
+   */
+  public AsyncChangeFeed changes(String collection, ChangeFeedOptions options) {
+    return new AsyncChangeFeed(this, new ChangeReader(core, collection, options));
   }
 
   @Override

@@ -129,6 +129,25 @@ public final class CollectionHandle extends HandleOperationCalls implements Iter
     return putMany((Iterable<?>) rows);
   }
 
+  /**
+   * The changes to this collection from now on.
+   *
+   * @return the feed
+   */
+  public ChangeFeed changes() {
+    return changes(ChangeFeedOptions.DEFAULT);
+  }
+
+  /**
+   * The changes to this collection, as the client's {@code changes} gives them.
+   *
+   * @param options where to begin, and which changes to deliver
+   * @return the feed
+   */
+  public ChangeFeed changes(ChangeFeedOptions options) {
+    return client.changes(name(), options.within(namespace()));
+  }
+
   @Override
   public String toString() {
     return "CollectionHandle[" + model() + " " + namespace() + "/" + name() + "]";

@@ -1,5 +1,6 @@
 package dev.themisdb.client;
 
+import dev.themisdb.client.core.ChangeReader;
 import dev.themisdb.client.core.CollectionRef;
 import dev.themisdb.client.core.Core;
 import dev.themisdb.client.core.Options;
@@ -229,6 +230,30 @@ public final class ThemisClient extends QueryCalls implements AutoCloseable {
   @Override
   public void close() {
     driver.close();
+  }
+
+  /**
+   * The changes to a collection from now on.
+   *
+   * @param collection the collection
+   * @return the feed
+   */
+  public ChangeFeed changes(String collection) {
+    return changes(collection, ChangeFeedOptions.DEFAULT);
+  }
+
+  /**
+   * The changes to a collection: at least once, and in order for each entity. A put that was
+   * overwritten before it is read is skipped in favor of the later change. The first request is
+   * sent at once.
+   *
+   * @param collection the collection
+   * @param options where to begin, and which changes to deliver
+   * @return the feed, which fails with {@link dev.themisdb.client.errors.PositionExpiredException}
+   *     if it cannot continue without a gap
+   */
+  public ChangeFeed changes(String collection, ChangeFeedOptions options) {
+    return new ChangeFeed(this, new ChangeReader(core, collection, options));
   }
 
   @Override

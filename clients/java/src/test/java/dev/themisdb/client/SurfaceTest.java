@@ -88,7 +88,7 @@ class SurfaceTest {
             .collect(Collectors.joining(", "));
     // An async transaction function returns a stage.
     parameters = parameters.replaceAll("AsyncTransaction, .*CompletionStage<T>", "Transaction, T");
-    String plain = result.replaceAll("\\bAsync(?=\\w*(?:Iterator|Handle|Transaction)\\b)", "");
+    String plain = result.replaceAll("\\bAsync(?=\\w*(?:Iterator|Feed|Handle|Transaction)\\b)", "");
     return method.getName() + "(" + parameters + "): " + BOXED.getOrDefault(plain, plain);
   }
 }

@@ -17,6 +17,7 @@ final class ApiExceptions {
           Map.entry("graph_exists", AlreadyExistsException::new),
           Map.entry("collection_model_mismatch", ModelMismatchException::new),
           Map.entry("namespace_not_empty", NamespaceNotEmptyException::new),
+          Map.entry("position_expired", PositionExpiredException::new),
           Map.entry("lag_exceeded", LagExceededException::new),
           Map.entry("session_not_reached", SessionNotReachedException::new),
           Map.entry("outcome_unknown", OutcomeUnknownException::new),

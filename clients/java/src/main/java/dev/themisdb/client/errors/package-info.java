@@ -30,6 +30,7 @@
  *         │   ├── AlreadyExistsException
  *         │   ├── ModelMismatchException
  *         │   └── NamespaceNotEmptyException
+ *         ├── PositionExpiredException         410: a change feed cannot continue
  *         ├── PreconditionFailedException      412; version() is the current one
  *         ├── IdempotencyKeyReusedException    422
  *         ├── WrongShardException              421; normally followed, never seen

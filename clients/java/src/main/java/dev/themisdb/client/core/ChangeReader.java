@@ -1,0 +1,208 @@
+package dev.themisdb.client.core;
+
+import dev.themisdb.client.Change;
+import dev.themisdb.client.ChangeFeedOptions;
+import dev.themisdb.client.Urn;
+import dev.themisdb.client.errors.ApiException;
+import dev.themisdb.client.errors.ThemisException;
+import dev.themisdb.client.errors.TimeoutException;
+import dev.themisdb.client.errors.TransportException;
+import dev.themisdb.client.generated.ChangeBatch;
+import dev.themisdb.client.generated.ChangeRecord;
+import dev.themisdb.client.generated.ChangeType;
+import dev.themisdb.client.generated.Operation;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** The state and logic that both change feeds share: a buffer that is filled by long poll. */
+public final class ChangeReader {
+
+  private static final long WAIT_MS = 5000;
+  private static final long RECONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  private final Core core;
+  private final String path;
+  private final List<String> filters = new ArrayList<>();
+  private final boolean follow;
+  private final long timeoutNanos;
+  private final ArrayDeque<Change> buffer = new ArrayDeque<>();
+  private String handled;
+  private String taken;
+  private String fetched;
+  private boolean open;
+  private boolean ended;
+
+  /**
+   * Sends nothing yet.
+   *
+   * @param core the client's state
+   * @param collection the collection
+   * @param options the feed's
+   */
+  public ChangeReader(Core core, String collection, ChangeFeedOptions options) {
+    this.core = core;
+    path =
+        Targets.path(
+            Operation.READ_CHANGES,
+            core.namespace(options.namespace()),
+            Checks.name(collection, "collection"));
+    if (!options.types().isEmpty()) {
+      List<String> types = options.types().stream().map(ChangeType::wire).toList();
+      filters.add("types=" + Targets.quoted(String.join(",", types)));
+    }
+    if (!options.keyPrefix().isEmpty()) {
+      filters.add("key_prefix=" + Targets.quoted(options.keyPrefix()));
+    }
+    if (!options.filter().isEmpty()) {
+      byte[] filter = core.options.json().encodeDocument(options.filter());
+      filters.add("filter=" + Targets.quoted(new String(filter, StandardCharsets.UTF_8)));
+    }
+    follow = options.follow();
+    timeoutNanos = core.timeoutNanos(options.timeout());
+    handled = options.since();
+    taken = handled;
+    fetched = handled;
+  }
+
+  /**
+   * Where to resume.
+   *
+   * @return the position after the changes that have been handled
+   */
+  public synchronized String position() {
+    return handled;
+  }
+
+  /**
+   * Whether the first request has succeeded.
+   *
+   * @return true if so
+   */
+  public synchronized boolean isOpen() {
+    return open;
+  }
+
+  /**
+   * Whether nothing more is fetched.
+   *
+   * @return true if so
+   */
+  public synchronized boolean hasEnded() {
+    return ended;
+  }
+
+  /**
+   * Records that the changes taken so far have been handled.
+   *
+   * @return whether another is in the buffer
+   */
+  public synchronized boolean advance() {
+    handled = taken;
+    return !buffer.isEmpty();
+  }
+
+  /**
+   * Removes the next change from the buffer.
+   *
+   * @return empty if there is none
+   */
+  public synchronized Optional<Change> take() {
+    Change change = buffer.poll();
+    if (change != null) {
+      taken = buffer.isEmpty() ? fetched : change.position();
+    }
+    return Optional.ofNullable(change);
+  }
+
+  /**
+   * Undoes {@link #take}, because its caller has been cancelled.
+   *
+   * @param change what was taken
+   */
+  public synchronized void putBack(Change change) {
+    buffer.addFirst(change);
+    taken = handled;
+  }
+
+  /** Ends the feed, and drops the changes that were not taken. */
+  public synchronized void close() {
+    ended = true;
+    buffer.clear();
+  }
+
+  /**
+   * Fills the empty buffer. Once the feed is open, failures are retried until the timeout.
+   *
+   * @return true
+   */
+  public Step<Boolean> fetch() {
+    long attemptMs = core.options.retry().attemptTimeout().toMillis();
+    long waitMs = isOpen() && follow ? Math.min(WAIT_MS, attemptMs / 2) : 0;
+    String since;
+    synchronized (this) {
+      since = fetched;
+    }
+    return poll(since, waitMs, core.clock.getAsLong());
+  }
+
+  private Step<Boolean> poll(String since, long waitMs, long began) {
+    if (hasEnded()) {
+      return Step.done(true);
+    }
+    List<String> parameters = new ArrayList<>(List.of("since=" + Targets.quoted(since)));
+    parameters.addAll(filters);
+    if (waitMs > 0) {
+      parameters.add("wait_ms=" + waitMs);
+    }
+    long limit = timeoutNanos + TimeUnit.MILLISECONDS.toNanos(waitMs);
+    Call call = new Call(Operation.READ_CHANGES, Targets.withQuery(path, parameters), limit);
+    call.began = began;
+    return Step.recovering(
+        () ->
+            RetryLoop.perform(core, call)
+                .map(answer -> add(since, answer.decoded(ChangeBatch.class))),
+        error -> {
+          boolean isLate = core.clock.getAsLong() - began + RECONNECT_NANOS >= limit;
+          if (!isTransient(error) || !isOpen() || isLate) {
+            throw error;
+          }
+          return Step.after(
+              new Effect.Sleep(RECONNECT_NANOS), unused -> poll(since, waitMs, began));
+        });
+  }
+
+  private synchronized boolean add(String since, ChangeBatch batch) {
+    // The answer to a cancelled request may arrive after that of its successor.
+    if (!ended && since.equals(fetched)) {
+      buffer.addAll(batch.changes().stream().map(ChangeReader::change).toList());
+      fetched = batch.position();
+      if (buffer.isEmpty()) {
+        handled = fetched;
+        taken = fetched;
+      }
+      open = true;
+      ended = batch.caughtUp() && !follow;
+    }
+    return true;
+  }
+
+  private static Change change(ChangeRecord sent) {
+    return new Change(
+        ChangeType.of(sent.type()),
+        sent.key(),
+        sent.document(),
+        sent.version(),
+        Urn.parse(sent.urn()),
+        sent.position());
+  }
+
+  private static boolean isTransient(ThemisException error) {
+    return error instanceof ApiException refusal
+        ? refusal.retryable()
+        : error instanceof TransportException || error instanceof TimeoutException;
+  }
+}

@@ -1,0 +1,16 @@
+package dev.themisdb.client.errors;
+
+/** 410: a change feed cannot continue from its position without a gap. Start over from "start". */
+public class PositionExpiredException extends ApiException {
+
+  private static final long serialVersionUID = 1L;
+
+  /**
+   * Made by the client from a problem document.
+   *
+   * @param facts what is known about the failed call
+   */
+  protected PositionExpiredException(Facts facts) {
+    super(facts);
+  }
+}

@@ -1,0 +1,229 @@
+/**
+ * A collection's change feed behind an async iterator, fetched by long poll.
+ *
+ * A feed keeps no state on the server, so it continues at any node.
+ */
+
+import type { ChangeBatch, ChangeRecord, ChangeType } from "./_generated/models.js";
+import { isChangeBatch } from "./_generated/shapes.js";
+import { ask, limitsOf, namespaceOf } from "./calls.js";
+import type { Core } from "./core.js";
+import type { Document } from "./entities.js";
+import { ApiError, ConfigurationError, TimeoutError, TransportError } from "./errors.js";
+import { encodeDocument } from "./json.js";
+import { type CallOptions, checkName, type NamespaceOption } from "./options.js";
+import { Urn } from "./urn.js";
+import { onAbort, reasonOf } from "./wait.js";
+
+const WAIT_MS = 5000;
+const RECONNECT_MS = 250;
+
+/** Options of `changes`. `timeout` is for how long to keep reconnecting while no node answers. */
+export interface ChangeFeedOptions extends CallOptions {
+  /** "start" (every existing document as a put, then the changes), "now" (the default), or a saved position. */
+  readonly since?: string;
+  /** Only changes of these types. */
+  readonly types?: readonly ChangeType[];
+  /** Only keys that begin with this. */
+  readonly keyPrefix?: string;
+  /** A condition on the document, such as `{ total: { $gt: 100 } }`. An update that does not meet it is a `leave`. */
+  readonly filter?: Readonly<Record<string, unknown>>;
+  /** Whether to wait for further changes; true by default. False ends the iteration after those made so far. */
+  readonly follow?: boolean;
+}
+
+/** A change to one entity. */
+export interface Change<T = Document> {
+  /** "put" (created, replaced or patched), "delete", or "leave" (updated, and does not meet the filter). */
+  readonly type: ChangeType;
+  /** The entity's name, or its uuid if it has none. */
+  readonly key: string;
+  /** For a put, the whole document as this write left it; otherwise null. */
+  readonly document: T | null;
+  /** The version of the write. */
+  readonly version: number;
+  /** The entity's URN. */
+  readonly urn: Urn;
+  /** Pass it as `since` to resume after this change. */
+  readonly position: string;
+}
+
+/** The changes to a collection. After an error, calling `next` again resumes without a gap. */
+export class ChangeFeed<T = Document> implements AsyncIterableIterator<Change<T>> {
+  readonly #core: Core;
+  readonly #namespace: string;
+  readonly #collection: string;
+  readonly #filters: Readonly<Record<string, string | undefined>>;
+  readonly #follow: boolean;
+  readonly #timeoutMs: number;
+  readonly #signal: AbortSignal | undefined;
+  #buffer: ChangeRecord[] = [];
+  #handled: string;
+  #taken: string;
+  #fetched: string;
+  #isOpen = false;
+  #hasEnded = false;
+  #fetching: { readonly done: Promise<void>; readonly request: AbortController } | null = null;
+
+  /** @internal */
+  constructor(core: Core, collection: string, options: ChangeFeedOptions & NamespaceOption) {
+    const { since = "now", types, keyPrefix, filter, follow = true } = options;
+    if (!isText(since) || since === "") {
+      throw new ConfigurationError('since must be "start", "now" or a position');
+    }
+    if (types !== undefined && !(Array.isArray(types) && types.length > 0 && types.every(isText))) {
+      throw new ConfigurationError('types must be a non-empty array such as ["delete"]');
+    }
+    if (keyPrefix !== undefined && !isText(keyPrefix)) {
+      throw new ConfigurationError("keyPrefix must be a string");
+    }
+    if (typeof follow !== "boolean") {
+      throw new ConfigurationError("follow must be true or false");
+    }
+    this.#core = core;
+    this.#namespace = namespaceOf(core, options.namespace);
+    this.#collection = checkName(collection, "collection");
+    this.#filters = {
+      types: types?.join(","),
+      key_prefix: keyPrefix,
+      filter: filter === undefined ? undefined : encodeDocument(filter, core.options.formats),
+    };
+    this.#follow = follow;
+    ({ timeoutMs: this.#timeoutMs, signal: this.#signal } = limitsOf(core, options));
+    this.#handled = this.#taken = this.#fetched = since;
+  }
+
+  /** Where to resume; safe to save at any time. It passes a change only when the next one is asked for. */
+  get position(): string {
+    return this.#handled;
+  }
+
+  /** Send the first request, which fixes the moment that `since: "now"` means. Iterating does so too. */
+  async open(): Promise<this> {
+    if (!this.#isOpen && !this.#hasEnded) {
+      await this.#fetch();
+    }
+    return this;
+  }
+
+  /** The next change. Calls that come before the last one is answered are answered in turn. */
+  async next(): Promise<IteratorResult<Change<T>, undefined>> {
+    this.#handled = this.#taken;
+    let record: ChangeRecord | undefined;
+    while ((record = this.#buffer.shift()) === undefined) {
+      if (this.#hasEnded) {
+        return { done: true, value: undefined };
+      }
+      await this.#fetch();
+    }
+    const { key, document = null, version, urn, position } = record;
+    const type = record.type as ChangeType;
+    this.#taken = this.#buffer.length > 0 ? position : this.#fetched;
+    return {
+      done: false,
+      value: { type, key, document: document as T | null, version, urn: Urn.parse(urn), position },
+    };
+  }
+
+  /** End the iteration, also for a caller that is waiting for a change. */
+  close(): void {
+    this.#hasEnded = true;
+    this.#buffer = [];
+    this.#fetching?.request.abort();
+  }
+
+  /** `close`, as `for await` calls it when a loop is left early. */
+  return(): Promise<IteratorResult<Change<T>, undefined>> {
+    this.close();
+    return Promise.resolve({ done: true, value: undefined });
+  }
+
+  /** The iterator itself. */
+  [Symbol.asyncIterator](): this {
+    return this;
+  }
+
+  /** `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    this.close();
+    return Promise.resolve();
+  }
+
+  /** Fill the empty buffer, or join the request that is doing so. */
+  #fetch(): Promise<void> {
+    if (this.#fetching === null) {
+      const request = new AbortController();
+      const done = this.#fill(request).finally(() => {
+        this.#fetching = null;
+      });
+      this.#fetching = { done, request };
+    }
+    return this.#fetching.done;
+  }
+
+  async #fill(request: AbortController): Promise<void> {
+    const signal = this.#signal;
+    if (signal?.aborted === true) {
+      throw reasonOf(signal);
+    }
+    const stopListening =
+      signal &&
+      onAbort(signal, () => {
+        request.abort(signal.reason);
+      });
+    try {
+      this.#add(await this.#poll(request.signal));
+    } catch (error) {
+      if (!this.#hasEnded) {
+        throw error;
+      }
+    } finally {
+      stopListening?.();
+    }
+  }
+
+  #add({ changes, position, caught_up: isCaughtUp }: ChangeBatch): void {
+    if (this.#hasEnded) {
+      return;
+    }
+    this.#buffer = [...changes];
+    this.#fetched = position;
+    if (changes.length === 0) {
+      this.#handled = this.#taken = position;
+    }
+    this.#isOpen = true;
+    this.#hasEnded = isCaughtUp && !this.#follow;
+  }
+
+  /** Read the next batch. Once the feed is open, failures are retried until the timeout. */
+  async #poll(signal: AbortSignal): Promise<ChangeBatch> {
+    const core = this.#core;
+    const began = core.world.clock();
+    const waits = this.#isOpen && this.#follow;
+    const waitMs = waits ? Math.floor(Math.min(WAIT_MS, core.options.retry.attemptTimeoutMs / 2)) : 0;
+    const timeoutMs = this.#timeoutMs + waitMs;
+    const options = { namespace: this.#namespace, signal };
+    const asked = {
+      path: { collection: this.#collection },
+      query: { since: this.#fetched, ...this.#filters, wait_ms: waitMs > 0 ? waitMs : undefined },
+    };
+    for (;;) {
+      try {
+        return await ask(core, "readChanges", isChangeBatch, options, asked, { began, timeoutMs });
+      } catch (error) {
+        if (!isTransient(error) || !this.#isOpen || core.world.clock() + RECONNECT_MS >= began + timeoutMs) {
+          throw error;
+        }
+      }
+      await core.world.sleep(RECONNECT_MS, signal);
+    }
+  }
+}
+
+function isText(value: unknown): value is string {
+  return typeof value === "string" && !/\p{Surrogate}/u.test(value);
+}
+
+function isTransient(error: unknown): boolean {
+  return error instanceof ApiError ? error.retryable : error instanceof TransportError || error instanceof TimeoutError;
+}
