@@ -20,6 +20,7 @@ const FEATURES = [
   "entities",
   "batches",
   "iterate",
+  "changes",
   "catalogue",
   "cluster",
   "cancel",
@@ -266,6 +267,14 @@ function iterate({ client, iterator: name, args }) {
   return { cursor: iterator.cursor };
 }
 
+async function changes({ client, iterator: name, args }) {
+  const { collection, ...rest } = args;
+  const options = optionsOf(rest, ["since", "types", "key_prefix", "filter", "follow"], "changes");
+  const iterator = await clients.get(client).client.changes(collection, options).open();
+  iterators.set(name, { iterator, shape: (change) => ({ item: { ...change, urn: change.urn.toString() } }) });
+  return {};
+}
+
 /** What a query is asked with: its text, its parameters, and the SDK's options. */
 function asked({ query, params = {}, options = {}, timeout_ms: timeout }) {
   const given = Object.entries(options).map(([name, value]) => [camel(name), value]);
@@ -340,6 +349,8 @@ async function obey(id, command) {
       return call(id, command);
     case "iterate":
       return iterate(command);
+    case "changes":
+      return changes(command);
     case "stream": {
       const iterator = clients.get(command.client).client.stream(...asked(command.args));
       iterators.set(command.iterator, { iterator, shape: (row) => ({ row }) });

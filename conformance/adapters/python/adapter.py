@@ -5,25 +5,31 @@ commands and never waits for an SDK call, so that a `cancel` gets through.
 """
 
 from __future__ import annotations
-
 import asyncio
 import json
 import os
 import platform
 import sys
+import themis
 import threading
 import traceback
-from collections.abc import Callable
-from typing import Any
-
 import vectors
 import wire
-from arguments import Unsupported, bind, bind_iterate, bind_query, client_options
-from recorder import FailingHooks, Recorder
+from arguments import Unsupported
+from arguments import bind
+from arguments import bind_iterate
+from arguments import bind_query
+from arguments import client_options
+from collections.abc import Callable
+from recorder import FailingHooks
+from recorder import Recorder
+from themis import AsyncRowStream
+from themis import AsyncThemisClient
+from themis import Hooks
+from themis import RowStream
+from themis import ThemisClient
 from transactions import Script
-
-import themis
-from themis import AsyncRowStream, AsyncThemisClient, Hooks, RowStream, ThemisClient
+from typing import Any
 
 JSON = dict[str, Any]
 _Shape = Callable[[Any], Any]
@@ -32,6 +38,7 @@ _FEATURES = (
     *("administration", "replicas", "sessions", "names", "queries", "indexes", "schemas", "points", "console"),
     "files",
     "transactions",
+    "changes",
 )
 
 
@@ -77,6 +84,9 @@ class Adapter:
             case "iterate":
                 mode, client, _ = self._clients[command["client"]]
                 self._iterate(ident, mode, client, command)
+            case "changes":
+                mode, client, _ = self._clients[command["client"]]
+                self._open_feed(ident, mode, client, command)
             case "stream":
                 mode, client, _ = self._clients[command["client"]]
                 options, text, params = bind_query(command["args"])
@@ -86,7 +96,7 @@ class Adapter:
                 mode, iterator = self._iterators[command["iterator"]]
                 step = iterator.__next__ if mode == "sync" else iterator.__anext__
                 is_row = isinstance(iterator, RowStream | AsyncRowStream)
-                self._start(ident, mode, step, [], {}, wire.row if is_row else lambda item: {"item": wire.entity(item)})
+                self._start(ident, mode, step, [], {}, wire.row if is_row else wire.item)
             case "closeIterator":
                 mode, iterator = self._iterators.pop(command["iterator"])
                 close = iterator.close if mode == "sync" else iterator.aclose
@@ -140,6 +150,16 @@ class Adapter:
         iterator = client.iterate(collection, **named)
         self._iterators[command["iterator"]] = (mode, iterator)
         self._answer(ident, {"cursor": iterator.cursor})
+
+    def _open_feed(self, ident: int, mode: str, client: Any, command: JSON) -> None:
+        def keep(feed: Any) -> JSON:
+            self._iterators[command["iterator"]] = (mode, feed)
+            return {}
+
+        if mode == "sync":
+            self._start(ident, mode, client.changes, [], command["args"], keep)
+        else:
+            self._start(ident, mode, client.changes(**command["args"]).open, [], {}, keep)
 
     def _start(
         self, ident: int, mode: str, function: Callable[..., Any], args: list[Any], named: JSON, shape: _Shape

@@ -14,6 +14,7 @@ from themis import (
     BatchFailure,
     BatchGetResult,
     BatchResult,
+    Change,
     ClientClosed,
     ConfigurationError,
     EncodingError,
@@ -74,6 +75,13 @@ def encode(value: Any) -> Any:
 def canonical_name(error: BaseException) -> str:
     """The name that all SDKs have for a kind of error."""
     return type(error).__name__.removesuffix("Error").removesuffix("Exception")
+
+
+def item(found: Any) -> JSON:
+    """What an iterator over entities or changes gave."""
+    if not isinstance(found, Change):
+        return {"item": entity(found)}
+    return {"item": {name: getattr(found, name) for name in found.__struct_fields__} | {"urn": str(found.urn)}}
 
 
 def describe(error: BaseException) -> JSON:

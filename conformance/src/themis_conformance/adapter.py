@@ -25,6 +25,7 @@ FEATURES: Final = (
     "entities",
     "batches",
     "iterate",
+    "changes",
     "catalogue",
     "cluster",
     "cancel",

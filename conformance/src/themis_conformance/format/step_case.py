@@ -46,7 +46,7 @@ def check_names(case: StepCase, raw: dict[str, Any], *, saved: set[str], nodes: 
         known |= set(step.save)
         if step.kind == "create_client":
             clients.add(step.subject)
-        elif step.kind in ("call", "start", "iterate", "stream", "events", "close_client"):
+        elif step.kind in ("call", "start", "iterate", "changes", "stream", "events", "close_client"):
             _check_client(step, clients)
         if step.call is not None:
             _check_client(step.call, clients)

@@ -148,13 +148,16 @@ def _cancel(fields: Fields) -> Step:
     return Step(fields.path, "cancel", ref, ref=ref)
 
 
-def _iterate(fields: Fields) -> Step:
-    outcome, expected = _outcome(fields, needed=False)
-    iterator = fields.need_text("iterate")
-    client, args = fields.text("client"), _args(fields)
-    return Step(
-        fields.path, "iterate", iterator, client, args, outcome, expected, _took(fields), _save(fields), ref=iterator
-    )
+def _open(verb: str) -> Callable[[Fields], Step]:
+    def read(fields: Fields) -> Step:
+        outcome, expected = _outcome(fields, needed=False)
+        iterator = fields.need_text(verb)
+        client, args = fields.text("client"), _args(fields)
+        return Step(
+            fields.path, verb, iterator, client, args, outcome, expected, _took(fields), _save(fields), ref=iterator
+        )
+
+    return read
 
 
 def _asked(fields: Fields) -> dict[str, Any]:
@@ -296,7 +299,8 @@ _READERS: Final[dict[str, Callable[[Fields], Step]]] = {
     "start": _start,
     "wait": _wait,
     "cancel": _cancel,
-    "iterate": _iterate,
+    "iterate": _open("iterate"),
+    "changes": _open("changes"),
     "query": _query,
     "stream": _stream,
     "next": _pull("next"),
@@ -328,7 +332,7 @@ def _check_references(steps: tuple[Step, ...]) -> None:
                 first = started.pop(step.ref)
                 if bool(step.outcome) == bool(first.outcome):
                     raise CaseFormatError(f"{step.ref!r} needs one expectation: where it starts, or here", step.path)
-        elif step.kind in ("iterate", "stream"):
+        elif step.kind in ("iterate", "changes", "stream"):
             iterators.add(step.ref)
         elif step.kind in ("next", "drain", "close_iterator") and step.ref not in iterators:
             raise CaseFormatError(f"there is no iterator {step.ref!r}", step.path)
@@ -343,8 +347,8 @@ def features_of_steps(steps: tuple[Step, ...]) -> set[str]:
     for step in steps:
         if step.kind in ("call", "start") and step.subject in CALL_FEATURES:
             found.add(CALL_FEATURES[step.subject])
-        elif step.kind == "iterate":
-            found.add("iterate")
+        elif step.kind in ("iterate", "changes"):
+            found.add(step.kind)
         elif step.kind == "cancel":
             found.add("cancel")
         elif step.kind == "events":

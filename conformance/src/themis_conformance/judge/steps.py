@@ -55,6 +55,7 @@ class StepRunner:
             "wait": self._wait,
             "cancel": self._cancel,
             "iterate": self._iterate,
+            "changes": self._iterate,
             "stream": self._stream,
             "next": self._next,
             "drain": self._drain,
@@ -154,7 +155,7 @@ class StepRunner:
     # Iterators
 
     async def _iterate(self, step: Step) -> None:
-        await self._open("iterate", step)
+        await self._open(step.kind, step)
 
     async def _stream(self, step: Step) -> None:
         self._streams.add(step.ref)

@@ -18,6 +18,7 @@ _BY_CODE: Final = {
     "collection_model_mismatch": "ModelMismatch",
     "namespace_not_empty": "NamespaceNotEmpty",
     "outcome_unknown": "OutcomeUnknown",
+    "position_expired": "PositionExpired",
     "lag_exceeded": "LagExceeded",
     "session_not_reached": "SessionNotReached",
     "schema_violation": "SchemaViolation",

@@ -2,8 +2,11 @@ package dev.themisdb.adapter;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.themisdb.client.AsyncChangeFeed;
 import dev.themisdb.client.AsyncEntityIterator;
 import dev.themisdb.client.AsyncThemisClient;
+import dev.themisdb.client.ChangeFeed;
+import dev.themisdb.client.ChangeFeedOptions;
 import dev.themisdb.client.ClientBuilder;
 import dev.themisdb.client.EntityIterator;
 import dev.themisdb.client.ListedEntity;
@@ -36,7 +39,7 @@ public final class Adapter {
   private static final String[] FEATURES = {
     "vectors", "entities", "batches", "iterate", "catalogue", "cluster", "cancel", "hooks",
     "tokens", "tls", "administration", "replicas", "sessions", "names", "queries", "indexes",
-    "schemas", "points", "console", "files", "transactions"
+    "schemas", "points", "console", "files", "transactions", "changes"
   };
 
   private record Client(AutoCloseable client, Recorder recorder) {}
@@ -95,6 +98,7 @@ public final class Adapter {
       case "createClient" -> createClient(id, command);
       case "call" -> call(id, command);
       case "iterate" -> iterate(id, command);
+      case "changes" -> changes(id, command);
       case "stream" -> stream(id, command);
       case "next" -> next(id, iterators.get(command.get("iterator").textValue()));
       case "closeIterator" -> {
@@ -179,6 +183,24 @@ public final class Adapter {
     answer(id, cursor(iterator));
   }
 
+  private void changes(long id, JsonNode command) {
+    AutoCloseable client = clients.get(command.get("client").textValue()).client;
+    Arguments args = new Arguments("changes", command.get("args"));
+    String collection = args.text("collection");
+    ChangeFeedOptions options = Feeds.options(args);
+    args.done();
+    Function<Object, JsonNode> keep =
+        feed -> {
+          iterators.put(command.get("iterator").textValue(), (AutoCloseable) feed);
+          return Wire.object();
+        };
+    if (client instanceof AsyncThemisClient async) {
+      start(id, async.changes(collection, options).open(), keep);
+    } else {
+      start(id, () -> keep.apply(((ThemisClient) client).changes(collection, options)));
+    }
+  }
+
   private void stream(long id, JsonNode command) {
     AutoCloseable client = clients.get(command.get("client").textValue()).client;
     Arguments args = new Arguments("stream", command.get("args"));
@@ -195,6 +217,14 @@ public final class Adapter {
   }
 
   private void next(long id, AutoCloseable iterator) {
+    if (iterator instanceof AsyncChangeFeed async) {
+      start(id, async.next(), change -> Feeds.item((Optional<?>) change));
+      return;
+    }
+    if (iterator instanceof ChangeFeed feed) {
+      start(id, () -> Feeds.item(feed.hasNext() ? Optional.of(feed.next()) : Optional.empty()));
+      return;
+    }
     if (iterator instanceof AsyncRows async) {
       start(id, async.more(), more -> Wire.row(async.next((List<?>) more)));
       return;

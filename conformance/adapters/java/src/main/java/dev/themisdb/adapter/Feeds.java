@@ -1,0 +1,55 @@
+package dev.themisdb.adapter;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.themisdb.client.Change;
+import dev.themisdb.client.ChangeFeedOptions;
+import dev.themisdb.client.generated.ChangeType;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The arguments and items of the command changes. */
+final class Feeds {
+
+  private Feeds() {}
+
+  static ChangeFeedOptions options(Arguments args) {
+    ChangeFeedOptions.Builder builder = ChangeFeedOptions.builder();
+    if (args.has("since")) {
+      builder.since(args.text("since"));
+    }
+    if (args.has("types")) {
+      List<ChangeType> types = new ArrayList<>();
+      args.node("types").forEach(type -> types.add(ChangeType.of(type.textValue())));
+      builder.types(types.toArray(ChangeType[]::new));
+    }
+    if (args.has("key_prefix")) {
+      builder.keyPrefix(args.text("key_prefix"));
+    }
+    if (args.has("filter")) {
+      Map<String, JsonNode> filter = new LinkedHashMap<>();
+      args.node("filter")
+          .properties()
+          .forEach(member -> filter.put(member.getKey(), member.getValue()));
+      builder.filter(filter);
+    }
+    if (args.has("follow")) {
+      builder.follow(args.node("follow").booleanValue());
+    }
+    return builder.build();
+  }
+
+  static JsonNode item(Optional<?> found) {
+    if (found.isEmpty()) {
+      return Wire.object().put("end", true);
+    }
+    Change change = (Change) found.get();
+    ObjectNode item = Wire.object().put("type", change.type().wire()).put("key", change.key());
+    item.put("version", change.version()).put("urn", change.urn().toString());
+    item.put("position", change.position()).set("document", change.document());
+    return Wire.object().set("item", item);
+  }
+}

@@ -1,0 +1,86 @@
+suite: changes
+about: The change feed of a collection, as an iterator that reconnects by itself.
+defaults:
+  documents:
+    people:
+      alice: {age: 31}
+  client: {retry: {backoff_base_ms: 1, backoff_max_ms: 5}}
+cases:
+- name: start-lists-the-documents-and-then-follows
+  about: A put has the whole document; a delete has the key that the user gave, and no document.
+  judges: sdk
+  steps:
+  - {changes: feed, args: {collection: people, since: start}}
+  - {next: feed, value: {item: {$$subset: {type: put, key: alice, document: {age: 31}}}}}
+  - call: patch
+    args: {model: document, collection: people, uuid: alice, changes: {city: Köln}}
+    save: {version: version, urn: urn}
+    value: {$$type: object}
+  - next: feed
+    value: {item: {type: put, key: alice, document: {age: 31, city: Köln}, version: "${version}", urn: "${urn}", position: {$$type: text}}}
+  - &remove {query: REMOVE "alice" IN people, rows: []}
+  - &removed {next: feed, value: {item: {$$subset: {type: delete, key: alice, document: null}}}}
+  - {close_iterator: feed}
+
+- name: now-is-the-moment-at-which-the-feed-is-opened
+  about: What is written between opening and the first step is delivered, and nothing older.
+  judges: sdk
+  steps:
+  - {changes: feed, args: {collection: people}}
+  - *remove
+  - *removed
+
+- name: a-position-resumes-after-its-change
+  about: Without `follow`, a feed ends after the changes made so far.
+  judges: sdk
+  steps:
+  - {changes: first, args: {collection: people, since: start}}
+  - {next: first, value: {item: {$$subset: {key: alice}}}, save: {position: item.position}}
+  - *remove
+  - {changes: second, args: {collection: people, since: "${position}", follow: false}}
+  - {drain: second, value: {items: [{$$subset: {type: delete, key: alice}}]}}
+
+- name: filters-select-changes
+  about: An update that does not meet the condition is delivered as `leave`.
+  judges: sdk
+  each:
+  - {id: types, with: {args: {collection: people, since: "${position}", follow: false, types: [delete, leave]}, item: {type: delete, key: bob}}}
+  - {id: key-prefix, with: {args: {collection: people, since: "${position}", follow: false, key_prefix: "ä &"}, item: {type: put, key: "ä &+1"}}}
+  - {id: condition, with: {args: {collection: people, since: "${position}", follow: false, types: [put, leave], filter: {age: {$gte: 18}}}, item: {type: leave, key: alice, document: null}}}
+  steps:
+  - {changes: all, args: {collection: people}}
+  - {query: 'INSERT {_key: "bob"} INTO people', rows: []}
+  - {next: all, value: {item: {$$subset: {key: bob}}}, save: {position: item.position}}
+  - {query: 'UPDATE "alice" WITH {age: 3} IN people', rows: []}
+  - {query: 'INSERT {_key: "ä &+1", age: 5} INTO people', rows: []}
+  - {query: REMOVE "bob" IN people, rows: []}
+  - {changes: feed, args: "${with.args}"}
+  - {drain: feed, value: {items: [{$$subset: "${with.item}"}]}}
+
+- name: a-feed-outlasts-more-failures-than-a-call
+  about: It asks again from the same position, so a lost answer loses no change.
+  each:
+  - {id: lost, with: {do: {close: after_commit}}}
+  - {id: broken-off, with: {do: {truncate: 20}}}
+  - {id: bad-gateway, with: {do: {answer: {status: 502, text: "<h1>Bad Gateway</h1>"}}}}
+  client: {max_retries: 0}
+  faults: [{match: {operation: readChanges}, skip: 1, times: 3, do: "${with.do}"}]
+  steps:
+  - {changes: feed, args: {collection: people}}
+  - *remove
+  - *removed
+  wire: {count: {readChanges: 5}}
+
+- name: a-position-that-cannot-be-continued-is-an-error
+  about: An expired position has a type of its own, and is not tried again.
+  judges: sdk
+  steps:
+  - {changes: feed, args: {collection: people, since: start}}
+  - {next: feed, value: {item: {$$subset: {key: alice}}}, save: {position: item.position}}
+  - {call: drop_collection, args: {name: people}, any: true}
+  - {next: feed, error: {kind: api, type: CollectionNotFound, attempts: 1}}
+  - {call: create_collection, args: {name: people, model: document}, value: {$$type: object}}
+  - changes: again
+    args: {collection: people, since: "${position}"}
+    error: {kind: api, type: PositionExpired, code: position_expired, status: 410, attempts: 1}
+  - {changes: garbled, args: {collection: people, since: yesterday}, error: {kind: api, type: BadRequest, code: invalid_position}}
