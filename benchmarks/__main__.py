@@ -18,6 +18,7 @@ from benchmarks.machine import examine
 from benchmarks.report import Outcome
 from benchmarks.scenarios import (
     batch,
+    cluster_changes,
     cluster_failover,
     cluster_get,
     cluster_lag,
@@ -66,6 +67,7 @@ _CLUSTER: dict[str, Scenario] = {
     "cluster-get": cluster_get.run,
     "cluster-mixed": cluster_mixed.run,
     "cluster-lag": cluster_lag.run,
+    "cluster-changes": cluster_changes.run,
     "cluster-failover": cluster_failover.run,
     "cluster-shards": cluster_shards.run,
     "cluster-snapshot": cluster_snapshot.run,
