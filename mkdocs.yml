@@ -112,6 +112,7 @@ nav:
       - develop/time-series.md
       - develop/influxdb-prometheus.md
       - develop/errors-and-retries.md
+      - develop/changes.md
       - develop/import-export.md
       - develop/bulk-loading.md
       - develop/http.md
