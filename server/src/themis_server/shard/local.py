@@ -378,7 +378,7 @@ def _footprint(part: _ReadingPart) -> tuple[Sequence[int] | None, bytes]:
         return None, part.entity_keys
     if isinstance(part, CountPart):
         return None if part.awaits_all_intents else part.collections, b""
-    return (part.collection,) if isinstance(part, PagePart | PointsPart | LookupPart) else None, b""
+    return (part.collection,) if isinstance(part, PagePart | PointsPart | LookupPart | FeedPart) else None, b""
 
 
 def _read_up_to(replica: Replica, entity_keys: bytes, room: int) -> tuple[list[bytes | None], tuple[int, ...]]:
