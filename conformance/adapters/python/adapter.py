@@ -5,31 +5,25 @@ commands and never waits for an SDK call, so that a `cancel` gets through.
 """
 
 from __future__ import annotations
+
 import asyncio
 import json
 import os
 import platform
 import sys
-import themis
 import threading
 import traceback
+from collections.abc import Callable
+from typing import Any
+
 import vectors
 import wire
-from arguments import Unsupported
-from arguments import bind
-from arguments import bind_iterate
-from arguments import bind_query
-from arguments import client_options
-from collections.abc import Callable
-from recorder import FailingHooks
-from recorder import Recorder
-from themis import AsyncRowStream
-from themis import AsyncThemisClient
-from themis import Hooks
-from themis import RowStream
-from themis import ThemisClient
+from arguments import Unsupported, bind, bind_iterate, bind_query, client_options
+from recorder import FailingHooks, Recorder
 from transactions import Script
-from typing import Any
+
+import themis
+from themis import AsyncRowStream, AsyncThemisClient, Hooks, RowStream, ThemisClient
 
 JSON = dict[str, Any]
 _Shape = Callable[[Any], Any]
