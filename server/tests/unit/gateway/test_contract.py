@@ -78,6 +78,14 @@ async def batch_get(node):
     return generation(stored)
 
 
+async def snapshot_get(node):
+    async with node.gateway.snapshots.open() as snapshot:
+        ((_, stored, error),), _ = await node.batches.read(node.gateway.context(snapshot.consistency), [urn(1)])
+    if error is not None:
+        raise error
+    return generation(stored)
+
+
 async def count(node):
     counts, _ = await node.scanner.count(await node.gateway.resolve(USERS, Action.READ))
     return sum(counts.values())
@@ -197,6 +205,7 @@ LOCAL_READS = [get_local, query_fetch_local, query_read_local, query_snapshot]
 READS = [
     get,
     batch_get,
+    snapshot_get,
     count,
     list_entities,
     sample,
