@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
+from random import Random
 from typing import Any
 
 import pytest
@@ -115,6 +117,29 @@ def test_batches_counts_and_single_reads_take_the_level_and_listings_and_writes_
         list(snapshot.collection("things"))
     with pytest.raises(ApiError, match="a query that writes cannot run with consistency=snapshot"):
         snapshot.query("FOR t IN things REMOVE t IN things")
+
+
+def test_a_bank_has_its_total_in_every_snapshot_while_transactions_go_on(db: ThemisClient) -> None:
+    names = [f"a{number}" for number in range(12)]
+    db.batch_put("document", "accounts", {name: {"balance": 100} for name in names})
+
+    def transfer(number: int) -> None:
+        def move(tx: Any) -> None:
+            for name, amount in zip(Random(number).sample(names, 2), (-7, 7), strict=True):
+                tx.put(
+                    "document", "accounts", name, {"balance": tx.get("document", "accounts", name)["balance"] + amount}
+                )
+
+        db.run_transaction(move)
+
+    snapshot, totals = db.with_options(consistency="snapshot"), set()
+    with ThreadPoolExecutor(3) as pool:
+        transfers = [pool.submit(transfer, number) for number in range(150)]
+        while not transfers[-1].done():
+            totals.update(snapshot.query("FOR a IN accounts COLLECT AGGREGATE s = SUM(a.balance) RETURN s"))
+            totals.add(sum(account["balance"] for account in snapshot.batch_get("document", "accounts", names)))
+    assert [transfer.exception() for transfer in transfers] == [None] * len(transfers)
+    assert totals == {1200}
 
 
 def test_a_cursor_fails_clearly_when_a_node_with_part_of_its_snapshot_dies(db: ThemisClient, cluster: Cluster) -> None:
