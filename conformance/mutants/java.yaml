@@ -364,8 +364,8 @@
 - name: waits-left-away
   about: "Nothing is waited between attempts."
   file: dev/themisdb/client/core/RetryLoop.java
-  find: "long drawn = (long) (core.uniform.getAsDouble() * cap);"
-  replace: "long drawn = (long) core.uniform.getAsDouble() * (long) cap;"
+  find: "return (long) (core.uniform.getAsDouble() * cap);"
+  replace: "return (long) core.uniform.getAsDouble() * (long) cap;"
   cases:
   - scenarios/hooks/waits-are-drawn-and-not-left-away
 

@@ -65,7 +65,7 @@ public final class AsyncTransaction extends AsyncTransactionCalls implements Aut
     if (!isExplicit) {
       throw new ConfigurationException("runTransaction commits when its function returns");
     }
-    return client.run(attempt::commit).thenAccept(done -> {});
+    return client.run(() -> attempt.commit().withoutValue());
   }
 
   /** Ends the transaction. Writes that were not committed are discarded. */

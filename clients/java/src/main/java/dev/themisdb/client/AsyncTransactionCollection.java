@@ -38,6 +38,6 @@ public final class AsyncTransactionCollection extends AsyncTransactionCollection
 
   @Override
   <T> CompletableFuture<Void> perform(Supplier<Step<T>> flow) {
-    return client.run(flow).thenAccept(done -> {});
+    return client.run(() -> flow.get().withoutValue());
   }
 }

@@ -114,6 +114,16 @@ public abstract sealed class Step<T> {
     return then(value -> done(function.apply(value)));
   }
 
+  /**
+   * Drops the value.
+   *
+   * @return the flow that comes to null
+   */
+  @SuppressWarnings("NullAway") // Void has no other value
+  public final Step<Void> withoutValue() {
+    return map(value -> null);
+  }
+
   /** A flow whose errors of the SDK are turned into something else. */
   static <T> Step<T> recovering(
       Supplier<Step<T>> flow, Function<ThemisException, Step<T>> recover) {

@@ -60,13 +60,17 @@ final class TransactionScript {
     } else {
       done = client.runTransaction(tx -> attempt(client, tx), options);
     }
-    return done.handle(
+    CompletableFuture<JsonNode> reply = new CompletableFuture<>();
+    done.whenComplete(
         (results, error) -> {
-          if (error == null || error instanceof Raised || error.getCause() instanceof Raised) {
-            return outcome(results);
+          Throwable cause = error instanceof CompletionException ? error.getCause() : error;
+          if (cause == null || cause instanceof Raised) {
+            reply.complete(outcome(results));
+          } else {
+            reply.completeExceptionally(cause);
           }
-          throw error instanceof CompletionException it ? it : new CompletionException(error);
         });
+    return reply;
   }
 
   private JsonNode outcome(ArrayNode results) {
