@@ -69,6 +69,10 @@ _RELEASED: Final = {
     "Topology": ("epoch", "nodes", "shards", "tokens"),
     "VectorMatch": ("uuid", "score", "urn", "doc"),
 }
+# Members that a later release added to those, where there are still more by now.
+_RELEASED_LATER: Final = {
+    "Problem": ("revision", "violations", "key", "error_num", "line", "column", "writes_executed"),
+}
 # Records that are made for people to read, and the member with their text.
 _TEXTS: Final = {"QueryPlan": "text"}
 _PRIMITIVES: Final = {"int": "Integer", "long": "Long", "double": "Double", "boolean": "Boolean"}
@@ -222,10 +226,15 @@ class _Emitter:
         return [about, f"  public {struct.name} {{", *(f"    {check}" for check in checks), "  }"]
 
     def released(self, struct: Struct) -> list[str]:
-        """Return the constructor that the record had when it was released, if it has another one now."""
-        known = _RELEASED.get(struct.name)
+        """Return the constructors that the record had in releases, if it has another one now."""
+        known, later = _RELEASED.get(struct.name), _RELEASED_LATER.get(struct.name)
         if known is None:
             return []
+        first = self.constructor(struct, known)
+        return first if later is None else [*first, "", *self.constructor(struct, (*known, *later))]
+
+    def constructor(self, struct: Struct, known: tuple[str, ...]) -> list[str]:
+        """Return a constructor that takes only some members."""
         fields = [field for field in struct.fields if field.name in known]
         if len(fields) != len(known):
             raise SpecError(f"{struct.name}: a member that was released is gone")
