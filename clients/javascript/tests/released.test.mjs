@@ -15,7 +15,8 @@ test("the released client is one that today's can stand for", () => {
 });
 
 // Options that came later: a program without them is as right as it was.
-const ADDED = /; readonly (pointsRetentionDays|points_retention_days)\?: number\b|; readonly existOk\?: boolean\b/g;
+const ADDED =
+  /; readonly (pointsRetentionDays|points_retention_days)\?: number\b|; readonly existOk\?: boolean\b| \| "snapshot"/g;
 const HISTORY = /; readonly (nodes|span)\?: string\b|readonly history\?: .*?step_ms: number \}; /g;
 
 test("released methods that are generated have exactly the types that they had", () => {
