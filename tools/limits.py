@@ -66,6 +66,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
     "Transactions": (
         Limit("writes, cascades included; and checks", "gateway.transactions.transaction:WRITES_MAX"),
         Limit("documents written", "limits.batch_bytes_max", "bytes"),
+        Limit("request body beyond the documents", "api.call:_TRANSACTION_OVERHEAD_BYTES", "bytes"),
         Limit("time that a read waits for an unfinished transaction", "shard.replica:INTENT_WAIT_S", "s"),
     ),
     "Queries": (

@@ -67,9 +67,9 @@
 
 - name: version-falls-after-delete
   about: "A new entity starts from the version of its bytes, not above all before it."
-  file: themis_server/statemachine/data.py
-  find: "new = self._next_version(proposed)"
-  replace: "new = 1 if stored is None else self._next_version(proposed)"
+  file: themis_server/statemachine/entities.py
+  find: "new = self.next_version(proposed)"
+  replace: "new = 1 if stored is None else self.next_version(proposed)"
   cases:
   - scenarios/entities/an-entity-lives-its-life
   - protocol/batches/batch-delete-deletes-in-order
@@ -162,7 +162,7 @@
 
 - name: name-taken-away
   about: "Who writes an entity without saying its name takes the name away."
-  file: themis_server/statemachine/data.py
+  file: themis_server/statemachine/entities.py
   find: "write.name or (\"\" if stored is None else values.name_of(stored))"
   replace: "write.name"
   cases:
