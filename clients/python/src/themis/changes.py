@@ -8,7 +8,7 @@ from __future__ import annotations
 import asyncio
 from collections import deque
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterator, Mapping, Sequence
-from typing import Any, Final, Self
+from typing import Any, Final, Self, cast
 
 import msgspec
 
@@ -65,8 +65,7 @@ class ChangeReader:
         namespace: str | None,
         timeout: float | None,
     ) -> None:
-        given: object = since
-        if not isinstance(given, str) or not since:
+        if not isinstance(cast("object", since), str) or not since:
             raise ConfigurationError(f'since must be "start", "now" or a position, not {since!r}')
         if types is not None and (isinstance(types, str) or not types):
             raise ConfigurationError(f'types must be a non-empty list such as ["delete"], not {types!r}')
@@ -92,7 +91,8 @@ class ChangeReader:
             return None
         record = self._buffer.popleft()
         self._taken = record.position if self._buffer else self._fetched
-        return Change(record.type, record.key, record.document, record.version, Urn.parse(record.urn), record.position)
+        kind = cast("ChangeType", record.type)
+        return Change(kind, record.key, record.document, record.version, Urn.parse(record.urn), record.position)
 
     def fetch(self) -> Flow[None]:
         """Fill the empty buffer. Once the feed is open, failures are retried until the timeout."""

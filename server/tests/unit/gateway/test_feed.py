@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import itertools
 import random
+from contextlib import suppress
 
 import orjson
 import pytest
@@ -20,16 +21,21 @@ from themis_server.gateway.feed import position as positions
 from themis_server.gateway.feed import reader, watcher
 from themis_server.gateway.feed.reader import ChangeFilter
 from themis_server.gateway.resolve import Action, QualifiedName
+from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.metadata.catalog import NO_EXTRAS, CollectionOptions
 from themis_server.shard import changefeed, feed_reads
 from themis_server.shard.wire import FeedCursor, FeedItem
 from themis_server.statemachine.command import WriteOp
-from themis_server.storage import keys, values
+from themis_server.storage import values
 
 USERS = QualifiedName("app", "users")
 EVERYTHING = ChangeFilter()
 LONG_S = 600
 """A wait that only a wake-up can end within the test."""
+
+
+def urn_of(name):
+    return prefix().text + key_of(name).uuid
 
 
 async def write(node, op, name, document=None, collection="users", model="document", key=None):
@@ -71,7 +77,7 @@ async def trim_all(node):
 
 
 async def check_copy(seed):
-    """Build a copy while four writers run and leaders change, and compare it with what was acknowledged and stored."""
+    """Build a copy during writes, transactions and leader changes; compare it with what was acknowledged and stored."""
     chance, numbers = random.Random(seed), itertools.count()
     names = [f"k{number}" for number in range(60)]
     written, deleted, delivered = {}, set(), []
@@ -93,9 +99,22 @@ async def check_copy(seed):
             else:
                 written[name, done.version] = document
 
+        async def transact():
+            number, (one, other) = next(numbers), chance.sample(names[:40], 2)
+            items = [
+                TransactionItem(WriteOp.PUT, urn_of(one), b'{"n":%d}' % number, name=one),
+                TransactionItem(WriteOp.PUT, urn_of(other), b'{"n":%d}' % number, name=other)
+                if number % 2
+                else TransactionItem(WriteOp.DELETE, urn_of(other)),
+            ]
+            with suppress(ThemisServerError):
+                results, _, _ = await any_node().gateway.transactions.execute(BACKGROUND, items, f"write-{number}")
+                written[one, results[0].version] = {"n": number}
+
         async def writer(count):
             for _ in range(count):
                 await mutate(chance.choice([WriteOp.PUT, WriteOp.PATCH, WriteOp.DELETE]), chance.choice(names[:40]))
+                await transact()
                 await put(any_node(), "noise", collection="others", key=f"noise-{next(numbers)}")
 
         async def follow(since):
@@ -389,15 +408,3 @@ async def test_a_feed_that_was_turned_off_has_no_gap_afterwards():
         await refused(read(node, since), ErrorCode.CHANGE_FEED_UNAVAILABLE)
         await node.catalog.alter_collection(*USERS, CollectionOptions(), 0)
         assert (await drain(node, since))[0] == [("delete", "a")]
-
-
-async def test_deletes_have_no_name_before_rules_version_3():
-    """Release 0.3 stores the same bytes for the same log."""
-    async with InProcess() as node:
-        await put(node, "a")
-        for machine in (group.machine for number, group in node.driver.groups.items() if number):
-            machine.state.rules = 2
-            machine._listeners = machine._create_listeners()
-        done = await write(node, WriteOp.DELETE, "a")
-        (event,) = filter(None, [node.state.get(keys.event(group, done.version)) for group in range(1, SHARDS + 1)])
-        assert event.endswith(bytes.fromhex(key_of("a").uuid.replace("-", "")))

@@ -236,12 +236,22 @@ def test_each_write_is_an_event_at_its_version() -> None:
     ]
 
 
-def test_events_without_a_change_feed_are_stored_but_hidden() -> None:
+def test_events_are_stored_even_without_a_change_feed() -> None:
     fed = MachineHarness()
 
     _, version = fed.one(Write(WriteOp.PUT, 1, (1).to_bytes(16), b"{}", emit_event=False))
 
     assert happened(fed) == [(version, ChangeEvent(WriteOp.PUT, b"E", 1, (1).to_bytes(16), 0, in_feed=False))]
+
+
+@pytest.mark.parametrize(("active", "name"), [(2, ""), (3, "Köln")])
+def test_the_event_of_a_delete_has_the_name_from_rules_version_3_on(active: int, name: str) -> None:
+    fed = MachineHarness(by_rules=active)
+    fed.one(Write(WriteOp.PUT, 1, (1).to_bytes(16), b"{}", name="Köln"))
+
+    fed.one(delete(1))
+
+    assert [event.name for _, event in happened(fed)] == ["", name]
 
 
 def test_a_drop_is_one_event_at_a_version_of_its_own() -> None:

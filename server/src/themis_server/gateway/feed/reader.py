@@ -10,7 +10,7 @@ Reads are strong, so a node that is cut off fails instead of reporting that noth
 from __future__ import annotations
 
 import heapq
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from typing import Final, Literal, NamedTuple
 
 from msgspec.structs import replace
@@ -208,7 +208,7 @@ class FeedReader:
         return Batch(builder.changes, builder.position(), not behind, waited_s)
 
     async def _read_shards(
-        self, collection: Collection, cursors: dict[int, FeedCursor | None], limit: int
+        self, collection: Collection, cursors: Mapping[int, FeedCursor | None], limit: int
     ) -> list[FeedResult]:
         """Read each shard for its share of `limit`; for a cursor of None, only where the shard's feed ends."""
         share = min(limit, max(limit // len(cursors) + limit // 8, _SHARE_ITEMS_MIN))
