@@ -106,6 +106,7 @@ class InProcess:
         auto_create_namespaces: bool = True,
         auto_create_collections: bool = True,
         proposals_max: int = 1000,
+        proposal_bytes_max: int = 1 << 20,
         part_bytes_max: int = 1 << 20,
         document_bytes_max: int = 1000,
         timeout_s: float = 10.0,
@@ -139,6 +140,7 @@ class InProcess:
             "auto_create_collections": auto_create_collections,
         }
         self._proposals_max = proposals_max
+        self._proposal_bytes_max = proposal_bytes_max
         self._part_bytes_max = part_bytes_max
         self._page_bytes_max = page_bytes_max
         self._document_bytes_max = document_bytes_max
@@ -183,7 +185,10 @@ class InProcess:
         ]
         self.driver = Driver(log, self.state, groups, clock, _Nothing(), self._limits, self._transport)
         self.pending = PendingRequests(
-            self._loop, proposals_max=self._proposals_max, proposal_bytes_max=1 << 20, timeout_s=self._timeout_s
+            self._loop,
+            proposals_max=self._proposals_max,
+            proposal_bytes_max=self._proposal_bytes_max,
+            timeout_s=self._timeout_s,
         )
         self.pending.connect(self)
         assert not self.driver.start()
@@ -235,9 +240,11 @@ class InProcess:
         self.router, self.resolver = self.gateway.router, self.gateway.resolver
         self.entities, self.batches, self.scanner = self.gateway.entities, self.gateway.batches, self.gateway.scanner
 
-    def new_gateway(self, command_bytes_max: int = 1 << 20, response_bytes_max: int = 1 << 20) -> Gateway:
+    def new_gateway(
+        self, command_bytes_max: int = 1 << 20, response_bytes_max: int = 1 << 20, atomic_bytes_max: int = 100_000
+    ) -> Gateway:
         """Return a gateway to this node with other limits."""
-        limits = WriteLimits(self._document_bytes_max, RETENTION_MS, 100, command_bytes_max, 100_000)
+        limits = WriteLimits(self._document_bytes_max, RETENTION_MS, 100, command_bytes_max, atomic_bytes_max)
         return Gateway(
             self.catalog_sync,
             self.shards,

@@ -289,7 +289,8 @@ class Shards:
                 Job(self.routing.placement(shard_name(group)), MutatePart(group, encode_command(commands[group])))
                 for group in groups
             ]
-            repeatable = all(_is_repeatable(commands[group]) for group in groups)
+            # The caller must learn that a commit is in doubt: it may still succeed after a repeat has failed.
+            repeatable = not any([isinstance(commands[group], Commit) for group in groups])
             await self._dispatcher.dispatch(
                 jobs, Operation(_transact, read=False, repeatable=repeatable, timeout_s=timeout_s)
             )
@@ -499,11 +500,6 @@ async def _mutate(host: ShardHost, request: ShardRequest[MutatePart]) -> list[Wr
 
 async def _transact(host: ShardHost, request: ShardRequest[MutatePart]) -> list[StepResult | Failure]:
     return await host.transact(request)
-
-
-def _is_repeatable(command: TransactionCommand) -> bool:
-    """Whether a command may be sent again after a lost response. The coordinator follows up on a lost commit itself."""
-    return not isinstance(command, Commit) or (not command.transaction and command.receipt is not None)
 
 
 async def _drop(host: ShardHost, request: ShardRequest[DropPart]) -> list[DropResult | Failure]:

@@ -11,7 +11,7 @@ Source: Rosenkrantz, Stearns and Lewis, "System Level Concurrency Control for Di
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Iterator
 from typing import Final, NamedTuple
 
 from themis_server.clock import Clock
@@ -48,7 +48,7 @@ class LockQueue:
 
     def must_queue(self, command: Prepare) -> bool:
         """Whether a command would take a lock ahead of an older waiter."""
-        return bool(self._waiters) and bool(self._blockers(self._waiter(command)))
+        return bool(self._waiters) and not self._is_free(self._waiter(command))
 
     async def propose_when_free(
         self, command: Mutate | Prepare | Commit, propose: Callable[[], Awaitable[Result | None]]
@@ -62,7 +62,7 @@ class LockQueue:
         self._waiters.append(waiter)
         try:
             while (left_s := began_s + self._patience_s(waiter) - self._clock.monotonic_s()) > 0:
-                if not await self._applied.watch(lambda: not self._blockers(waiter), left_s):
+                if not await self._applied.watch(lambda: self._is_free(waiter), left_s):
                     break
                 result = await propose()
                 if not isinstance(result, Locked):
@@ -80,18 +80,19 @@ class LockQueue:
             return _Waiter(command.transaction, command.priority, locks, True, command.holds_locks)
         return _Waiter(command.transaction, command.priority, locks, False, bool(command.transaction))
 
-    def _blockers(self, waiter: _Waiter) -> list[bytes]:
-        """Return the priorities of the lock holders and of the older waiters that a waiter conflicts with."""
+    def _is_free(self, waiter: _Waiter) -> bool:
+        # Runs for every waiter after every apply, so it must stop at the first blocker.
+        return next(self._blockers(waiter), None) is None
+
+    def _blockers(self, waiter: _Waiter) -> Iterator[bytes]:
+        """Yield the priorities of the lock holders and of the older waiters that a waiter conflicts with."""
         intents = self._view.intents
-        priorities = [intent.priority for intent in conflicting(intents, waiter.locks, waiter.transaction)]
+        yield from [intent.priority for intent in conflicting(intents, waiter.locks, waiter.transaction)]
         # A transaction with locks here goes ahead, as the queue may be waiting for it.
         if waiter.takes_locks and not any(intent.transaction == waiter.transaction for intent in intents):
-            priorities += [
-                other.priority
-                for other in self._waiters
-                if other.priority < waiter.priority and other.locks.conflict_with(waiter.locks)
-            ]
-        return priorities
+            for other in self._waiters:
+                if other.priority < waiter.priority and other.locks.conflict_with(waiter.locks):
+                    yield other.priority
 
     def _patience_s(self, waiter: _Waiter) -> float:
         if not waiter.holds_locks:

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import math
-import os
 from collections.abc import Mapping
+from random import Random
 from typing import Final, TypeVar, cast
 
 from themis_server.clock import Clock
@@ -30,6 +30,8 @@ class Driver:
     def __init__(self, shards: Shards, clock: Clock) -> None:
         self._shards = shards
         self._clock = clock
+        self.random = Random()
+        """The source of ids and of backoff jitter. The simulator seeds it."""
         self._offset_us = 0
         self._last_us = 0
         self._releases: set[asyncio.Task[None]] = set()
@@ -37,7 +39,7 @@ class Driver:
     def new_id(self) -> bytes:
         """Return the id of a transaction that starts now. The ids of one node increase."""
         self._last_us = max(self._clock.unix_ms() * _US_PER_MS + self._offset_us, self._last_us + 1)
-        return self._last_us.to_bytes(8) + os.urandom(8)
+        return self._last_us.to_bytes(8) + self.random.randbytes(8)
 
     def catch_up(self, newest_us: int) -> None:
         """Start later transactions after `newest_us`: this node's clock is behind that of another."""

@@ -8,7 +8,6 @@ request may still be under way.
 from __future__ import annotations
 
 import asyncio
-import random
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
@@ -165,14 +164,15 @@ class TransactionService:
         Raises:
             ThemisServerError: nothing was written, or (outcome_unknown) everything may have been.
         """
-        request, lease_ms, backoff_s = _Request(items, options), LEASE_MS, _BACKOFF_MIN_S
+        request, backoff_s = _Request(items, options), _BACKOFF_MIN_S
         transaction = begun or self.begin(context, request.anchor)
+        lease_ms = transaction.coordinator.lease_ms
         deadline_s = min(context.deadline_s, self._now_s() + _RETRY_S)
         has_key = options.idempotency_key is not None or options.identity is not None
         doubt: ThemisServerError | None = None
         stale = 0
         while True:
-            table_epoch = self._router.table_epoch
+            table_epoch, lease_end_s = self._router.table_epoch, self._now_s() + lease_ms / 1000
             try:
                 try:
                     report = await self._attempt(transaction, request, provenance)
@@ -184,7 +184,9 @@ class TransactionService:
                 error = _contention() if isinstance(problem, Retry) else problem
                 if isinstance(problem, Retry):
                     request.contended |= problem.contended
-                    lease_ms = min(2 * lease_ms, _LEASE_MAX_MS) if problem.was_aborted else lease_ms
+                    # Not for other aborts: readers wait out the lease of an intent that is left behind.
+                    if problem.was_aborted and self._now_s() >= lease_end_s:
+                        lease_ms = min(2 * lease_ms, _LEASE_MAX_MS)
                 elif error.code == ErrorCode.OUTCOME_UNKNOWN:
                     doubt = error
                 is_stale = error.code != ErrorCode.LOCK_TIMEOUT and is_rejection(error)
@@ -196,7 +198,7 @@ class TransactionService:
                 self.attempts["retried"] += 1
                 if is_stale:
                     await self._refresh(request, error, table_epoch, doubt)
-                await asyncio.sleep(backoff_s * random.random())
+                await asyncio.sleep(backoff_s * self.driver.random.random())
                 backoff_s = min(2 * backoff_s, _BACKOFF_MAX_S)
             priority = transaction.coordinator.priority
             transaction = Transaction(self._environment, context, request.anchor, priority, lease_ms)

@@ -99,7 +99,7 @@ class Retry(Exception):
         super().__init__()
         self.contended = frozenset(contended)
         self.was_aborted = was_aborted
-        """Whether it was aborted for taking too long."""
+        """Whether its home shard refused the commit, possibly because it took too long."""
 
 
 @dataclass(frozen=True)
@@ -175,7 +175,7 @@ class Transaction:
 
     async def lock(self, entity_keys: Iterable[bytes]) -> None:
         """Lock entities exclusively until the transaction ends. Reads, its own and others', do not wait for locks."""
-        checks = [Write(WriteOp.CHECK, int.from_bytes(key[:4]), key[4:], b"") for key in set(entity_keys)]
+        checks = [Write(WriteOp.CHECK, int.from_bytes(key[:4]), key[4:], b"") for key in sorted(set(entity_keys))]
         if not checks:
             return
         write_sets = self._write_sets(checks)
