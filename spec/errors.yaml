@@ -633,6 +633,19 @@ errors:
       detail: accounts/alice was changed after the transaction read it; nothing was written, so run the transaction again
       urn: urn:themis:document:default:accounts:550e8400-e29b-41d4-a716-446655440000
       version: 347839217664000
+  - code: unique_violation
+    status: 409
+    title: Duplicate value in a unique index
+    meaning: Another document has the same `values` in the `fields` of the unique `index`; `existing_key` is its key. Nothing was written.
+    cause: The value is taken. Unless the index is sparse, null or a missing field is a value too. A failed build reports its first duplicate this way.
+    remedy: Use another value, or change or delete the other document, in the same transaction if need be.
+    retryable: "no"
+    example:
+      detail: users/ada already has email = "ada@example.com", and the index email is unique; use another value, or change that document first
+      index: email
+      fields: [email]
+      values: [ada@example.com]
+      existing_key: ada
   - code: query_stopped
     status: 410
     title: Query stopped

@@ -111,7 +111,7 @@ x-themis-error-groups:
   $replica_read: [lag_exceeded, session_not_reached]
   $snapshot_read: [snapshot_lost, too_many_requests]
   $write: [idempotency_key_reused, too_many_requests, not_ready, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
-  $document: [document_not_object, reserved_attribute, integer_out_of_range, document_too_large, schema_violation, schema_changed]
+  $document: [document_not_object, reserved_attribute, integer_out_of_range, document_too_large, schema_violation, schema_changed, unique_violation]
   $catalogue_write: [metadata_conflict]
   $query: [query_syntax, query_invalid, query_unsupported, query_failed, query_limit, query_stopped, namespace_not_found, collection_not_found, too_many_requests, snapshot_lost]
   $import: [import_not_found, node_unreachable]
@@ -900,6 +900,8 @@ paths:
       summary: Create a secondary index.
       description: |
         The index is built online, and queries use it once it is complete. If an identical index exists, it is returned.
+        A unique index guarantees uniqueness once it is `ready`. Over duplicates it becomes `failed`; create it again after
+        removing them.
 
         The fields are attribute paths. A dot descends into an object and `[*]` expands an array: an index on `tags[*]`
         serves `FILTER "new" IN doc.tags`. A compound index serves equality predicates on its leading fields, and a range on
@@ -2420,7 +2422,7 @@ paths:
       x-themis-body-limit: query
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {by_hand: [query, stream]}
-      x-themis-errors: [$every, $path, $body, $query, $write, $catalogue_write, $replica_read, query_conflict, entity_not_found, document_not_object, reserved_attribute, integer_out_of_range, document_too_large, schema_violation, schema_changed, stale_epoch]
+      x-themis-errors: [$every, $path, $body, $query, $write, $catalogue_write, $replica_read, query_conflict, entity_not_found, document_not_object, reserved_attribute, integer_out_of_range, document_too_large, schema_violation, schema_changed, unique_violation, stale_epoch]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/Session'
@@ -4485,6 +4487,16 @@ components:
           type: array
           description: All schema violations of the document.
           items: {$ref: '#/components/schemas/Violation'}
+        index: {type: string, description: 'With unique_violation, the name of the index.'}
+        fields:
+          type: array
+          description: With unique_violation, the fields of the index.
+          items: {type: string, description: A name or a path.}
+        values:
+          type: array
+          description: With unique_violation, the duplicate value of each field.
+          items: {description: 'A JSON value; one of more than 256 characters is cut, and given as a string.'}
+        existing_key: {type: string, description: 'With unique_violation, the key of the document that has the value.'}
 
     TransactionRequest:
       type: object
@@ -4655,8 +4667,8 @@ components:
         unique:
           type: boolean
           description: |
-            Whether values must be unique. Only false is accepted, because a unique index needs multi-shard transactions.
-            Keys are unique, so make such a value part of the key.
+            Whether no two documents may have the same values in the fields. Null and a missing field are one value, unless
+            the index is sparse. Only for type `persistent`, and not in time series collections. Default: false.
         expire_after_s:
           type: integer
           format: int64
@@ -4694,9 +4706,28 @@ components:
           type: array
           description: Additional attributes stored in the entries; missing if there are none.
           items: {type: string, description: A name.}
-        state: {type: string, enum: [building, ready], description: 'ready: queries use it.'}
+        state: {type: string, enum: [building, ready, failed], description: 'ready: queries use it, and a unique index holds. failed: a unique index could not be built, and has no effect.'}
         progress: {type: number, minimum: 0, maximum: 1, description: The fraction of the collection that is indexed.}
         created_at: {type: string, format: date-time, description: When it was created (RFC 3339).}
+        unique: {type: boolean, description: Whether no two documents may have the same values. Missing before release 0.4.}
+        error: {description: Why the build failed., $ref: '#/components/schemas/ItemError'}
+        duplicates:
+          type: array
+          description: Up to 10 values that made the build fail.
+          items: {$ref: '#/components/schemas/Duplicate'}
+    Duplicate:
+      type: object
+      description: A value that several documents have.
+      required: [values, keys]
+      properties:
+        values:
+          type: array
+          description: The value of each field of the index.
+          items: {description: 'A JSON value; one of more than 256 characters is cut, and given as a string.'}
+        keys:
+          type: array
+          description: The keys of up to 10 documents that have it.
+          items: {type: string, description: A name or a uuid.}
     IndexList:
       type: object
       description: The indexes of a collection.
@@ -4748,6 +4779,18 @@ components:
           type: array
           description: Some documents whose entries are wrong.
           items: {$ref: '#/components/schemas/UrnText'}
+    IndexClaims:
+      type: object
+      description: How the claims of a unique index, which record the holder of each value, compare with the documents.
+      required: [values, lacking, surplus, urns]
+      properties:
+        values: {description: How many values the documents have., $ref: '#/components/schemas/Count'}
+        lacking: {description: How many of them are not claimed by their document., $ref: '#/components/schemas/Count'}
+        surplus: {description: How many claims name a document that does not have the value., $ref: '#/components/schemas/Count'}
+        urns:
+          type: array
+          description: Some documents that lack a claim.
+          items: {$ref: '#/components/schemas/UrnText'}
     IndexVerified:
       type: object
       description: The result of verifying an index against the documents.
@@ -4762,6 +4805,7 @@ components:
           type: array
           description: Nodes that did not respond.
           items: {$ref: '#/components/schemas/NodeId'}
+        claims: {description: 'For a unique index that is built, its claims in all shards.', $ref: '#/components/schemas/IndexClaims'}
     CollectionSchemaChange:
       type: object
       description: A collection's schema and constraints.
@@ -6320,3 +6364,13 @@ components:
         line: {type: integer, format: int32, description: 'The line in the query, from 1.', minimum: 1, maximum: 2147483647}
         column: {type: integer, format: int32, description: 'The column in that line, in characters, from 1.', minimum: 1, maximum: 2147483647}
         writes_executed: {description: How many documents a query had written before it failed., $ref: '#/components/schemas/Count'}
+        index: {type: string, description: 'With unique_violation, the name of the index.'}
+        fields:
+          type: array
+          description: With unique_violation, the fields of the index.
+          items: {type: string, description: A name or a path.}
+        values:
+          type: array
+          description: With unique_violation, the duplicate value of each field.
+          items: {description: 'A JSON value; one of more than 256 characters is cut, and given as a string.'}
+        existing_key: {type: string, description: 'With unique_violation, the key of the document that has the value.'}

@@ -53,6 +53,8 @@ _RELEASED: Final = {
     "GraphPath": ("nodes", "edges", "weight"),
     "GraphTraversal": ("start", "max_depth", "edge_type", "min_depth", "direction", "limit", "namespace"),
     "Health": ("status",),
+    "Index": ("name", "type", "fields", "sparse", "expire_after_s", "stored", "state", "progress", "created_at"),
+    "IndexVerified": ("sound", "nodes", "missing"),
     "SeriesFound": ("tags", "time", "values"),
     "SeriesToAppend": ("tags", "time", "values"),
     "ItemError": (
@@ -71,6 +73,7 @@ _RELEASED: Final = {
 }
 # Members that a later release added to those, where there are still more by now.
 _RELEASED_LATER: Final = {
+    "ItemError": ("revision", "violations"),
     "Problem": ("revision", "violations", "key", "error_num", "line", "column", "writes_executed"),
 }
 # Records that are made for people to read, and the member with their text.

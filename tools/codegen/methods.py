@@ -25,17 +25,20 @@ _FRESHNESS: Final = frozenset({"consistency", "max_lag_ms"})
 _NAMESPACE: Final = "namespace"
 _PAGING: Final = frozenset({"limit", "cursor"})
 _HEADERS: Final = frozenset({"X-Request-Id", "Themis-Session", "Idempotency-Key"})
-# What SDKs do around an operation: the function that does it, its switch, and what that means.
+# What SDKs do around an operation: the function that does it, its switch, what that means, and its default.
 _WRAPPERS: Final = {
     "createCollection": (
         "or_existing",
         "exist_ok",
         "Whether creating a collection that exists with this model returns it as it is, instead of failing.",
+        False,
     ),
     "createIndex": (
         "until_ready",
         "wait",
-        "Whether to return only when the index is ready. If the call's timeout passes first, the build goes on.",
+        "Whether to return only when the index is ready, and fail if its build fails; by default only for a unique "
+        "index. If the call's timeout passes first, the build goes on.",
+        None,
     ),
 }
 # What a handle calls the operations on its collection itself.
@@ -123,8 +126,8 @@ def _method(operation: Operation, structs: dict[str, Struct]) -> Method:
         raise SpecError(f"{operation.operation_id}: a generated method needs a JSON answer with members")
     arguments = [*_from_path(operation), *_from_body(operation, structs), *_from_query(operation)]
     if operation.operation_id in _WRAPPERS:
-        _, switch, meaning = _WRAPPERS[operation.operation_id]
-        arguments.append(Argument(switch, Scalar("boolean"), False, "client", meaning, default=False))
+        _, switch, meaning, default = _WRAPPERS[operation.operation_id]
+        arguments.append(Argument(switch, Scalar("boolean"), False, "client", meaning, default=default))
     names = [argument.name for argument in arguments]
     if twice := sorted({name for name in names if names.count(name) > 1}):
         raise SpecError(f"{operation.operation_id}: two arguments of {operation.sdk_method} are called {twice[0]}")

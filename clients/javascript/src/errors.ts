@@ -29,6 +29,7 @@
  *     │   ├── AlreadyExistsError       namespace_exists, collection_exists, graph_exists
  *     │   ├── ModelMismatchError       collection_model_mismatch
  *     │   ├── TransactionConflictError something that a transaction read has changed
+ *     │   ├── UniqueViolationError     another document has that value of a unique index
  *     │   └── NamespaceNotEmptyError
  *     ├── PositionExpiredError         410: a change feed cannot continue; start over
  *     ├── PreconditionFailedError      412; `version` is the current one, null if there is no entity
@@ -307,6 +308,29 @@ export class TransactionConflictError extends ConflictError {}
 /** 410: a change feed cannot continue from its position without a gap. Start over with `since: "start"`. */
 export class PositionExpiredError extends ApiError {}
 
+/** Another document has the same value in a unique index, or such an index was created over duplicates. */
+export class UniqueViolationError extends ConflictError {
+  /** The name of the index. */
+  get index(): string {
+    return text(this.problem["index"]);
+  }
+
+  /** The fields of the index. */
+  get fields(): readonly string[] {
+    return list(this.problem["fields"]).map(text);
+  }
+
+  /** The duplicate value of each field; one of more than 256 characters is cut. */
+  get values(): readonly unknown[] {
+    return list(this.problem["values"]);
+  }
+
+  /** The key of the document that has the value. */
+  get existingKey(): string {
+    return text(this.problem["existing_key"]);
+  }
+}
+
 /** 412: the entity does not have the version asked for. */
 export class PreconditionFailedError extends ApiError {
   /** The version the entity has now; null if it does not exist. */
@@ -472,6 +496,7 @@ for (const [name, kind] of Object.entries({
   ModelMismatchError,
   NamespaceNotEmptyError,
   TransactionConflictError,
+  UniqueViolationError,
   TransactionEndedError,
   PositionExpiredError,
   PreconditionFailedError,
@@ -519,6 +544,7 @@ const BY_CODE: ReadonlyMap<string, ApiErrorKind> = new Map<string, ApiErrorKind>
   ["namespace_not_empty", NamespaceNotEmptyError],
   ["transaction_conflict", TransactionConflictError],
   ["position_expired", PositionExpiredError],
+  ["unique_violation", UniqueViolationError],
   ["outcome_unknown", OutcomeUnknownError],
   ["lag_exceeded", LagExceededError],
   ["session_not_reached", SessionNotReachedError],
@@ -572,6 +598,10 @@ export function apiError(
 
 function text(value: unknown): string {
   return typeof value === "string" ? value : "";
+}
+
+function list(value: unknown): readonly unknown[] {
+  return Array.isArray(value) ? value : [];
 }
 
 function integer(value: unknown): number | null {

@@ -112,6 +112,7 @@ export {
   TransportError,
   UnauthorizedError,
   UnavailableError,
+  UniqueViolationError,
   WrongShardError,
 } from "./errors.js";
 export type { Consistency } from "./freshness.js";

@@ -4,7 +4,7 @@ import type { Collection, Index } from "./_generated/models.js";
 import { isCollection, isIndex } from "./_generated/shapes.js";
 import { ask, type AskOptions, limitsOf } from "./calls.js";
 import type { Core } from "./core.js";
-import { AlreadyExistsError, TimeoutError } from "./errors.js";
+import { AlreadyExistsError, apiError, TimeoutError } from "./errors.js";
 
 const PAUSE_MS_MIN = 20;
 const PAUSE_MS_MAX = 500;
@@ -27,7 +27,7 @@ export async function orExisting(
   return ask(core, "getCollection", isCollection, options, { path: { collection } }, { began });
 }
 
-/** Create an index; with `wait`, poll it until it is built. */
+/** Create an index; with `wait`, the default for a unique one, poll it until it is built or has failed. */
 export async function untilReady(
   core: Core,
   collection: string,
@@ -38,7 +38,10 @@ export async function untilReady(
   const { timeoutMs, signal } = limitsOf(core, options);
   let index = await create();
   let pauseMs = PAUSE_MS_MIN;
-  while (options.wait === true && index.state !== "ready") {
+  while ((options.wait ?? index.unique) === true && index.state !== "ready") {
+    if (index.error !== undefined) {
+      throw apiError(index.error.status, { ...index.error }, { attempts: 1, requestId: "-" });
+    }
     // Time for the request after the pause has to be left, too.
     if (core.world.clock() + 2 * pauseMs >= began + timeoutMs) {
       const built = `the index ${index.name} is ${String(Math.round(index.progress * 100))}% built`;

@@ -58,10 +58,29 @@ cases:
   - {call: create_index, args: {collection: people, fields: [a, b, c], type: geo}, error: {kind: api, code: invalid_body, status: 400}}
   - {call: create_index, args: {collection: people, fields: ["homes[*]"], type: geo}, error: {kind: api, code: invalid_body, status: 400}}
 
-- name: a-unique-index-is-refused
-  about: There are none yet; the message says what is unique.
+- name: only-a-persistent-index-can-be-unique
+  about: The option is refused, not ignored.
   steps:
-  - {call: create_index, args: {collection: people, fields: [name], unique: true}, error: {kind: api, code: invalid_body, status: 400}}
+  - {call: create_index, args: {collection: people, fields: [seen], type: ttl, unique: true}, error: {kind: api, code: invalid_body, status: 400}}
+
+- name: a-unique-index-holds-when-the-call-returns
+  about: The call waits by default, and a duplicate is a typed error that names the holder.
+  judges: sdk
+  steps:
+  - {call: create_index, args: {collection: people, fields: [name], unique: true}, value: {$$subset: {unique: true, state: ready}}}
+  - query: 'INSERT {name: "Bob"} INTO people'
+    error: {type: UniqueViolation, code: unique_violation, status: 409, message: {$$regex: people/bob}}
+  - {call: verify_index, args: {collection: people, index: name}, value: {$$subset: {sound: true}}}
+
+- name: a-unique-index-over-duplicates-fails
+  about: The call raises the typed error, and the failed index lists the duplicates.
+  judges: sdk
+  steps:
+  - call: create_index
+    args: {collection: people, fields: ["tags[*]"], unique: true}
+    error: {type: UniqueViolation, code: unique_violation, status: 409, message: {$$regex: tea}}
+  - {call: get_index, args: {collection: people, index: tags}, value: {$$subset: {state: failed, duplicates: [{$$subset: {values: [tea]}}]}}}
+  - {call: create_index, args: {collection: people, fields: ["tags[*]"], unique: true, wait: false}, value: {$$subset: {state: building}}}
 
 - name: setting-up-can-be-repeated-and-waited-for
   about: With exist_ok a collection of the same model is no error; with wait an index is ready when the call returns.

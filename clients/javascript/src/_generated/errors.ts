@@ -383,6 +383,14 @@ export const ErrorCode = {
    */
   TRANSACTION_CONFLICT: "transaction_conflict",
   /**
+   * 409: Another document has the same `values` in the `fields` of the unique
+   * `index`; `existing_key` is its key. Nothing was written.
+   *
+   * What to do: Use another value, or change or delete the other document, in
+   * the same transaction if need be.
+   */
+  UNIQUE_VIOLATION: "unique_violation",
+  /**
    * 410: The query was cancelled.
    *
    * What to do: Run it again if needed.
@@ -1015,6 +1023,13 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     code: "transaction_conflict",
     status: 409,
     title: "Transaction conflict",
+    retryable: "no",
+    itemOnly: false,
+  },
+  unique_violation: {
+    code: "unique_violation",
+    status: 409,
+    title: "Duplicate value in a unique index",
     retryable: "no",
     itemOnly: false,
   },

@@ -122,6 +122,7 @@ export type {
   CollectionOptions,
   CollectionSchema,
   DiskStatus,
+  Duplicate,
   EdgeDefinition,
   FieldSample,
   Figures,
@@ -138,8 +139,10 @@ export type {
   ImportProgress,
   ImportQuestion,
   Index,
+  IndexClaims,
   IndexOnNode,
   IndexVerified,
+  ItemError,
   JoinToken,
   JoinTokenCreated,
   LeaderTransferred,
@@ -182,6 +185,7 @@ export type {
   UnreachableNode,
   VectorMatch,
   VersionInfo,
+  Violation,
 } from "./models.js";
 
 /** Options of `createNamespace`. */
@@ -264,9 +268,9 @@ export interface CreateIndexOptions extends WriteOptions, NamespaceOption {
   readonly sparse?: boolean;
 
   /**
-   * Whether values must be unique. Only false is accepted, because a unique
-   * index needs multi-shard transactions. Keys are unique, so make such a value
-   * part of the key.
+   * Whether no two documents may have the same values in the fields. Null and a
+   * missing field are one value, unless the index is sparse. Only for type
+   * `persistent`, and not in time series collections. Default: false.
    */
   readonly unique?: boolean;
 
@@ -284,8 +288,9 @@ export interface CreateIndexOptions extends WriteOptions, NamespaceOption {
   readonly stored?: readonly string[];
 
   /**
-   * Whether to return only when the index is ready. If the call's timeout
-   * passes first, the build goes on.
+   * Whether to return only when the index is ready, and fail if its build
+   * fails; by default only for a unique index. If the call's timeout passes
+   * first, the build goes on.
    */
   readonly wait?: boolean;
 }
@@ -1045,7 +1050,9 @@ export abstract class OperationMethods {
    * Create a secondary index.
    *
    * The index is built online, and queries use it once it is complete. If an
-   * identical index exists, it is returned.
+   * identical index exists, it is returned. A unique index guarantees
+   * uniqueness once it is `ready`. Over duplicates it becomes `failed`; create
+   * it again after removing them.
    *
    * The fields are attribute paths. A dot descends into an object and `[*]`
    * expands an array: an index on `tags[*]` serves `FILTER "new" IN doc.tags`.
@@ -2159,7 +2166,9 @@ export abstract class HandleOperations {
    * Create a secondary index.
    *
    * The index is built online, and queries use it once it is complete. If an
-   * identical index exists, it is returned.
+   * identical index exists, it is returned. A unique index guarantees
+   * uniqueness once it is `ready`. Over duplicates it becomes `failed`; create
+   * it again after removing them.
    *
    * The fields are attribute paths. A dot descends into an object and `[*]`
    * expands an array: an index on `tags[*]` serves `FILTER "new" IN doc.tags`.

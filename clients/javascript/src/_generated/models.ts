@@ -386,6 +386,18 @@ export interface ItemError {
 
   /** All schema violations of the document. */
   readonly violations?: readonly Violation[];
+
+  /** With unique_violation, the name of the index. */
+  readonly index?: string;
+
+  /** With unique_violation, the fields of the index. */
+  readonly fields?: readonly string[];
+
+  /** With unique_violation, the duplicate value of each field. */
+  readonly values?: readonly unknown[];
+
+  /** With unique_violation, the key of the document that has the value. */
+  readonly existing_key?: string;
 }
 
 /**
@@ -611,9 +623,9 @@ export interface IndexCreate {
   readonly sparse?: boolean;
 
   /**
-   * Whether values must be unique. Only false is accepted, because a unique
-   * index needs multi-shard transactions. Keys are unique, so make such a value
-   * part of the key.
+   * Whether no two documents may have the same values in the fields. Null and a
+   * missing field are one value, unless the index is sparse. Only for type
+   * `persistent`, and not in time series collections. Default: false.
    */
   readonly unique?: boolean;
 
@@ -629,6 +641,15 @@ export interface IndexCreate {
    * index covers read no documents.
    */
   readonly stored?: readonly string[];
+}
+
+/** A value that several documents have. */
+export interface Duplicate {
+  /** The value of each field of the index. */
+  readonly values: readonly unknown[];
+
+  /** The keys of up to 10 documents that have it. */
+  readonly keys: readonly string[];
 }
 
 /** An index. */
@@ -653,7 +674,10 @@ export interface Index {
   /** Additional attributes stored in the entries; missing if there are none. */
   readonly stored?: readonly string[];
 
-  /** ready: queries use it. */
+  /**
+   * ready: queries use it, and a unique index holds. failed: a unique index
+   * could not be built, and has no effect.
+   */
   readonly state: string;
 
   /** The fraction of the collection that is indexed. */
@@ -661,6 +685,18 @@ export interface Index {
 
   /** When it was created (RFC 3339). */
   readonly created_at: string;
+
+  /**
+   * Whether no two documents may have the same values. Missing before release
+   * 0.4.
+   */
+  readonly unique?: boolean;
+
+  /** Why the build failed. */
+  readonly error?: ItemError;
+
+  /** Up to 10 values that made the build fail. */
+  readonly duplicates?: readonly Duplicate[];
 }
 
 /** The indexes of a collection. */
@@ -723,6 +759,24 @@ export interface IndexOnNode {
   readonly urns: readonly string[];
 }
 
+/**
+ * How the claims of a unique index, which record the holder of each value,
+ * compare with the documents.
+ */
+export interface IndexClaims {
+  /** How many values the documents have. */
+  readonly values: number;
+
+  /** How many of them are not claimed by their document. */
+  readonly lacking: number;
+
+  /** How many claims name a document that does not have the value. */
+  readonly surplus: number;
+
+  /** Some documents that lack a claim. */
+  readonly urns: readonly string[];
+}
+
 /** The result of verifying an index against the documents. */
 export interface IndexVerified {
   /** Whether the index is correct on all responding nodes. */
@@ -733,6 +787,9 @@ export interface IndexVerified {
 
   /** Nodes that did not respond. */
   readonly missing: readonly string[];
+
+  /** For a unique index that is built, its claims in all shards. */
+  readonly claims?: IndexClaims;
 }
 
 /** A collection's schema and constraints. */
@@ -2873,4 +2930,16 @@ export interface Problem {
 
   /** How many documents a query had written before it failed. */
   readonly writes_executed?: number;
+
+  /** With unique_violation, the name of the index. */
+  readonly index?: string;
+
+  /** With unique_violation, the fields of the index. */
+  readonly fields?: readonly string[];
+
+  /** With unique_violation, the duplicate value of each field. */
+  readonly values?: readonly unknown[];
+
+  /** With unique_violation, the key of the document that has the value. */
+  readonly existing_key?: string;
 }

@@ -36,6 +36,7 @@ import type {
   CollectionSchema,
   DiskStatus,
   Dropped,
+  Duplicate,
   EntityList,
   FieldSample,
   FileExport,
@@ -55,6 +56,7 @@ import type {
   ImportProgress,
   ImportQuestion,
   Index,
+  IndexClaims,
   IndexList,
   IndexOnNode,
   IndexVerified,
@@ -147,6 +149,10 @@ export const isItemError: Shape<ItemError> = record<ItemError>({
   lag_ms: optional(integer),
   revision: optional(integer),
   violations: optional(list(isViolation)),
+  index: optional(text),
+  fields: optional(list(text)),
+  values: optional(list(anything)),
+  existing_key: optional(text),
 });
 
 export const isBatchItem: Shape<BatchItem> = record<BatchItem>({
@@ -210,6 +216,11 @@ export const isCollectionList: Shape<CollectionList> = record<CollectionList>({
   cursor: optional(text),
 });
 
+export const isDuplicate: Shape<Duplicate> = record<Duplicate>({
+  values: list(anything),
+  keys: list(text),
+});
+
 export const isIndex: Shape<Index> = record<Index>({
   name: text,
   type: text,
@@ -220,6 +231,9 @@ export const isIndex: Shape<Index> = record<Index>({
   state: text,
   progress: number,
   created_at: text,
+  unique: optional(flag),
+  error: optional(isItemError),
+  duplicates: optional(list(isDuplicate)),
 });
 
 export const isIndexList: Shape<IndexList> = record<IndexList>({
@@ -236,10 +250,18 @@ export const isIndexOnNode: Shape<IndexOnNode> = record<IndexOnNode>({
   urns: list(text),
 });
 
+export const isIndexClaims: Shape<IndexClaims> = record<IndexClaims>({
+  values: integer,
+  lacking: integer,
+  surplus: integer,
+  urns: list(text),
+});
+
 export const isIndexVerified: Shape<IndexVerified> = record<IndexVerified>({
   sound: flag,
   nodes: list(isIndexOnNode),
   missing: list(text),
+  claims: optional(isIndexClaims),
 });
 
 export const isSampledField: Shape<SampledField> = record<SampledField>({

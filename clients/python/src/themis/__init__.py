@@ -100,6 +100,7 @@ if TYPE_CHECKING:
     from themis.errors import TransportError as TransportError
     from themis.errors import Unauthorized as Unauthorized
     from themis.errors import Unavailable as Unavailable
+    from themis.errors import UniqueViolation as UniqueViolation
     from themis.errors import WrongShard as WrongShard
     from themis.formats import DatetimeOrderWarning as DatetimeOrderWarning
     from themis.formats import ValueFormats as ValueFormats
@@ -232,6 +233,7 @@ __all__ = [
     "TransportError",
     "Unauthorized",
     "Unavailable",
+    "UniqueViolation",
     "UnreachableNode",
     "Urn",
     "ValueFormats",
@@ -267,7 +269,7 @@ _MODULES = {
         "DuplicateKey", "PositionExpired",
         "NotFound", "OutcomeUnknown", "PreconditionFailed", "PutManyError", "QueryConflict", "QueryError",
         "SchemaViolation", "ServerError", "SessionNotReached", "ThemisError", "TimeoutError", "TooLarge",
-        "TransactionConflict", "TransactionEnded",
+        "TransactionConflict", "TransactionEnded", "UniqueViolation",
         "TooManyRequests", "TransportError", "Unauthorized", "Unavailable", "WrongShard",
     ],
     "hooks": ["Hooks", "RequestEnd", "RequestRetry", "RequestStart"],

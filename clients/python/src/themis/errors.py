@@ -25,6 +25,7 @@
         │   ├── AlreadyExists       namespace_exists, collection_exists, graph_exists
         │   ├── ModelMismatch       collection_model_mismatch
         │   ├── TransactionConflict something that a transaction read has changed
+        │   ├── UniqueViolation     another document has that value of a unique index
         │   └── NamespaceNotEmpty
         ├── PositionExpired         410: a change feed cannot continue; start over
         ├── PreconditionFailed      412; `version` is the current one, None if there is no entity
@@ -92,6 +93,7 @@ __all__ = [
     "TransportError",
     "Unauthorized",
     "Unavailable",
+    "UniqueViolation",
     "WrongShard",
     "api_error",
 ]
@@ -324,6 +326,30 @@ class TransactionConflict(Conflict):
     """A transaction read something that has changed since, or lost against another one. Nothing was written."""
 
 
+class UniqueViolation(Conflict):
+    """Another document has the same value in a unique index, or such an index was created over duplicates."""
+
+    @property
+    def index(self) -> str:
+        """The name of the index."""
+        return _text(self.problem.get("index"))
+
+    @property
+    def fields(self) -> list[str]:
+        """The fields of the index."""
+        return list(self.problem.get("fields") or ())
+
+    @property
+    def values(self) -> list[Any]:
+        """The duplicate value of each field; one of more than 256 characters is cut."""
+        return list(self.problem.get("values") or ())
+
+    @property
+    def existing_key(self) -> str:
+        """The key of the document that has the value."""
+        return _text(self.problem.get("existing_key"))
+
+
 class QueryConflict(QueryError, Conflict):
     """A query's write hit an existing key or a concurrent change."""
 
@@ -512,6 +538,7 @@ _BY_CODE: dict[str, type[ApiError]] = {
     "query_stopped": QueryError,
     "query_conflict": QueryConflict,
     "transaction_conflict": TransactionConflict,
+    "unique_violation": UniqueViolation,
 }
 
 _BY_STATUS: dict[int, type[ApiError]] = {

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from typing import Final
 
+import msgspec
+
 from themis._generated.models import Collection, Index
 from themis.arguments import namespace_of
 from themis.calls import call_operation, timeout_of
 from themis.core import Core
-from themis.errors import AlreadyExists, TimeoutError
+from themis.errors import AlreadyExists, TimeoutError, api_error
 from themis.flow import Flow, Sleep
 
 __all__ = ["or_existing", "until_ready"]
@@ -32,14 +34,21 @@ def or_existing(
 
 
 def until_ready(
-    core: Core, creation: Flow[Index], collection: str, wait: bool, namespace: str | None, timeout_s: float | None
+    core: Core,
+    creation: Flow[Index],
+    collection: str,
+    wait: bool | None,
+    namespace: str | None,
+    timeout_s: float | None,
 ) -> Flow[Index]:
-    """Create an index; with `wait`, poll it until it is built."""
+    """Create an index; with `wait`, the default for a unique one, poll it until it is built or has failed."""
     began, pause_s = core.clock(), _PAUSE_S_MIN
     deadline = began + timeout_of(core, timeout_s)
     index = yield from creation
     path = {"namespace": namespace_of(core, namespace), "collection": collection, "index": index.name}
-    while wait and index.state != "ready":
+    while (index.unique if wait is None else wait) and index.state != "ready":
+        if index.error is not None:
+            raise api_error(index.error.status, msgspec.to_builtins(index.error), attempts=1, request_id="-")
         # Leave time for the request after the pause.
         if core.clock() + 2 * pause_s >= deadline:
             message = f"the index {index.name} is {index.progress:.0%} built and still building: use a longer timeout"

@@ -22,6 +22,7 @@ _BY_CODE: Final = {
     "lag_exceeded": "LagExceeded",
     "session_not_reached": "SessionNotReached",
     "schema_violation": "SchemaViolation",
+    "unique_violation": "UniqueViolation",
     "query_syntax": "Query",
     "query_invalid": "Query",
     "query_unsupported": "Query",

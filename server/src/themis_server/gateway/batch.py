@@ -383,8 +383,8 @@ class Batches:
                 if result.code == ErrorCode.IDEMPOTENCY_KEY_REUSED:
                     raise result
                 results[position] = ItemResult(urn, 0, result)
-                if result.code not in _INVALID_DOCUMENT:
-                    replayed.append(False)
+                if result.replayed or result.code not in _INVALID_DOCUMENT:
+                    replayed.append(result.replayed)
         return [results[position] for position in range(len(items))], bool(replayed) and all(replayed), provenance
 
     async def _group(

@@ -132,17 +132,18 @@ class CatalogChanges:
 
     async def drop_collection(self, namespace: str, name: str, extras: TransactionExtras) -> None:
         """Drop a collection and remove its data from every shard."""
-        await self._remove_now_or_later(await self._catalog.begin_drop_collection(namespace, name, extras))
+        await self.remove_dropped(await self._catalog.begin_drop_collection(namespace, name, extras))
 
     async def drop_namespace(self, name: str, *, force: bool, extras: TransactionExtras) -> None:
         """Drop a namespace; with `force`, its collections and their data too."""
-        await self._remove_now_or_later(await self._catalog.begin_drop_namespace(name, force=force, extras=extras))
+        await self.remove_dropped(await self._catalog.begin_drop_namespace(name, force=force, extras=extras))
 
     async def finish_drops(self) -> None:
         """Finish drops that a crash or an unavailable shard interrupted."""
         await self._remove(await self._catalog.unfinished_drops())
 
-    async def _remove_now_or_later(self, ids: Sequence[int]) -> None:
+    async def remove_dropped(self, ids: Sequence[int]) -> None:
+        """Remove the data of collection ids that the catalog has dropped, now or in `finish_drops`."""
         # The names are already gone, so the drop has succeeded whatever a shard reports. The tombstone stays in the
         # metadata until finish_drops has removed the data.
         with contextlib.suppress(ThemisServerError):

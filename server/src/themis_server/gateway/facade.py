@@ -21,6 +21,7 @@ from themis_server.gateway.snapshots.manager import Snapshots
 from themis_server.gateway.transactions.operations import Transactions
 from themis_server.gateway.transactions.recovery import TransactionRecovery
 from themis_server.gateway.transactions.service import TransactionService
+from themis_server.gateway.unique.constraint import UniqueConstraint
 from themis_server.gateway.write import WritePath
 from themis_server.shard.read_guard import STRONG, Consistency
 
@@ -57,6 +58,7 @@ class Gateway:
         self.feeds = FeedReader(resolver, router, shards, clock)
         self.records = Records(router, self.writes)
         self.schemas = SchemaMonitor(shards)
+        service.constraints.append(UniqueConstraint())  # last: it must see the changes that other constraints add
 
     def context(self, consistency: Consistency = STRONG) -> RequestContext:
         """Return the context of a request that begins now."""

@@ -30,6 +30,7 @@ class Feature(Enum):
     SNAPSHOTS = "snapshot reads and backups", "0.4"
     RECORDS = "queries with an Idempotency-Key or the option exclusive", "0.4"
     TRANSACTIONS = "transactions", "0.4"
+    UNIQUE_INDEXES = "unique indexes", "0.4"
 
 
 def is_enabled(feature: Feature, topology: Topology) -> bool:

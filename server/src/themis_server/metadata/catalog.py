@@ -6,8 +6,8 @@
     /catalog/schemas/{id}                         the schema of the collection with that id (see metadata.schemas)
     /catalog/graphs/{namespace}/{name}            GraphRecord (see metadata.graphs)
     /catalog/queries/{namespace}/{name}           QueryRecord (see metadata.saved_queries)
-    /catalog/dropping/{id}                        a dropped collection whose data is still being removed
-    /catalog/next_id                              the id for the next collection
+    /catalog/dropping/{id}                        a dropped collection, or claims of an index, still being removed
+    /catalog/next_id                              the id for the next collection, or for the claims of a unique index
 
 Entity keys contain the collection id. A drop removes the name immediately and the data later; ids are never reused, so
 a new collection with the same name never sees the old one's entities.
@@ -29,6 +29,7 @@ from themis_server.metadata.catalog_records import (
     CollectionOptions,
     CollectionRecord,
     IndexesRecord,
+    IndexRecord,
     NamespaceOptions,
     NamespaceRecord,
 )
@@ -72,6 +73,8 @@ class Collection(NamedTuple):
     indexes: tuple[Index, ...] = ()
     schema: Schema | None = None
     """None if it never had one."""
+    unique: tuple[IndexRecord, ...] = ()
+    """The unique indexes whose claims writers must maintain."""
 
     @property
     def prefix(self) -> UrnPrefix:
@@ -258,8 +261,8 @@ class Catalog:
         record = _collection_decoder.decode(data)
         age_s = record.options.cache_max_age_s
         cache_control = f"private, max-age={age_s}" if age_s else "private, no-cache"
-        indexes, schema = self._indexes_of(record.id), self.schemas.get(record.id)
-        self._cache_collection(Collection(namespace, name, record, revision, record.id, cache_control, indexes, schema))
+        collection = Collection(namespace, name, record, revision, record.id, cache_control)
+        self._cache_collection(self._with_indexes(collection._replace(schema=self.schemas.get(record.id))))
 
     def _apply_indexes(self, collection_id: int, data: bytes | None, revision: int) -> None:
         if data is None:
@@ -268,7 +271,7 @@ class Catalog:
             self.indexes[collection_id] = Indexes(_indexes_decoder.decode(data), revision)
         collection = self.by_id.get(collection_id)
         if collection is not None:
-            self._cache_collection(collection._replace(indexes=self._indexes_of(collection_id)))
+            self._cache_collection(self._with_indexes(collection))
 
     def _apply_schema(self, collection_id: int, data: bytes | None, revision: int) -> None:
         if data is None:
@@ -279,10 +282,11 @@ class Catalog:
         if collection is not None:
             self._cache_collection(collection._replace(schema=self.schemas.get(collection_id)))
 
-    def _indexes_of(self, collection_id: int) -> tuple[Index, ...]:
-        found = self.indexes.get(collection_id)
-        records = () if found is None else found.record.indexes
-        return tuple([index.index for index in records])
+    def _with_indexes(self, collection: Collection) -> Collection:
+        found = self.indexes.get(collection.id)
+        records = [] if found is None else [index for index in found.record.indexes if index.failure is None]
+        unique = tuple([index for index in records if index.claims])
+        return collection._replace(indexes=tuple([index.index for index in records]), unique=unique)
 
     def _cache_collection(self, collection: Collection) -> None:
         if collection.schema is not None:
@@ -389,11 +393,10 @@ class Catalog:
         now_ms: int,
         extras: Callable[[CollectionRecord], TransactionExtras],
     ) -> Collection:
-        counter = await self._store.get(NEXT_ID)
-        collection_id = 1 if counter is None else int(counter.data)
+        collection_id, counter_revision = await self.next_id()
         key = f"{_COLLECTIONS}{prefix.namespace}/{prefix.collection}"
         record = CollectionRecord(collection_id, prefix.model, options, now_ms)
-        compares = {NEXT_ID: 0 if counter is None else counter.revision, key: 0}
+        compares = {NEXT_ID: counter_revision, key: 0}
         ops: list[Put | Delete] = [
             Put(NEXT_ID, b"%d" % (collection_id + 1)),
             Put(key, msgspec.json.encode(record)),
@@ -406,6 +409,11 @@ class Catalog:
             )
         await self.commit(compares, ops, extras(record), lambda: self._check_collection_absent(prefix))
         return self.collection(prefix.namespace, prefix.collection)
+
+    async def next_id(self) -> tuple[int, int]:
+        """Return the next collection id, and the revision of `NEXT_ID` to compare when taking it."""
+        counter = await self._store.get(NEXT_ID)
+        return (1, 0) if counter is None else (int(counter.data), counter.revision)
 
     def _check_collection_absent(self, prefix: UrnPrefix) -> None:
         existing = self.collections.get(prefix.namespace, {}).get(prefix.collection)
@@ -441,7 +449,7 @@ class Catalog:
         """Remove a collection's name; return the ids whose data is to be removed, then given to `end_drop`."""
         collection = self.collection(namespace, name)
         await self.commit(*self._drop_ops([collection]), extras)
-        return [collection.id]
+        return _stored_ids([collection])
 
     async def begin_drop_namespace(self, name: str, *, force: bool, extras: TransactionExtras = NO_EXTRAS) -> list[int]:
         """Remove a namespace, and with `force` its collections; return the ids whose data is to be removed."""
@@ -455,8 +463,7 @@ class Catalog:
         compares, ops = self._drop_ops(collections)
         # Creating a collection does not change the namespace's revision, so the id counter is compared as well.
         compares[_NAMESPACES + name] = namespace.revision
-        counter = await self._store.get(NEXT_ID)
-        compares[NEXT_ID] = 0 if counter is None else counter.revision
+        _, compares[NEXT_ID] = await self.next_id()
         if list(self.collections.get(name, {}).values()) != collections:
             raise ThemisServerError(
                 ErrorCode.METADATA_CONFLICT, "the namespace was modified concurrently; nothing was dropped"
@@ -467,7 +474,7 @@ class Catalog:
             for record_name in registry.in_namespace(name)
         ]
         await self.commit(compares, [*ops, Delete(_NAMESPACES + name)], extras)
-        return [collection.id for collection in collections]
+        return _stored_ids(collections)
 
     def _drop_ops(self, collections: Sequence[Collection]) -> tuple[dict[str, int], list[Put | Delete]]:
         compares: dict[str, int] = {}
@@ -475,8 +482,10 @@ class Catalog:
         for collection in collections:
             key = collection_key(collection)
             compares[key] = collection.revision
-            ops += [Delete(key), Put(f"{_DROPPING}{collection.id}", b"{}")]
-            if collection.id in self.indexes:
+            ops += [Delete(key), *map(begin_removal, _stored_ids([collection]))]
+            indexes = self.indexes.get(collection.id)
+            compares[indexes_key(collection)] = 0 if indexes is None else indexes.revision
+            if indexes is not None:
                 ops.append(Delete(indexes_key(collection)))
             if collection.id in self.schemas:
                 ops.append(Delete(schema_key(collection)))
@@ -525,6 +534,15 @@ class Catalog:
         latest = max((value.revision for value in values if value is not None), default=0)
         with contextlib.suppress(ThemisServerError):
             await self.wait_for_revision(latest, _CONFLICT_CATCH_UP_S)
+
+
+def begin_removal(collection_id: int) -> Put:
+    """Return the put that records a collection id as dropped until `Catalog.end_drop`."""
+    return Put(f"{_DROPPING}{collection_id}", b"{}")
+
+
+def _stored_ids(collections: Iterable[Collection]) -> list[int]:
+    return [number for one in collections for number in (one.id, *[index.claims for index in one.unique])]
 
 
 def collection_key(collection: Collection) -> str:

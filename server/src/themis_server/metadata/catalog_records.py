@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from enum import StrEnum
+from typing import Any
+
 import msgspec
 
 from themis_server.indexes.secondary.entries import Index
@@ -44,6 +47,34 @@ class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """The latest cutoff up to which an earlier retention setting may have removed points."""
 
 
+class Uniqueness(StrEnum):
+    """The state of a unique index (see `gateway.unique.builder`)."""
+
+    RELEASING = "releasing"
+    """Writers release claims, but make none."""
+    CLAIMING = "claiming"
+    """Writers claim new values, and the builder claims the existing ones."""
+    HOLDS = "holds"
+    FAILED = "failed"
+    """The index has no entries and no claims, and enforces nothing."""
+
+
+class Duplicate(msgspec.Struct, frozen=True):
+    """A value of each field of an index, and the keys of documents that share them."""
+
+    values: list[Any]
+    keys: list[str]
+
+
+class BuildFailure(msgspec.Struct, frozen=True):
+    """Why a unique index could not be built: the parts of an error, and some duplicates."""
+
+    code: str
+    detail: str
+    fields: dict[str, Any]
+    duplicates: list[Duplicate]
+
+
 class IndexRecord(msgspec.Struct, frozen=True):
     """An index as stored. Its number is never reused within the collection."""
 
@@ -55,6 +86,11 @@ class IndexRecord(msgspec.Struct, frozen=True):
     created_ms: int
     expire_after_s: int = 0
     stored: tuple[str, ...] = ()
+    uniqueness: Uniqueness | None = None
+    """None unless the index is unique."""
+    claims: int = 0
+    """The collection id of a unique index's claims; 0 if it has none."""
+    failure: BuildFailure | None = None
 
     @property
     def index(self) -> Index:

@@ -8,8 +8,17 @@ from typing import Final
 import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata.catalog import Catalog, Collection, TransactionExtras, collection_key, indexes_key
-from themis_server.metadata.catalog_records import IndexesRecord, IndexRecord
+from themis_server.metadata.catalog import (
+    NEXT_ID,
+    NO_EXTRAS,
+    Catalog,
+    Collection,
+    TransactionExtras,
+    begin_removal,
+    collection_key,
+    indexes_key,
+)
+from themis_server.metadata.catalog_records import BuildFailure, IndexesRecord, IndexRecord, Uniqueness
 from themis_server.metadata.store import Put
 
 INDEXES_MAX: Final = 64
@@ -31,20 +40,27 @@ def indexes_of(catalog: Catalog, collection: Collection) -> Sequence[IndexRecord
 
 
 def find_identical(catalog: Catalog, collection: Collection, definition: IndexRecord) -> IndexRecord | None:
-    """Return the existing index with the same name and definition, or None.
+    """Return the existing index with the same name and definition, or None. A failed index counts as absent.
 
     Raises:
         ThemisServerError: index_exists if an index with another definition has that name.
     """
     for index in indexes_of(catalog, collection):
-        if index.name == definition.name:
-            if msgspec.structs.replace(definition, number=index.number, created_ms=index.created_ms) == index:
+        if index.name == definition.name and index.failure is None:
+            if _definition(index) == _definition(definition):
                 return index
+            kind = "an index" if index.uniqueness is None else "a unique index"
             raise ThemisServerError(
                 ErrorCode.INDEX_EXISTS,
-                f"collection {collection.name!r} already has an index {index.name!r}, on {', '.join(index.fields)}",
+                f"collection {collection.name!r} already has {kind} {index.name!r}, on {', '.join(index.fields)}; "
+                "choose another name, or drop that index",
             )
     return None
+
+
+def _definition(index: IndexRecord) -> IndexRecord:
+    uniqueness = index.uniqueness and Uniqueness.RELEASING
+    return msgspec.structs.replace(index, number=0, created_ms=0, uniqueness=uniqueness, claims=0)
 
 
 async def create(
@@ -53,32 +69,62 @@ async def create(
     definition: IndexRecord,
     extras: Callable[[IndexRecord], TransactionExtras],
 ) -> IndexRecord:
-    """Add an index to a collection and assign its number. `extras` is called with the record to be stored.
+    """Add an index to a collection, in place of a failed one of its name. `extras` is called with the stored record.
 
     Raises:
         ThemisServerError: index_limit; metadata_conflict if the catalog was modified concurrently.
     """
     cached = catalog.indexes.get(collection.id)
     record = IndexesRecord() if cached is None else cached.record
-    if len(record.indexes) >= INDEXES_MAX:
+    kept = [index for index in record.indexes if index.name != definition.name or index.failure is None]
+    if len(kept) >= INDEXES_MAX:
         raise ThemisServerError(
             ErrorCode.INDEX_LIMIT, f"a collection has at most {INDEXES_MAX} indexes", limit=INDEXES_MAX
         )
     index = msgspec.structs.replace(definition, number=record.next_number)
-    await _store(catalog, collection, IndexesRecord(record.next_number + 1, (*record.indexes, index)), extras(index))
+    compares, puts = _unchanged(catalog, collection), []
+    if index.uniqueness is not None:
+        claims, compares[NEXT_ID] = await catalog.next_id()
+        index, puts = msgspec.structs.replace(index, claims=claims), [Put(NEXT_ID, b"%d" % (claims + 1))]
+    # The index goes first: a node that has seen part of this revision must not pass its write fence without it.
+    stored = _put(collection, IndexesRecord(record.next_number + 1, (*kept, index)))
+    await catalog.commit(compares, [stored, *puts], extras(index))
     return index
 
 
-async def drop(catalog: Catalog, collection: Collection, name: str, extras: TransactionExtras) -> None:
-    """Drop an index; raises index_not_found or metadata_conflict."""
+async def drop(catalog: Catalog, collection: Collection, name: str, extras: TransactionExtras) -> list[int]:
+    """Drop an index; return the collection ids whose data is to be removed. Raises index_not_found."""
     dropped = get_index(catalog, collection, name)
+    await _replace(catalog, collection, dropped, None, extras)
+    return [dropped.claims] if dropped.claims else []
+
+
+async def advance(
+    catalog: Catalog, collection: Collection, index: IndexRecord, state: Uniqueness, failure: BuildFailure | None = None
+) -> None:
+    """Move a unique index to its next state, unless it has left the one given. A failure drops its claims."""
+    if index in indexes_of(catalog, collection):
+        claims = index.claims if failure is None else 0
+        advanced = msgspec.structs.replace(index, uniqueness=state, claims=claims, failure=failure)
+        await _replace(catalog, catalog.by_id.get(collection.id, collection), index, advanced, NO_EXTRAS)
+
+
+async def _replace(
+    catalog: Catalog, collection: Collection, old: IndexRecord, new: IndexRecord | None, extras: TransactionExtras
+) -> None:
     record = catalog.indexes[collection.id].record
-    remaining = tuple([index for index in record.indexes if index is not dropped])
-    await _store(catalog, collection, msgspec.structs.replace(record, indexes=remaining), extras)
+    replaced = [new if index.number == old.number else index for index in record.indexes]
+    puts = [_put(collection, IndexesRecord(record.next_number, tuple(filter(None, replaced))))]
+    if old.claims and (new is None or not new.claims):
+        puts.append(begin_removal(old.claims))
+    await catalog.commit(_unchanged(catalog, collection), puts, extras)
 
 
-async def _store(catalog: Catalog, collection: Collection, record: IndexesRecord, extras: TransactionExtras) -> None:
+def _unchanged(catalog: Catalog, collection: Collection) -> dict[str, int]:
     cached = catalog.indexes.get(collection.id)
-    key = indexes_key(collection)
-    compares = {key: 0 if cached is None else cached.revision, collection_key(collection): collection.revision}
-    await catalog.commit(compares, [Put(key, msgspec.json.encode(record))], extras)
+    revision = 0 if cached is None else cached.revision
+    return {indexes_key(collection): revision, collection_key(collection): collection.revision}
+
+
+def _put(collection: Collection, record: IndexesRecord) -> Put:
+    return Put(indexes_key(collection), msgspec.json.encode(record))

@@ -7,6 +7,7 @@ import socket
 import ssl
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass
+from functools import partial
 from typing import Final
 
 from themis_server.admin.cluster import ClusterOperations, MetadataState
@@ -68,6 +69,7 @@ from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import PointWriter
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.snapshots.manager import Snapshots
+from themis_server.gateway.unique.builder import UniqueIndexBuilder
 from themis_server.indexes.fulltext import analyzers
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.store import MetadataStore
@@ -168,6 +170,9 @@ def build_services(components: Components) -> Services:
         clock,
         retention_ms=config.idempotency.retention_s * 1000,
     )
+    unique = UniqueIndexBuilder(
+        components.catalog, gateway.transaction_service, gateway.scanner, changes.remove_dropped
+    )
     rules = DocumentRules(limits.json_depth_max, limits.strict_json)
     operations = ClusterOperations(
         me,
@@ -223,7 +228,7 @@ def build_services(components: Components) -> Services:
             auto_create_collections=config.catalog.auto_create_collections,
             strict_json=limits.strict_json,
         ),
-        IndexHandlers(gateway, changes, verifier, clock, strict_json=limits.strict_json),
+        IndexHandlers(gateway, changes, verifier, unique, clock, strict_json=limits.strict_json),
         SchemaHandlers(gateway, changes, clock, strict_json=limits.strict_json),
         SystemHandlers(components.topology, components.standing, components.why_not_ready, components.instruments),
         admin,
@@ -262,6 +267,7 @@ def build_services(components: Components) -> Services:
     }
     jobs = {
         "import-sweep": imports.sweep,
+        "unique-indexes": partial(unique.run, lambda: components.coordinator() == me),
         "intent-recovery": gateway.transaction_recovery.resolve_intents,
         "transaction-expiry": gateway.transaction_recovery.expire_records,
     }

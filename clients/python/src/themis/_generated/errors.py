@@ -177,6 +177,9 @@ class ErrorCode(StrEnum):
     TRANSACTION_CONFLICT = "transaction_conflict"
     """409: Transaction conflict"""
 
+    UNIQUE_VIOLATION = "unique_violation"
+    """409: Duplicate value in a unique index"""
+
     QUERY_STOPPED = "query_stopped"
     """410: Query stopped"""
 
@@ -779,6 +782,15 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         meaning="An entity does not have the version that the transaction expects. `urn` names it, and `version` is its current version, or null if there is no entity. Nothing was written.",
         cause="Another client changed the entity after the transaction read it.",
         remedy="Run the whole transaction again, reads included, with a new Idempotency-Key. `run_transaction` in the SDKs does so.",
+        retryable="no",
+    ),
+    ErrorCode.UNIQUE_VIOLATION: ErrorInfo(
+        code=ErrorCode.UNIQUE_VIOLATION,
+        status=409,
+        title="Duplicate value in a unique index",
+        meaning="Another document has the same `values` in the `fields` of the unique `index`; `existing_key` is its key. Nothing was written.",
+        cause="The value is taken. Unless the index is sparse, null or a missing field is a value too. A failed build reports its first duplicate this way.",
+        remedy="Use another value, or change or delete the other document, in the same transaction if need be.",
         retryable="no",
     ),
     ErrorCode.QUERY_STOPPED: ErrorInfo(

@@ -441,7 +441,7 @@ class OperationMethods(Methods):
         unique: bool | None = None,
         expire_after_s: int | None = None,
         stored: list[str] | Array | None = None,
-        wait: bool = False,
+        wait: bool | None = None,
         namespace: str | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
@@ -449,6 +449,8 @@ class OperationMethods(Methods):
         """Create a secondary index.
 
         The index is built online, and queries use it once it is complete. If an identical index exists, it is returned.
+        A unique index guarantees uniqueness once it is `ready`. Over duplicates it becomes `failed`; create it again
+        after removing them.
 
         The fields are attribute paths. A dot descends into an object and `[*]` expands an array: an index on `tags[*]`
         serves `FILTER "new" IN doc.tags`. A compound index serves equality predicates on its leading fields, and a
@@ -460,13 +462,15 @@ class OperationMethods(Methods):
             name: Its name. By default it is derived from the fields.
             type: Its type. By default persistent.
             sparse: Whether to omit documents with a null or missing field. Default: false.
-            unique: Whether values must be unique. Only false is accepted, because a unique index needs multi-shard
-                transactions. Keys are unique, so make such a value part of the key.
+            unique: Whether no two documents may have the same values in the fields. Null and a missing field are one
+                value, unless the index is sparse. Only for type `persistent`, and not in time series collections.
+                Default: false.
             expire_after_s: For type `ttl`: how many seconds after the timestamp in its single field a document is
                 deleted. The timestamp is Unix seconds or an ISO 8601 string. Default: 0.
             stored: Additional attributes stored in the entries, so that queries which the index covers read no
                 documents.
-            wait: Whether to return only when the index is ready. If the call's timeout passes first, the build goes on.
+            wait: Whether to return only when the index is ready, and fail if its build fails; by default only for a
+                unique index. If the call's timeout passes first, the build goes on.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.

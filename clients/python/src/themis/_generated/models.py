@@ -44,6 +44,7 @@ __all__ = [
     "DiskStatus",
     "Document",
     "Dropped",
+    "Duplicate",
     "EdgeDefinition",
     "EdgeDirection",
     "EntityList",
@@ -79,6 +80,7 @@ __all__ = [
     "ImportToPreview",
     "ImportToStart",
     "Index",
+    "IndexClaims",
     "IndexCreate",
     "IndexList",
     "IndexOnNode",
@@ -368,6 +370,18 @@ class ItemError(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     violations: list[Violation] | None = None
     """All schema violations of the document."""
 
+    index: str | None = None
+    """With unique_violation, the name of the index."""
+
+    fields: list[str] | None = None
+    """With unique_violation, the fields of the index."""
+
+    values: list[Any] | None = None
+    """With unique_violation, the duplicate value of each field."""
+
+    existing_key: str | None = None
+    """With unique_violation, the key of the document that has the value."""
+
 
 class BatchItem(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """The outcome of one item; it has either `version` (and `doc`, if it was read) or `error`."""
@@ -586,8 +600,8 @@ class IndexCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
     """Whether to omit documents with a null or missing field. Default: false."""
 
     unique: bool | None = None
-    """Whether values must be unique. Only false is accepted, because a unique index needs multi-shard transactions.
-    Keys are unique, so make such a value part of the key.
+    """Whether no two documents may have the same values in the fields. Null and a missing field are one value,
+    unless the index is sparse. Only for type `persistent`, and not in time series collections. Default: false.
     """
 
     expire_after_s: int | None = None
@@ -597,6 +611,16 @@ class IndexCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
 
     stored: list[str] | None = None
     """Additional attributes stored in the entries, so that queries which the index covers read no documents."""
+
+
+class Duplicate(msgspec.Struct, kw_only=True, frozen=True):
+    """A value that several documents have."""
+
+    values: list[Any]
+    """The value of each field of the index."""
+
+    keys: list[str]
+    """The keys of up to 10 documents that have it."""
 
 
 class Index(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
@@ -621,13 +645,22 @@ class Index(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """Additional attributes stored in the entries; missing if there are none."""
 
     state: str
-    """ready: queries use it."""
+    """ready: queries use it, and a unique index holds. failed: a unique index could not be built, and has no effect."""
 
     progress: float
     """The fraction of the collection that is indexed."""
 
     created_at: datetime.datetime
     """When it was created (RFC 3339)."""
+
+    unique: bool | None = None
+    """Whether no two documents may have the same values. Missing before release 0.4."""
+
+    error: ItemError | None = None
+    """Why the build failed."""
+
+    duplicates: list[Duplicate] | None = None
+    """Up to 10 values that made the build fail."""
 
 
 class IndexList(msgspec.Struct, kw_only=True, frozen=True):
@@ -690,7 +723,23 @@ class IndexOnNode(msgspec.Struct, kw_only=True, frozen=True):
     """Some documents whose entries are wrong."""
 
 
-class IndexVerified(msgspec.Struct, kw_only=True, frozen=True):
+class IndexClaims(msgspec.Struct, kw_only=True, frozen=True):
+    """How the claims of a unique index, which record the holder of each value, compare with the documents."""
+
+    values: int
+    """How many values the documents have."""
+
+    lacking: int
+    """How many of them are not claimed by their document."""
+
+    surplus: int
+    """How many claims name a document that does not have the value."""
+
+    urns: list[str]
+    """Some documents that lack a claim."""
+
+
+class IndexVerified(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """The result of verifying an index against the documents."""
 
     sound: bool
@@ -701,6 +750,9 @@ class IndexVerified(msgspec.Struct, kw_only=True, frozen=True):
 
     missing: list[str]
     """Nodes that did not respond."""
+
+    claims: IndexClaims | None = None
+    """For a unique index that is built, its claims in all shards."""
 
 
 class CollectionSchemaChange(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
@@ -2752,3 +2804,15 @@ class Problem(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     writes_executed: int | None = None
     """How many documents a query had written before it failed."""
+
+    index: str | None = None
+    """With unique_violation, the name of the index."""
+
+    fields: list[str] | None = None
+    """With unique_violation, the fields of the index."""
+
+    values: list[Any] | None = None
+    """With unique_violation, the duplicate value of each field."""
+
+    existing_key: str | None = None
+    """With unique_violation, the key of the document that has the value."""

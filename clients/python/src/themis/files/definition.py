@@ -44,6 +44,7 @@ class _Index(msgspec.Struct, frozen=True, omit_defaults=True):
     sparse: bool = False
     expire_after_s: int | None = None
     stored: list[str] | None = None
+    unique: bool = False
 
 
 class CollectionDefinition(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -63,7 +64,7 @@ class CollectionDefinition(msgspec.Struct, frozen=True, omit_defaults=True):
             "model": collection.model,
             "options": {option: value for option, value in options.items() if value != _DEFAULT_OPTIONS.get(option)},
             "schema": fetch_schema(client, name),
-            "indexes": client.list_indexes(name),
+            "indexes": [index for index in client.list_indexes(name) if index.state != "failed"],
         }
         return msgspec.convert(msgspec.to_builtins(found), cls)
 

@@ -15,6 +15,7 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.api.call import Call
 from themis_server.api.catalog import run_idempotent, time_of
 from themis_server.api.codec import check_count, decode_body
+from themis_server.api.problems import item_error
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
@@ -23,14 +24,20 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
-from themis_server.gateway.resolve import Action, QualifiedName
+from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
+from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
+from themis_server.gateway.unique.builder import UniqueIndexBuilder
+from themis_server.gateway.unique.claims import IndexClaims
+from themis_server.gateway.unique.verifier import verify_claims
 from themis_server.indexes.secondary.entries import FIELDS_MAX, InvalidField, parse_field
 from themis_server.metadata import indexes
-from themis_server.metadata.catalog_records import GEO, IndexRecord
+from themis_server.metadata.catalog import Collection
+from themis_server.metadata.catalog_records import GEO, IndexRecord, Uniqueness
 from themis_server.shard.ttl import TTL
 
 _encode: Final = msgspec.json.Encoder().encode
 _create: Final = msgspec.json.Decoder(models.IndexCreate)
+_PERSISTENT: Final = "persistent"
 _NAME_MAX: Final = 63
 _HASH_BYTES: Final = 4
 _GEO_FIELDS_MAX: Final = 2
@@ -45,6 +52,7 @@ class IndexHandlers:
         gateway: Gateway,
         changes: CatalogChanges,
         verifier: IndexVerifier,
+        unique: UniqueIndexBuilder,
         clock: Clock,
         *,
         strict_json: bool,
@@ -53,6 +61,7 @@ class IndexHandlers:
         self._catalog = gateway.catalog_sync.catalog
         self._changes = changes
         self._verifier = verifier
+        self._unique = unique
         self._clock = clock
         self._strict_json = strict_json
 
@@ -70,10 +79,18 @@ class IndexHandlers:
         """List the indexes of a collection."""
         call.query()
         handle = await self._gateway.resolve(QualifiedName(*call.path_values()), Action.DESCRIBE)
-        collection = handle.collection
-        progress = await self._gateway.scanner.index_progress(handle)
-        found = indexes.indexes_of(self._catalog, collection)
-        return Response(200, _encode(models.IndexList(items=[_index_model(index, progress) for index in found])))
+        found = await self._describe(handle, indexes.indexes_of(self._catalog, handle.collection))
+        return Response(200, _encode(models.IndexList(items=found)))
+
+    async def _describe(self, handle: CollectionHandle, records: Sequence[IndexRecord]) -> list[models.Index]:
+        entries = await self._gateway.scanner.index_progress(handle)
+        described = []
+        for index in records:
+            fraction = entries.get(index.number, 0.0)
+            if index.uniqueness is not None:
+                fraction = min(fraction, await self._unique.progress(handle, index))
+            described.append(_index_model(index, fraction))
+        return described
 
     async def create_index(self, call: Call) -> Response:
         """Create an index, or return an identical one that exists."""
@@ -82,11 +99,11 @@ class IndexHandlers:
         raw = await call.body()
         body = decode_body(_create, raw, strict=self._strict_json)
         fields = _validate_fields(body.fields)
-        if body.unique is True:
-            raise ThemisServerError(
-                ErrorCode.INVALID_BODY, "unique indexes are not supported yet; only keys are unique", pointer="/unique"
-            )
-        kind = "persistent" if body.type is msgspec.UNSET else body.type
+        kind = _PERSISTENT if body.type is msgspec.UNSET else body.type
+        is_unique = body.unique is True
+        if is_unique and kind != _PERSISTENT:
+            detail = f"an index of type {kind} cannot be unique; create a unique index of type persistent beside it"
+            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/unique")
         expires = kind == TTL
         _check_expiry(fields, body.expire_after_s, expires=expires)
         if kind == GEO and (len(fields) > _GEO_FIELDS_MAX or _has_star(fields)):
@@ -96,11 +113,14 @@ class IndexHandlers:
                 pointer="/fields",
             )
         stored = () if body.stored is msgspec.UNSET else _validate_stored(body.stored, kind)
-        self._gateway.require(Feature.INDEXES)
+        self._gateway.require(Feature.UNIQUE_INDEXES if is_unique else Feature.INDEXES)
 
         async def create(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)
             collection = handle.collection
+            if is_unique and collection.record.model == SERIES_MODEL:
+                detail = "a time series collection cannot have a unique index: it generates its own documents"
+                raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/unique")
             requested = IndexRecord(
                 number=0,
                 name=_name_of(fields) if body.name is msgspec.UNSET else body.name,
@@ -110,17 +130,18 @@ class IndexHandlers:
                 created_ms=self._clock.unix_ms(),
                 expire_after_s=0 if body.expire_after_s is msgspec.UNSET else body.expire_after_s,
                 stored=stored,
+                uniqueness=Uniqueness.RELEASING if is_unique else None,
             )
             existing = indexes.find_identical(self._catalog, collection, requested)
             if existing is not None:
-                return 202, _encode(_index_model(existing, await self._gateway.scanner.index_progress(handle)))
+                return 202, _encode(*await self._describe(handle, [existing]))
             created = await indexes.create(
                 self._catalog,
                 collection,
                 requested,
-                lambda index: record_outcome((202, _encode(_index_model(index, {})))),
+                lambda index: record_outcome((202, _encode(_index_model(index, 0.0)))),
             )
-            return 202, _encode(_index_model(created, {}))
+            return 202, _encode(_index_model(created, 0.0))
 
         return await run_idempotent(self._changes, call, raw, create)
 
@@ -131,7 +152,7 @@ class IndexHandlers:
         handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.DESCRIBE)
         collection = handle.collection
         found = indexes.get_index(self._catalog, collection, index)
-        return Response(200, _encode(_index_model(found, await self._gateway.scanner.index_progress(handle))))
+        return Response(200, _encode(*await self._describe(handle, [found])))
 
     async def drop_index(self, call: Call) -> Response:
         """Drop an index."""
@@ -142,7 +163,9 @@ class IndexHandlers:
             outcome = (200, _encode(models.Dropped(dropped=index)))
             handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)
             collection = handle.collection
-            await indexes.drop(self._catalog, collection, index, record_outcome(outcome))
+            await self._changes.remove_dropped(
+                await indexes.drop(self._catalog, collection, index, record_outcome(outcome))
+            )
             return outcome
 
         return await run_idempotent(self._changes, call, b"", drop)
@@ -155,6 +178,7 @@ class IndexHandlers:
         collection = handle.collection
         index = indexes.get_index(self._catalog, collection, text)
         reports = await call.cancel_on_disconnect(self._verifier.verify(collection.id, index.number))
+        claims = await call.cancel_on_disconnect(self._verify_claims(collection, index))
         nodes = [
             models.IndexOnNode(
                 node_id=node_id,
@@ -172,12 +196,21 @@ class IndexHandlers:
             200,
             _encode(
                 models.IndexVerified(
-                    sound=not any(node.lacking or node.surplus for node in nodes),
+                    sound=not any(part.lacking or part.surplus for part in [*nodes, claims] if part is not None),
+                    claims=claims,
                     nodes=nodes,
                     missing=[node_id for node_id, found in reports.items() if found is None],
                 )
             ),
         )
+
+    async def _verify_claims(self, collection: Collection, index: IndexRecord) -> models.IndexClaims | None:
+        if index.uniqueness != Uniqueness.HOLDS:
+            return None
+        async with self._gateway.snapshots.open() as snapshot:
+            found = await verify_claims(snapshot, IndexClaims(collection, index))
+        urns = [f"{collection.prefix.text}{uuid_from_bytes(uuid)}" for uuid in found.uuids]
+        return models.IndexClaims(values=found.values, lacking=found.lacking, surplus=found.surplus, urns=urns)
 
 
 def _validate_fields(fields: Sequence[str]) -> tuple[str, ...]:
@@ -234,16 +267,21 @@ def _name_of(fields: Sequence[str]) -> str:
     return f"{name[: _NAME_MAX - len(digest) - 1] or 'index'}_{digest}"
 
 
-def _index_model(index: IndexRecord, progress: Mapping[int, float]) -> models.Index:
-    fraction = progress.get(index.number, 0.0)
-    return models.Index(
+def _index_model(index: IndexRecord, fraction: float) -> models.Index:
+    described = models.Index(
         name=index.name,
         type=index.type,  # type: ignore[arg-type]
         fields=list(index.fields),
         sparse=index.sparse,
+        unique=index.uniqueness is not None,
         stored=list(index.stored) or None,
         state="ready" if fraction == 1 else "building",
         progress=round(fraction, 4) if fraction < 1 else 1.0,
         expire_after_s=index.expire_after_s if index.type == TTL else None,
         created_at=time_of(index.created_ms),
     )
+    if (failure := index.failure) is None:
+        return described
+    error = item_error(ThemisServerError(ErrorCode(failure.code), failure.detail, **failure.fields), with_key=False)
+    duplicates = [models.Duplicate(values=one.values, keys=one.keys) for one in failure.duplicates]
+    return msgspec.structs.replace(described, state="failed", error=error, duplicates=duplicates)

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import asyncio
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final, NamedTuple, TypeVar
 
@@ -18,7 +18,7 @@ import msgspec
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.commands import CommandBuilder, digest, fingerprint, key_in_collection, rules_too_old
-from themis_server.gateway.context import RequestContext
+from themis_server.gateway.context import BACKGROUND, RequestContext
 from themis_server.gateway.features import Feature
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.resolve import CollectionHandle, Resolver
@@ -47,6 +47,7 @@ from themis_server.statemachine.command import (
 )
 from themis_server.storage import values
 
+T = TypeVar("T")
 _Entry = TypeVar("_Entry")
 
 ATTEMPT_RESULTS: Final = ("committed", "failed", "replayed", "retried", "error")
@@ -209,6 +210,7 @@ class TransactionService:
         is_failed = bool(request.failures) and not options.independent
         positions = [] if is_failed else [at for at in range(len(items)) if at not in request.failures]
         if positions:
+            transaction.is_independent = options.independent
             await transaction.lock(request.contended)
             await transaction.write([items[at] for at in positions], positions)
             for constraint in self.constraints:
@@ -307,6 +309,34 @@ class TransactionService:
             chunks[-1].append(mutation)
             uuids.add(mutation.uuid)
         return chunks
+
+    async def run_background(self, anchor: bytes, body: Callable[[Transaction], Awaitable[T]]) -> T:
+        """Commit what `body` stages and return its result; run it again while it loses against other writes.
+
+        Raises:
+            ThemisServerError: the caller tries again later. After outcome_unknown the writes may have been committed.
+        """
+        transaction, contended, lease_ms = self.begin(BACKGROUND, anchor), set[bytes](), LEASE_MS
+        deadline_s = self._now_s() + _RETRY_S + _LEASE_MAX_MS / 1000
+        while True:
+            try:
+                await transaction.lock(contended)
+                result = await body(transaction)
+                if transaction.writes:
+                    await transaction.commit(lambda _: None)
+                return result
+            except Retry as retry:
+                contended |= retry.contended
+                lease_ms = min(2 * lease_ms, _LEASE_MAX_MS) if retry.was_aborted else lease_ms
+            except ThemisServerError as error:
+                if error.code != ErrorCode.LOCK_TIMEOUT:
+                    raise
+            finally:
+                await self.driver.release(transaction.coordinator)
+            if self._now_s() > deadline_s:
+                raise _contention()
+            await asyncio.sleep(_BACKOFF_MIN_S)
+            transaction = Transaction(self._environment, BACKGROUND, anchor, transaction.coordinator.priority, lease_ms)
 
     async def fence(self, collection: Collection, revision: int) -> None:
         """Make every later write to a collection come from a gateway that has seen a catalog revision. Idempotent.

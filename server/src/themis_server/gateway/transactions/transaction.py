@@ -151,6 +151,8 @@ class Transaction:
         """The changes in collections with constraints."""
         self.failures: dict[int, ItemFailure] = {}
         """By the position of the requested item."""
+        self.is_independent = False
+        """Whether each requested item succeeds or fails on its own, as if they were written one after another."""
 
     # Reading and locking
 

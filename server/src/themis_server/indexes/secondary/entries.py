@@ -124,14 +124,21 @@ class EntryExtractor:
             return () if value is None and self._sparse else (encode_sortable(value),)
         if self._is_geo:
             return self._geo_entries(document)
-        found = [self._values(field, document) for field in self._fields]
-        if self._sparse:
-            found = [[value for value in values if value is not None] for values in found]
+        found = self._indexed_values(document)
         if prod(map(len, found)) > ENTRIES_MAX:
             return {OVERFLOW_ENTRY}
         if len(found) == 1:
             return set(map(encode_sortable, found[0]))
         return set(map(b"".join, product(*[[encode_sortable(value) for value in values] for values in found])))
+
+    def field_values(self, document: dict[str, Any]) -> list[tuple[Any, ...]] | None:
+        """Return the values of the fields for each entry of a document; None if there are more than `ENTRIES_MAX`."""
+        found = self._indexed_values(document)
+        return None if prod(map(len, found)) > ENTRIES_MAX else list(product(*found))
+
+    def _indexed_values(self, document: dict[str, Any]) -> list[list[Any]]:
+        found = [self._values(field, document) for field in self._fields]
+        return [[value for value in values if value is not None] for values in found] if self._sparse else found
 
     def _geo_entries(self, document: dict[str, Any]) -> set[bytes]:
         found = [value_at(document, field.names) for field in self._fields]

@@ -73,8 +73,9 @@ public final class CreateIndexOptions {
   }
 
   /**
-   * Whether values must be unique. Only false is accepted, because a unique index needs multi-shard
-   * transactions. Keys are unique, so make such a value part of the key.
+   * Whether no two documents may have the same values in the fields. Null and a missing field are
+   * one value, unless the index is sparse. Only for type {@code persistent}, and not in time series
+   * collections. Default: false.
    *
    * @return what was named, null if it was not
    */
@@ -103,8 +104,8 @@ public final class CreateIndexOptions {
   }
 
   /**
-   * Whether to return only when the index is ready. If the call's timeout passes first, the build
-   * goes on.
+   * Whether to return only when the index is ready, and fail if its build fails; by default only
+   * for a unique index. If the call's timeout passes first, the build goes on.
    *
    * @return what was named, null if it was not
    */
@@ -159,8 +160,9 @@ public final class CreateIndexOptions {
     }
 
     /**
-     * Whether values must be unique. Only false is accepted, because a unique index needs
-     * multi-shard transactions. Keys are unique, so make such a value part of the key.
+     * Whether no two documents may have the same values in the fields. Null and a missing field are
+     * one value, unless the index is sparse. Only for type {@code persistent}, and not in time
+     * series collections. Default: false.
      *
      * @param unique what to take
      * @return this
@@ -195,8 +197,8 @@ public final class CreateIndexOptions {
     }
 
     /**
-     * Whether to return only when the index is ready. If the call's timeout passes first, the build
-     * goes on.
+     * Whether to return only when the index is ready, and fail if its build fails; by default only
+     * for a unique index. If the call's timeout passes first, the build goes on.
      *
      * @param waitUntilReady what to take
      * @return this

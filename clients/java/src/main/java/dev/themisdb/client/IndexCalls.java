@@ -89,7 +89,8 @@ abstract class IndexCalls extends AdminCalls {
    * Creates a secondary index.
    *
    * <p>The index is built online, and queries use it once it is complete. If an identical index
-   * exists, it is returned.
+   * exists, it is returned. A unique index guarantees uniqueness once it is {@code ready}. Over
+   * duplicates it becomes {@code failed}; create it again after removing them.
    *
    * <p>The fields are attribute paths. A dot descends into an object and {@code [*]} expands an
    * array: an index on {@code tags[*]} serves {@code FILTER "new" IN doc.tags}. A compound index

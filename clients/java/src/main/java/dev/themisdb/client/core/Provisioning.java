@@ -1,10 +1,13 @@
 package dev.themisdb.client.core;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.errors.AlreadyExistsException;
+import dev.themisdb.client.errors.ApiException;
 import dev.themisdb.client.errors.CallInterruptedException;
 import dev.themisdb.client.errors.TimeoutException;
 import dev.themisdb.client.generated.Collection;
 import dev.themisdb.client.generated.Index;
+import dev.themisdb.client.generated.ItemError;
 import dev.themisdb.client.generated.Operation;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -47,22 +50,29 @@ public final class Provisioning {
    * @param core the client's state
    * @param creation the request
    * @param collection whose it is
-   * @param wait whether it is polled until it is built
+   * @param wait whether it is polled until it is built or has failed; by default if it is unique
    * @return the index
    */
   public static Step<Index> untilReady(
       Core core, RequestBuilder creation, String collection, @Nullable Boolean wait) {
     long began = core.clock.getAsLong();
     Step<Index> created = creation.answer(core, Index.class);
-    return wait == null || !wait
-        ? created
-        : created.then(index -> poll(core, creation, collection, index, began, PAUSE_NANOS_MIN));
+    return created.then(
+        index ->
+            Boolean.TRUE.equals(wait == null ? index.unique() : wait)
+                ? poll(core, creation, collection, index, began, PAUSE_NANOS_MIN)
+                : Step.done(index));
   }
 
   private static Step<Index> poll(
       Core core, RequestBuilder creation, String collection, Index index, long began, long pause) {
     if (index.state().equals("ready")) {
       return Step.done(index);
+    }
+    ItemError error = index.error();
+    if (error != null) {
+      ObjectNode problem = (ObjectNode) Json.tree(error);
+      throw ApiException.of(new ApiException.Facts(error.status(), problem, false, 1, "-", false));
     }
     // Time for the request after the pause has to be left, too.
     if (core.clock.getAsLong() - began + 2 * pause >= creation.timeoutNanos(core)) {

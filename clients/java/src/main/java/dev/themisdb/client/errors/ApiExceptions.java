@@ -23,6 +23,7 @@ final class ApiExceptions {
           Map.entry("outcome_unknown", OutcomeUnknownException::new),
           Map.entry("query_conflict", QueryConflictException::new),
           Map.entry("transaction_conflict", TransactionConflictException::new),
+          Map.entry("unique_violation", UniqueViolationException::new),
           Map.entry("schema_violation", SchemaViolationException::new),
           Map.entry("query_syntax", QueryException::new),
           Map.entry("query_invalid", QueryException::new),

@@ -428,6 +428,16 @@ public enum ErrorCode {
   TRANSACTION_CONFLICT("transaction_conflict", 409, "Transaction conflict", Retryable.NO, false),
 
   /**
+   * 409: Another document has the same {@code values} in the {@code fields} of the unique {@code
+   * index}; {@code existing_key} is its key. Nothing was written.
+   *
+   * <p>What to do: Use another value, or change or delete the other document, in the same
+   * transaction if need be.
+   */
+  UNIQUE_VIOLATION(
+      "unique_violation", 409, "Duplicate value in a unique index", Retryable.NO, false),
+
+  /**
    * 410: The query was cancelled.
    *
    * <p>What to do: Run it again if needed.

@@ -24,9 +24,14 @@ import org.jspecify.annotations.Nullable;
  *     null if absent
  * @param stored additional attributes stored in the entries; missing if there are none; null if
  *     absent
- * @param state ready: queries use it
+ * @param state ready: queries use it, and a unique index holds. failed: a unique index could not be
+ *     built, and has no effect
  * @param progress the fraction of the collection that is indexed
  * @param createdAt when it was created (RFC 3339)
+ * @param unique whether no two documents may have the same values. Missing before release 0.4; null
+ *     if absent
+ * @param error why the build failed; null if absent
+ * @param duplicates up to 10 values that made the build fail; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -42,7 +47,10 @@ public record Index(
     @JsonProperty(value = "created_at", required = true)
         @JsonDeserialize(using = InstantReader.class)
         @JsonSerialize(using = ToStringSerializer.class)
-        Instant createdAt) {
+        Instant createdAt,
+    @Nullable Boolean unique,
+    @Nullable ItemError error,
+    @Nullable List<Duplicate> duplicates) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -54,9 +62,14 @@ public record Index(
    *     null if absent
    * @param stored additional attributes stored in the entries; missing if there are none; null if
    *     absent
-   * @param state ready: queries use it
+   * @param state ready: queries use it, and a unique index holds. failed: a unique index could not
+   *     be built, and has no effect
    * @param progress the fraction of the collection that is indexed
    * @param createdAt when it was created (RFC 3339)
+   * @param unique whether no two documents may have the same values. Missing before release 0.4;
+   *     null if absent
+   * @param error why the build failed; null if absent
+   * @param duplicates up to 10 values that made the build fail; null if absent
    */
   public Index {
     Objects.requireNonNull(name, "name");
@@ -65,5 +78,47 @@ public record Index(
     stored = stored == null ? null : List.copyOf(stored);
     Objects.requireNonNull(state, "state");
     Objects.requireNonNull(createdAt, "created_at");
+    duplicates = duplicates == null ? null : List.copyOf(duplicates);
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param name its name
+   * @param type its type
+   * @param fields the indexed attributes
+   * @param sparse whether documents with a null or missing field are omitted
+   * @param expireAfterS for type ttl, how many seconds after its timestamp a document is deleted;
+   *     null if absent
+   * @param stored additional attributes stored in the entries; missing if there are none; null if
+   *     absent
+   * @param state ready: queries use it, and a unique index holds. failed: a unique index could not
+   *     be built, and has no effect
+   * @param progress the fraction of the collection that is indexed
+   * @param createdAt when it was created (RFC 3339)
+   */
+  public Index(
+      String name,
+      String type,
+      List<String> fields,
+      boolean sparse,
+      @Nullable Long expireAfterS,
+      @Nullable List<String> stored,
+      String state,
+      double progress,
+      Instant createdAt) {
+    this(
+        name,
+        type,
+        fields,
+        sparse,
+        expireAfterS,
+        stored,
+        state,
+        progress,
+        createdAt,
+        null,
+        null,
+        null);
   }
 }

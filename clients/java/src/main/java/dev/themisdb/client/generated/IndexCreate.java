@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param type its type. By default persistent; null if absent
  * @param sparse whether to omit documents with a null or missing field. Default: false; null if
  *     absent
- * @param unique whether values must be unique. Only false is accepted, because a unique index needs
- *     multi-shard transactions. Keys are unique, so make such a value part of the key; null if
- *     absent
+ * @param unique whether no two documents may have the same values in the fields. Null and a missing
+ *     field are one value, unless the index is sparse. Only for type {@code persistent}, and not in
+ *     time series collections. Default: false; null if absent
  * @param expireAfterS for type {@code ttl}: how many seconds after the timestamp in its single
  *     field a document is deleted. The timestamp is Unix seconds or an ISO 8601 string. Default: 0;
  *     null if absent
@@ -41,9 +41,9 @@ public record IndexCreate(
    * @param type its type. By default persistent; null if absent
    * @param sparse whether to omit documents with a null or missing field. Default: false; null if
    *     absent
-   * @param unique whether values must be unique. Only false is accepted, because a unique index
-   *     needs multi-shard transactions. Keys are unique, so make such a value part of the key; null
-   *     if absent
+   * @param unique whether no two documents may have the same values in the fields. Null and a
+   *     missing field are one value, unless the index is sparse. Only for type {@code persistent},
+   *     and not in time series collections. Default: false; null if absent
    * @param expireAfterS for type {@code ttl}: how many seconds after the timestamp in its single
    *     field a document is deleted. The timestamp is Unix seconds or an ISO 8601 string. Default:
    *     0; null if absent

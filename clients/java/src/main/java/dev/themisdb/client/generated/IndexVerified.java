@@ -3,8 +3,10 @@
 package dev.themisdb.client.generated;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of verifying an index against the documents.
@@ -12,21 +14,36 @@ import java.util.List;
  * @param sound whether the index is correct on all responding nodes
  * @param nodes the result on each node
  * @param missing nodes that did not respond
+ * @param claims for a unique index that is built, its claims in all shards; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record IndexVerified(
     @JsonProperty(value = "sound", required = true) boolean sound,
     @JsonProperty(value = "nodes", required = true) List<IndexOnNode> nodes,
-    @JsonProperty(value = "missing", required = true) List<String> missing) {
+    @JsonProperty(value = "missing", required = true) List<String> missing,
+    @Nullable IndexClaims claims) {
   /**
    * Checks what must be there, and copies the lists.
    *
    * @param sound whether the index is correct on all responding nodes
    * @param nodes the result on each node
    * @param missing nodes that did not respond
+   * @param claims for a unique index that is built, its claims in all shards; null if absent
    */
   public IndexVerified {
     nodes = List.copyOf(nodes);
     missing = List.copyOf(missing);
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param sound whether the index is correct on all responding nodes
+   * @param nodes the result on each node
+   * @param missing nodes that did not respond
+   */
+  public IndexVerified(boolean sound, List<IndexOnNode> nodes, List<String> missing) {
+    this(sound, nodes, missing, null);
   }
 }

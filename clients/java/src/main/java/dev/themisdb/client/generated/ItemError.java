@@ -5,6 +5,7 @@ package dev.themisdb.client.generated;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,11 @@ import org.jspecify.annotations.Nullable;
  * @param lagMs the lowest lag that a replica could confirm, in milliseconds; null if absent
  * @param revision the catalog revision of the active schema; null if absent
  * @param violations all schema violations of the document; null if absent
+ * @param index with unique_violation, the name of the index; null if absent
+ * @param fields with unique_violation, the fields of the index; null if absent
+ * @param values with unique_violation, the duplicate value of each field; null if absent
+ * @param existingKey with unique_violation, the key of the document that has the value; null if
+ *     absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -48,7 +54,11 @@ public record ItemError(
     @JsonProperty("retry_after_s") @Nullable Integer retryAfterS,
     @JsonProperty("lag_ms") @Nullable Long lagMs,
     @Nullable Long revision,
-    @Nullable List<Violation> violations) {
+    @Nullable List<Violation> violations,
+    @Nullable String index,
+    @Nullable List<String> fields,
+    @Nullable List<JsonNode> values,
+    @JsonProperty("existing_key") @Nullable String existingKey) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -69,12 +79,19 @@ public record ItemError(
    * @param lagMs the lowest lag that a replica could confirm, in milliseconds; null if absent
    * @param revision the catalog revision of the active schema; null if absent
    * @param violations all schema violations of the document; null if absent
+   * @param index with unique_violation, the name of the index; null if absent
+   * @param fields with unique_violation, the fields of the index; null if absent
+   * @param values with unique_violation, the duplicate value of each field; null if absent
+   * @param existingKey with unique_violation, the key of the document that has the value; null if
+   *     absent
    */
   public ItemError {
     Objects.requireNonNull(code, "code");
     Objects.requireNonNull(title, "title");
     Objects.requireNonNull(detail, "detail");
     violations = violations == null ? null : List.copyOf(violations);
+    fields = fields == null ? null : List.copyOf(fields);
+    values = values == null ? null : List.copyOf(values);
   }
 
   /**
@@ -126,6 +143,71 @@ public record ItemError(
         epoch,
         retryAfterS,
         lagMs,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null);
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param code the stable code
+   * @param status the HTTP status this failure has on its own
+   * @param title the short name of the code
+   * @param detail the details of this occurrence
+   * @param retryable whether the item may be retried unchanged
+   * @param version with precondition_failed, the current version; null if there is no entity; null
+   *     if absent
+   * @param pointer where in the document, as a JSON pointer (RFC 6901); null if absent
+   * @param position where in the URN or in the JSON text; null if absent
+   * @param limit the limit that was exceeded; null if absent
+   * @param expected what was expected; null if absent
+   * @param owner the endpoint of the owner of the key; null if absent
+   * @param epoch the epoch of the topology that names this owner; null if absent
+   * @param retryAfterS the number of seconds to wait before retrying; null if absent
+   * @param lagMs the lowest lag that a replica could confirm, in milliseconds; null if absent
+   * @param revision the catalog revision of the active schema; null if absent
+   * @param violations all schema violations of the document; null if absent
+   */
+  public ItemError(
+      String code,
+      int status,
+      String title,
+      String detail,
+      boolean retryable,
+      @Nullable Long version,
+      @Nullable String pointer,
+      @Nullable Long position,
+      @Nullable Long limit,
+      @Nullable String expected,
+      @Nullable String owner,
+      @Nullable Long epoch,
+      @Nullable Integer retryAfterS,
+      @Nullable Long lagMs,
+      @Nullable Long revision,
+      @Nullable List<Violation> violations) {
+    this(
+        code,
+        status,
+        title,
+        detail,
+        retryable,
+        version,
+        pointer,
+        position,
+        limit,
+        expected,
+        owner,
+        epoch,
+        retryAfterS,
+        lagMs,
+        revision,
+        violations,
+        null,
+        null,
         null,
         null);
   }

@@ -5,6 +5,7 @@ package dev.themisdb.client.generated;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,11 @@ import org.jspecify.annotations.Nullable;
  * @param line the line in the query, from 1; null if absent
  * @param column the column in that line, in characters, from 1; null if absent
  * @param writesExecuted how many documents a query had written before it failed; null if absent
+ * @param index with unique_violation, the name of the index; null if absent
+ * @param fields with unique_violation, the fields of the index; null if absent
+ * @param values with unique_violation, the duplicate value of each field; null if absent
+ * @param existingKey with unique_violation, the key of the document that has the value; null if
+ *     absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -73,7 +79,11 @@ public record Problem(
     @JsonProperty("error_num") @Nullable Integer errorNum,
     @Nullable Integer line,
     @Nullable Integer column,
-    @JsonProperty("writes_executed") @Nullable Long writesExecuted) {
+    @JsonProperty("writes_executed") @Nullable Long writesExecuted,
+    @Nullable String index,
+    @Nullable List<String> fields,
+    @Nullable List<JsonNode> values,
+    @JsonProperty("existing_key") @Nullable String existingKey) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -108,6 +118,11 @@ public record Problem(
    * @param line the line in the query, from 1; null if absent
    * @param column the column in that line, in characters, from 1; null if absent
    * @param writesExecuted how many documents a query had written before it failed; null if absent
+   * @param index with unique_violation, the name of the index; null if absent
+   * @param fields with unique_violation, the fields of the index; null if absent
+   * @param values with unique_violation, the duplicate value of each field; null if absent
+   * @param existingKey with unique_violation, the key of the document that has the value; null if
+   *     absent
    */
   public Problem {
     Objects.requireNonNull(type, "type");
@@ -118,6 +133,8 @@ public record Problem(
     Objects.requireNonNull(requestId, "request_id");
     allowed = allowed == null ? null : List.copyOf(allowed);
     violations = violations == null ? null : List.copyOf(violations);
+    fields = fields == null ? null : List.copyOf(fields);
+    values = values == null ? null : List.copyOf(values);
   }
 
   /**
@@ -186,6 +203,10 @@ public record Problem(
         allowed,
         expected,
         lagMs,
+        null,
+        null,
+        null,
+        null,
         null,
         null,
         null,
@@ -284,6 +305,10 @@ public record Problem(
         errorNum,
         line,
         column,
-        writesExecuted);
+        writesExecuted,
+        null,
+        null,
+        null,
+        null);
   }
 }

@@ -1,0 +1,129 @@
+"""Claims: the entities that record which document holds a value of a unique index.
+
+An index has a collection id of its own for them. It is in no catalog entry of a collection, so nothing lists, counts or
+exports them. A claim's uuid is the digest of its value, so claims spread over the shards as documents do.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any, Final, NamedTuple
+
+import msgspec
+import orjson
+
+from themis_server._generated.urn import uuid_from_bytes
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.indexes.secondary.digests import digest_of
+from themis_server.indexes.secondary.entries import ENTRIES_MAX, EntryExtractor
+from themis_server.metadata.catalog import Collection
+from themis_server.metadata.catalog_records import IndexRecord
+from themis_server.query.errors import Number
+from themis_server.statemachine.command import Write, WriteOp
+from themis_server.storage import values
+
+VALUES_MAX: Final = ENTRIES_MAX
+"""Of one document in one unique index; only `[*]` gives it more than one."""
+SHOWN_CHARACTERS_MAX: Final = 256
+"""Errors cut longer values, because they are stored in idempotency records and in the catalog."""
+
+
+class Holder(msgspec.Struct, frozen=True, omit_defaults=True, gc=False):
+    """The content of a claim: the document that has the value. Stored."""
+
+    uuid: bytes
+    name: str = ""
+
+    @property
+    def key(self) -> str:
+        """The document's key as its writer gave it."""
+        return self.name or uuid_from_bytes(self.uuid)
+
+
+class Value(NamedTuple):
+    """A value of a unique index: that of each of its fields."""
+
+    claims: IndexClaims
+    parts: tuple[Any, ...]
+
+    @property
+    def shown(self) -> list[Any]:
+        """The parts as errors report them."""
+        return list(map(_shortened, self.parts))
+
+
+_encode: Final = msgspec.json.Encoder().encode
+_decode_holder: Final = msgspec.json.Decoder(Holder).decode
+
+
+class IndexClaims:
+    """Derives the claims of one unique index from documents."""
+
+    def __init__(self, collection: Collection, index: IndexRecord) -> None:
+        self.collection = collection
+        self.index = index
+        self._extractor = EntryExtractor(index.index, collection.namespace)
+        self._prefix = index.claims.to_bytes(4)
+
+    def values_of(self, document: dict[str, Any] | None) -> dict[bytes, Value] | None:
+        """Return a document's values by the entity keys of their claims; None if it has more than `VALUES_MAX`."""
+        found = [] if document is None else self._extractor.field_values(document)
+        if found is None:
+            return None
+        return {self._prefix + digest_of(parts): Value(self, parts) for parts in found}
+
+    def violation(self, shown: Sequence[Any], holder_key: str) -> ThemisServerError:
+        """Return the error for a write of a value that another document has."""
+        detail = (
+            f"{self.collection.name}/{holder_key} already has {self.describe(shown)}, and the index "
+            f"{self.index.name} is unique; use another value, or change that document first"
+        )
+        return self.error(detail, shown, holder_key)
+
+    def error(self, detail: str, shown: Sequence[Any], holder_key: str) -> ThemisServerError:
+        """Return a unique_violation with the members that programs read."""
+        return ThemisServerError(
+            ErrorCode.UNIQUE_VIOLATION,
+            detail,
+            index=self.index.name,
+            fields=list(self.index.fields),
+            values=list(shown),
+            existing_key=holder_key,
+            error_num=int(Number.UNIQUE_CONSTRAINT_VIOLATED),
+        )
+
+    def too_many_values(self, key: str) -> ThemisServerError:
+        """Return the error for a document with more than `VALUES_MAX` values."""
+        return ThemisServerError(
+            ErrorCode.DOCUMENT_TOO_LARGE,
+            f"{self.collection.name}/{key} has too many array elements for the unique index {self.index.name} "
+            f"(limit {VALUES_MAX}); store them as documents of their own",
+            limit=VALUES_MAX,
+        )
+
+    def describe(self, shown: Sequence[Any]) -> str:
+        """Return a value as text, such as `email = "a@example.com"`."""
+        pairs = zip(self.index.fields, shown, strict=True)
+        return ", ".join([f"{field} = {_encode(part).decode()}" for field, part in pairs])
+
+
+def parse(document: bytes | None) -> dict[str, Any] | None:
+    """Decode a document, if there is one."""
+    return None if document is None else orjson.loads(document)
+
+
+def holder_of(stored: bytes | None) -> Holder | None:
+    """Return the holder in the stored form of a claim."""
+    return None if stored is None else _decode_holder(values.document_of(stored))
+
+
+def conditional_write(op: WriteOp, entity_key: bytes, stored: bytes | None, content: object = None) -> Write:
+    """Return a write or check that is not in the change feed, on the condition that the entity is still `stored`."""
+    document = _encode(content) if op == WriteOp.PUT else b""
+    version = 0 if stored is None else values.version_of(stored)
+    return Write(op, int.from_bytes(entity_key[:4]), entity_key[4:], document, (version,), emit_event=False)
+
+
+def _shortened(part: Any) -> Any:
+    text = part if isinstance(part, str) else _encode(part).decode()
+    return part if len(text) <= SHOWN_CHARACTERS_MAX else text[:SHOWN_CHARACTERS_MAX] + "..."

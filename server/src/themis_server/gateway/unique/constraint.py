@@ -1,0 +1,135 @@
+"""Enforces unique indexes: a transaction claims the values that it adds and releases those that it removes."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Mapping, Sequence
+from typing import Final, NamedTuple
+
+from themis_server.errors import ThemisServerError
+from themis_server.gateway.transactions.transaction import RowChange, Transaction, too_large
+from themis_server.gateway.unique.claims import Holder, IndexClaims, Value, conditional_write, holder_of, parse
+from themis_server.metadata.catalog import Collection
+from themis_server.metadata.catalog_records import Uniqueness
+from themis_server.statemachine.command import WriteOp
+
+CLAIMS_MAX: Final = 100_000
+"""How many values of unique indexes a transaction may add or remove."""
+_YIELD_EVERY: Final = 200
+
+
+class _Delta(NamedTuple):
+    """What a change of a document does to its unique values, each given by the entity key of its claim."""
+
+    origin: int
+    holder: Holder
+    claim_ids: list[bytes]
+    """The collection ids of the claims of its indexes."""
+    after: set[bytes]
+    added: dict[bytes, Value]
+    removed: set[bytes]
+
+
+class UniqueConstraint:
+    """The `Constraint` of all unique indexes. It must be the last one, to see the changes that the others add."""
+
+    def covers(self, collection: Collection) -> bool:
+        """Whether a collection has a unique index."""
+        return bool(collection.unique)
+
+    async def enforce(self, transaction: Transaction) -> None:
+        """Reject the changes that would duplicate a value, and stage the claims of the others."""
+        deltas = await _deltas(transaction)
+        keys = list({key for delta in deltas for key in (*delta.added, *delta.removed)})
+        stored = dict(zip(keys, await transaction.read(keys), strict=True))
+        committed = {key: holder_of(claim) for key, claim in stored.items()}
+        ledger = _Ledger(committed)
+        for unit in _units(deltas, independent=transaction.is_independent):
+            for origin, error in ledger.apply(unit):
+                transaction.reject(origin, error)
+        for key, holder in ledger.holders.items():
+            # An unchanged claim is checked: the builder may be about to claim a value that is being removed.
+            op = WriteOp.CHECK if holder == committed[key] else WriteOp.DELETE if holder is None else WriteOp.PUT
+            transaction.stage(conditional_write(op, key, stored[key], holder))
+
+
+class _Ledger:
+    """The holders of some claims as the changes of a transaction are applied."""
+
+    def __init__(self, committed: Mapping[bytes, Holder | None]) -> None:
+        self.holders = dict(committed)
+        self._held: dict[tuple[bytes, bytes], list[bytes]] = {}
+        """The committed claims of each (collection id of claims, document)."""
+        for key, holder in committed.items():
+            if holder is not None:
+                self._held.setdefault((key[:4], holder.uuid), []).append(key)
+
+    def apply(self, unit: Sequence[_Delta]) -> list[tuple[int, ThemisServerError]]:
+        """Apply changes together, so that they may swap values; or apply none, and return the violations."""
+        changed: dict[bytes, Holder | None] = {
+            key: None
+            for delta in unit
+            for claim_id in delta.claim_ids
+            for key in self._held.get((claim_id, delta.holder.uuid), ())
+            if key not in delta.after
+        }
+        violations = []
+        for delta in unit:
+            for key, value in delta.added.items():
+                holder = changed.get(key, self.holders[key])
+                if holder is not None and holder.uuid != delta.holder.uuid:
+                    violations.append((delta.origin, value.claims.violation(value.shown, holder.key)))
+                    break
+            else:
+                changed |= dict.fromkeys(delta.added, delta.holder)
+        if not violations:
+            self.holders |= changed
+        return violations
+
+
+def _units(deltas: list[_Delta], *, independent: bool) -> list[list[_Delta]]:
+    """Group the changes that succeed or fail together, in the order of the request."""
+    units: dict[int, list[_Delta]] = {}
+    for delta in sorted(deltas, key=lambda delta: delta.origin):
+        units.setdefault(delta.origin if independent else 0, []).append(delta)
+    return list(units.values())
+
+
+async def _deltas(transaction: Transaction) -> list[_Delta]:
+    indexes: dict[tuple[int, int], list[IndexClaims]] = {}
+    deltas, claims = [], 0
+    for count, change in enumerate(transaction.changes.values(), 1):
+        if count % _YIELD_EVERY == 0:
+            await asyncio.sleep(0)
+        collection = change.collection
+        if not collection.unique:
+            continue
+        # A transaction may have resolved one collection twice, with a new index in between.
+        definition = collection.id, id(collection.unique)
+        if definition not in indexes:
+            indexes[definition] = [IndexClaims(collection, index) for index in collection.unique]
+        try:
+            deltas.append(delta := _delta(change, indexes[definition]))
+        except ThemisServerError as error:
+            transaction.reject(change.origin, error)
+            continue
+        claims += len(delta.added) + len(delta.removed)
+        if claims > CLAIMS_MAX:
+            raise too_large("changes too many values of unique indexes", CLAIMS_MAX)
+    return deltas
+
+
+def _delta(change: RowChange, indexes: Sequence[IndexClaims]) -> _Delta:
+    old, new = parse(change.before), parse(change.after)
+    claim_ids = [claims.index.claims.to_bytes(4) for claims in indexes]
+    delta = _Delta(change.origin, Holder(change.uuid, change.name), claim_ids, set(), {}, set())
+    for claims in indexes:
+        # A document with too many values is older than the index, and has no claims.
+        before, after = claims.values_of(old) or {}, claims.values_of(new)
+        if after is None:
+            raise claims.too_many_values(delta.holder.key)
+        delta.after.update(after)
+        delta.removed.update(before.keys() - after.keys())
+        if claims.index.uniqueness != Uniqueness.RELEASING:
+            delta.added.update({key: value for key, value in after.items() if key not in before})
+    return delta

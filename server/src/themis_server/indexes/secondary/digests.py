@@ -1,0 +1,41 @@
+"""Digests of index values that are equal exactly if the values are equal in AQL. Unlike entries, they cut nothing.
+
+They are stored as the keys of claims, so the encoding must never change and depends on no JSON library.
+"""
+
+from __future__ import annotations
+
+import struct
+from collections.abc import Iterable
+from hashlib import blake2b
+from typing import Any, Final
+
+_DIGEST_BYTES: Final = 16
+_CONSTANTS: Final = {None: b"n", False: b"f", True: b"t"}
+_double: Final = struct.Struct(">d").pack
+
+
+def digest_of(values: Iterable[Any]) -> bytes:
+    """Return 16 bytes for the values of an index's fields."""
+    return blake2b(b"".join(map(_canonical, values)), digest_size=_DIGEST_BYTES).digest()
+
+
+def _canonical(value: Any) -> bytes:
+    """Encode a value so that no encoding is the beginning of another."""
+    kind = value.__class__
+    if kind is str:
+        encoded = value.encode()
+        return b"s%d:%b" % (len(encoded), encoded)
+    if kind is int or (kind is float and value.is_integer()):
+        return b"i%d;" % int(value)
+    if kind is float:
+        return b"d" + _double(value)
+    if kind is list:
+        count = len(value)
+        while count and value[count - 1] is None:
+            count -= 1
+        return b"[%b]" % b"".join(map(_canonical, value[:count]))
+    if kind is dict:
+        members = [_canonical(name) + _canonical(value[name]) for name in sorted(value) if value[name] is not None]
+        return b"{%b}" % b"".join(members)
+    return _CONSTANTS[value]
