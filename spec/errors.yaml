@@ -479,6 +479,27 @@ errors:
     example:
       detail: "The collection 'users' has the model document, not graph."
       expected: document
+  - code: foreign_key_violation
+    status: 409
+    title: Foreign key violation
+    meaning: The write would leave `child` referring to a `parent` that does not exist. `constraint` is the foreign key, or the graph with integrity. Nothing was written.
+    cause: A reference to a missing document, a value that cannot be a key, or the delete of a parent whose children restrict it.
+    remedy: Write the parent first, or delete its children first; or do both in one transaction.
+    retryable: "no"
+    example:
+      detail: "foreign key 'fk_customer' of collection 'orders' is violated: orders/o1 refers to customers/bob, which does not exist"
+      constraint: fk_customer
+      child: orders/o1
+      parent: customers/bob
+  - code: required_by_constraint
+    status: 409
+    title: Required by a constraint
+    meaning: A foreign key, or a graph with integrity, depends on the collection, index or primary key; `detail` names it. Nothing was changed.
+    cause: Dropping a referenced collection or the index of a foreign key, or changing a referenced primary key.
+    remedy: First remove the foreign key from its schema, or drop the referring collection or the graph.
+    retryable: "no"
+    example:
+      detail: "the collection 'customers' cannot be dropped: it is needed by foreign key 'fk_customer' of collection 'orders'; remove the foreign key or graph first"
   - code: namespace_not_empty
     status: 409
     title: Namespace is not empty

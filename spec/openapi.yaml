@@ -111,13 +111,13 @@ x-themis-error-groups:
   $replica_read: [lag_exceeded, session_not_reached]
   $snapshot_read: [snapshot_lost, too_many_requests]
   $write: [idempotency_key_reused, too_many_requests, not_ready, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
-  $document: [document_not_object, reserved_attribute, integer_out_of_range, document_too_large, schema_violation, schema_changed, unique_violation]
+  $document: [document_not_object, reserved_attribute, integer_out_of_range, document_too_large, foreign_key_violation, schema_violation, schema_changed, unique_violation]
   $catalogue_write: [metadata_conflict]
   $query: [query_syntax, query_invalid, query_unsupported, query_failed, query_limit, query_stopped, namespace_not_found, collection_not_found, too_many_requests, snapshot_lost]
   $import: [import_not_found, node_unreachable]
   $topology_write: [topology_conflict, too_many_requests, not_ready, no_leader, metadata_unavailable, metadata_outdated, node_unreachable, stale_epoch, outcome_unknown, disk_full]
   $item_read: [invalid_urn, entity_not_found, namespace_not_found, collection_not_found, collection_model_mismatch, wrong_shard, no_leader, node_unreachable, lock_timeout, lag_exceeded, session_not_reached, batch_response_limit]
-  $item_write: [invalid_urn, invalid_name, transaction_too_large, transaction_conflict, namespace_not_found, collection_not_found, collection_model_mismatch, precondition_failed, wrong_shard, too_many_requests, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
+  $item_write: [invalid_urn, invalid_name, foreign_key_violation, transaction_too_large, transaction_conflict, namespace_not_found, collection_not_found, collection_model_mismatch, precondition_failed, wrong_shard, too_many_requests, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
 
 paths:
   /entity/{urn}:
@@ -313,7 +313,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: {by_hand: [delete]}
-      x-themis-errors: [$every, $path, $urn, $write, entity_not_found, precondition_failed]
+      x-themis-errors: [$every, $path, $urn, $write, entity_not_found, precondition_failed, foreign_key_violation, transaction_too_large]
       parameters:
         - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -848,13 +848,14 @@ paths:
       tags: [Catalogue]
       summary: Drop a collection with its data.
       description: |
-        After the response no read finds the collection's entities; disk space is reclaimed in the background.
+        After the response no read finds the collection's entities; disk space is reclaimed in the background. A collection that
+        another one refers to, or that is part of a graph with integrity, cannot be dropped.
       x-themis-routing: leader
       x-themis-idempotent: false
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: namespace}
       x-themis-sdk: {name: drop_collection, result: dropped}
-      x-themis-errors: [$every, $path, $write, $catalogue_write, namespace_not_found, collection_not_found]
+      x-themis-errors: [$every, $path, $write, $catalogue_write, namespace_not_found, collection_not_found, required_by_constraint]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
@@ -967,7 +968,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: namespace}
       x-themis-sdk: {name: drop_index, result: dropped}
-      x-themis-errors: [$every, $path, $write, $catalogue_write, namespace_not_found, collection_not_found, index_not_found]
+      x-themis-errors: [$every, $path, $write, $catalogue_write, namespace_not_found, collection_not_found, index_not_found, required_by_constraint]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
@@ -1085,7 +1086,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: namespace}
       x-themis-sdk: set_schema
-      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, namespace_not_found, collection_not_found, collection_model_mismatch]
+      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, namespace_not_found, collection_not_found, collection_model_mismatch, index_limit, required_by_constraint]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -1121,7 +1122,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: namespace}
       x-themis-sdk: {name: drop_schema, result: dropped}
-      x-themis-errors: [$every, $path, $write, $catalogue_write, namespace_not_found, collection_not_found, schema_not_found]
+      x-themis-errors: [$every, $path, $write, $catalogue_write, namespace_not_found, collection_not_found, schema_not_found, required_by_constraint]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
@@ -1443,7 +1444,7 @@ paths:
       x-themis-idempotent: false
       x-themis-body-limit: small
       x-themis-access: {role: writer, scope: namespace}
-      x-themis-errors: [$every, $path, $key, $write, entity_not_found, precondition_failed]
+      x-themis-errors: [$every, $path, $key, $write, entity_not_found, precondition_failed, foreign_key_violation, transaction_too_large]
       parameters:
         - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -1610,7 +1611,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: namespace}
       x-themis-sdk: create_graph
-      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, namespace_not_found, graph_exists, collection_model_mismatch]
+      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, namespace_not_found, graph_exists, collection_model_mismatch, collection_not_found, index_limit]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -1731,7 +1732,7 @@ paths:
       operationId: getGraph
       tags: [Graphs]
       summary: Describe a graph.
-      description: Returns its collections.
+      description: Returns its collections and, if it has integrity, whether its existing edges are valid.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -2422,7 +2423,7 @@ paths:
       x-themis-body-limit: query
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {by_hand: [query, stream]}
-      x-themis-errors: [$every, $path, $body, $query, $write, $catalogue_write, $replica_read, query_conflict, entity_not_found, document_not_object, reserved_attribute, integer_out_of_range, document_too_large, schema_violation, schema_changed, unique_violation, stale_epoch]
+      x-themis-errors: [$every, $path, $body, $query, $write, $catalogue_write, $replica_read, query_conflict, entity_not_found, document_not_object, reserved_attribute, integer_out_of_range, document_too_large, schema_violation, foreign_key_violation, schema_changed, unique_violation, stale_epoch]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/Session'
@@ -4497,6 +4498,9 @@ components:
           description: With unique_violation, the duplicate value of each field.
           items: {description: 'A JSON value; one of more than 256 characters is cut, and given as a string.'}
         existing_key: {type: string, description: 'With unique_violation, the key of the document that has the value.'}
+        constraint: {type: string, description: 'With foreign_key_violation, the name of the foreign key or of the graph.'}
+        child: {type: string, description: 'With foreign_key_violation, the `_id` of the referring document.'}
+        parent: {type: string, description: 'With foreign_key_violation, the `_id` that it refers to; missing if its value is no key.'}
 
     TransactionRequest:
       type: object
@@ -4615,6 +4619,10 @@ components:
         id: {type: integer, format: int64, description: A number that is unique in the cluster and never reused., minimum: 1, maximum: 9007199254740991}
         options: {description: Its options., $ref: '#/components/schemas/CollectionOptions'}
         created_at: {type: string, format: date-time, description: When it was created (RFC 3339).}
+        referenced_by:
+          type: array
+          description: The foreign keys that refer to it; missing if there are none.
+          items: {$ref: '#/components/schemas/Referrer'}
     CollectionOptions:
       type: object
       description: The options of a collection.
@@ -4831,6 +4839,70 @@ components:
           type: object
           description: 'Generators for missing attributes: `now` for a timestamp string, or `uuid` for a new uuid.'
           additionalProperties: {}
+        foreign_keys:
+          type: array
+          description: References to documents of the same namespace, which must exist.
+          maxItems: 32
+          items: {$ref: '#/components/schemas/ForeignKeyDefinition'}
+    ForeignKeyDefinition:
+      type: object
+      description: |
+        A foreign key: attributes that hold the key of a parent document, or the values of its primary key. If one of them is
+        null or missing, the document refers to nothing. An index on them is created unless there is one.
+      additionalProperties: false
+      required: [fields, references]
+      properties:
+        fields:
+          type: array
+          description: 'The referring attributes: one, or one for each attribute of a compound primary key.'
+          minItems: 1
+          maxItems: 8
+          items: {type: string, description: A name or dotted path., minLength: 1, maxLength: 1024}
+        references: {description: The parent collection; it may be the same one., $ref: '#/components/schemas/Name'}
+        referenced_fields:
+          type: array
+          description: The parent's attribute for each of `fields`. They must make up its primary key, which is the default.
+          minItems: 1
+          maxItems: 8
+          items: {type: string, description: The name of an attribute., minLength: 1, maxLength: 254}
+        on_delete: {description: What the delete of a parent does. By default restrict., $ref: '#/components/schemas/OnDelete'}
+        name: {description: Its name. By default it is derived from the fields., $ref: '#/components/schemas/Name'}
+    OnDelete:
+      type: string
+      description: |
+        What the delete of a parent does. `restrict`: it fails while children exist. `cascade`: it deletes them. `set_null`: it
+        removes their referring attributes.
+      enum: [restrict, cascade, set_null]
+    ForeignKey:
+      type: object
+      description: A foreign key of a schema.
+      required: [name, fields, references, referenced_fields, on_delete, validated]
+      properties:
+        name: {description: Its name., $ref: '#/components/schemas/Name'}
+        fields:
+          type: array
+          description: The referring attributes.
+          items: {type: string, description: A name or a path.}
+        references: {description: The parent collection., $ref: '#/components/schemas/Name'}
+        referenced_fields:
+          type: array
+          description: The parent's primary key; empty if the foreign key refers to plain keys.
+          items: {type: string, description: The name of an attribute.}
+        on_delete: {description: What the delete of a parent does., $ref: '#/components/schemas/OnDelete'}
+        validated: {type: boolean, description: Whether all existing documents are known to satisfy it.}
+    Referrer:
+      type: object
+      description: A foreign key that refers to a collection.
+      required: [collection, constraint, fields, on_delete, is_graph]
+      properties:
+        collection: {description: The referring collection., $ref: '#/components/schemas/Name'}
+        constraint: {description: The name of the foreign key or of the graph., $ref: '#/components/schemas/Name'}
+        fields:
+          type: array
+          description: The referring attributes.
+          items: {type: string, description: A name or a path.}
+        on_delete: {description: What the delete of a parent does., $ref: '#/components/schemas/OnDelete'}
+        is_graph: {type: boolean, description: Whether it is an end of the edges of a graph with integrity.}
     CollectionSchema:
       type: object
       description: A collection's schema and constraints, and their validation state.
@@ -4855,6 +4927,10 @@ components:
           description: The first 100 of them.
           items: {$ref: '#/components/schemas/UrnText'}
         created_at: {type: string, format: date-time, description: When the schema was set (RFC 3339).}
+        foreign_keys:
+          type: array
+          description: Its foreign keys; missing if there are none.
+          items: {$ref: '#/components/schemas/ForeignKey'}
     Violation:
       type: object
       description: One schema violation in a document.
@@ -5246,6 +5322,18 @@ components:
           description: Collections of entities that need not have edges.
           items: {$ref: '#/components/schemas/Name'}
         created_at: {type: string, format: date-time, description: When it was created.}
+        integrity: {type: boolean, description: True if the ends of its edges must exist; otherwise missing.}
+        state:
+          type: string
+          enum: [checking, valid, violated]
+          description: |
+            From getGraph, with integrity. `checking`: the edges from before the graph are being validated. `valid`: all edges
+            have their ends. `violated`: some do not.
+        violations: {description: 'With `state`, how many edges are known to lack an end.', $ref: '#/components/schemas/Count'}
+        violating:
+          type: array
+          description: The first 100 of them.
+          items: {$ref: '#/components/schemas/UrnText'}
     GraphList:
       type: object
       description: A page of graphs.
@@ -5286,6 +5374,11 @@ components:
           type: array
           description: Collections of entities that need not have edges.
           items: {$ref: '#/components/schemas/Name'}
+        integrity:
+          type: boolean
+          description: |
+            Whether both ends of each edge must exist in the collections of its definition. Deleting a vertex then deletes its
+            edges. Indexes on `_from` and `_to` are created, and existing edges are validated in the background. Default: false.
     EdgeDirection:
       type: string
       description: How edges are followed; outbound is from `_from` to `_to`.
@@ -6360,6 +6453,9 @@ components:
           items: {$ref: '#/components/schemas/Violation'}
         key: {type: string, description: "With schema_violation, if only the key is wrong: the key that the document's primary key gives."}
         urn: {type: string, description: 'For a transaction, the entity whose operation failed.'}
+        constraint: {type: string, description: 'With foreign_key_violation, the name of the foreign key or of the graph.'}
+        child: {type: string, description: 'With foreign_key_violation, the `_id` of the referring document.'}
+        parent: {type: string, description: 'With foreign_key_violation, the `_id` that it refers to; missing if its value is no key.'}
         error_num: {type: integer, format: int32, description: 'For a query, the AQL error number.', minimum: 1, maximum: 99999}
         line: {type: integer, format: int32, description: 'The line in the query, from 1.', minimum: 1, maximum: 2147483647}
         column: {type: integer, format: int32, description: 'The column in that line, in characters, from 1.', minimum: 1, maximum: 2147483647}

@@ -293,6 +293,23 @@ export const ErrorCode = {
    */
   COLLECTION_MODEL_MISMATCH: "collection_model_mismatch",
   /**
+   * 409: The write would leave `child` referring to a `parent` that does not
+   * exist. `constraint` is the foreign key, or the graph with integrity.
+   * Nothing was written.
+   *
+   * What to do: Write the parent first, or delete its children first; or do
+   * both in one transaction.
+   */
+  FOREIGN_KEY_VIOLATION: "foreign_key_violation",
+  /**
+   * 409: A foreign key, or a graph with integrity, depends on the collection,
+   * index or primary key; `detail` names it. Nothing was changed.
+   *
+   * What to do: First remove the foreign key from its schema, or drop the
+   * referring collection or the graph.
+   */
+  REQUIRED_BY_CONSTRAINT: "required_by_constraint",
+  /**
    * 409: The namespace still has collections, and force=true was not given.
    *
    * What to do: Drop its collections first, or repeat the request with
@@ -939,6 +956,20 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     code: "collection_model_mismatch",
     status: 409,
     title: "Collection has another model",
+    retryable: "no",
+    itemOnly: false,
+  },
+  foreign_key_violation: {
+    code: "foreign_key_violation",
+    status: 409,
+    title: "Foreign key violation",
+    retryable: "no",
+    itemOnly: false,
+  },
+  required_by_constraint: {
+    code: "required_by_constraint",
+    status: 409,
+    title: "Required by a constraint",
     retryable: "no",
     itemOnly: false,
   },

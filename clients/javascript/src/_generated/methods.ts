@@ -31,6 +31,7 @@ import {
   type FieldSample,
   type FileExport,
   type FileImport,
+  type ForeignKeyDefinition,
   type Graph,
   type GraphPath,
   ImportDuplicates,
@@ -128,6 +129,8 @@ export type {
   Figures,
   FileExport,
   FileImport,
+  ForeignKey,
+  ForeignKeyDefinition,
   Graph,
   GraphEdges,
   GraphPath,
@@ -171,6 +174,7 @@ export type {
   QueryStep,
   QueryStopped,
   QueryWarning,
+  Referrer,
   RejectedRow,
   Replica,
   ReplicaCounts,
@@ -320,12 +324,23 @@ export interface SetSchemaOptions extends WriteOptions, NamespaceOption {
    * for a new uuid.
    */
   readonly generated?: Record<string, unknown>;
+
+  /** References to documents of the same namespace, which must exist. */
+  readonly foreignKeys?: readonly ForeignKeyDefinition[];
 }
 
 /** Options of `createGraph`. */
 export interface CreateGraphOptions extends WriteOptions, NamespaceOption {
   /** Collections of entities that need not have edges. */
   readonly orphanCollections?: readonly string[];
+
+  /**
+   * Whether both ends of each edge must exist in the collections of its
+   * definition. Deleting a vertex then deletes its edges. Indexes on `_from`
+   * and `_to` are created, and existing edges are validated in the background.
+   * Default: false.
+   */
+  readonly integrity?: boolean;
 }
 
 /** Options of `saveQuery`. */
@@ -1015,12 +1030,16 @@ export abstract class OperationMethods {
    * Drop a collection with its data.
    *
    * After the response no read finds the collection's entities; disk space is
-   * reclaimed in the background.
+   * reclaimed in the background. A collection that another one refers to, or
+   * that is part of a graph with integrity, cannot be dropped.
    *
    * @param collection The name of the collection.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
+   * @throws ConflictError: A foreign key, or a graph with integrity, depends on
+   * the collection, index or primary key; `detail` names it. Nothing was
+   * changed.
    */
   async dropCollection(collection: string, options: WriteOptions & NamespaceOption = {}): Promise<string> {
     const answer = await ask(this.#core, "dropCollection", isDropped, options, {
@@ -1112,6 +1131,9 @@ export abstract class OperationMethods {
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
    * @throws NotFoundError: The collection has no index of this name.
+   * @throws ConflictError: A foreign key, or a graph with integrity, depends on
+   * the collection, index or primary key; `detail` names it. Nothing was
+   * changed.
    */
   async dropIndex(collection: string, index: string, options: WriteOptions & NamespaceOption = {}): Promise<string> {
     const answer = await ask(this.#core, "dropIndex", isDropped, options, {
@@ -1195,6 +1217,9 @@ export abstract class OperationMethods {
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
+   * @throws ConflictError: The collection has reached its limit of `limit`
+   * indexes. A foreign key, or a graph with integrity, depends on the
+   * collection, index or primary key; `detail` names it. Nothing was changed.
    * @throws ModelMismatchError: The collection's model differs from the one in
    * the URN or request; `expected` is its actual model.
    */
@@ -1205,7 +1230,13 @@ export abstract class OperationMethods {
   ): Promise<CollectionSchema> {
     return ask(this.#core, "setSchema", isCollectionSchema, options, {
       path: { collection: checkName(collection, "collection") },
-      body: { schema, primary_key: options.primaryKey, checks: options.checks, generated: options.generated },
+      body: {
+        schema,
+        primary_key: options.primaryKey,
+        checks: options.checks,
+        generated: options.generated,
+        foreign_keys: options.foreignKeys,
+      },
     });
   }
 
@@ -1219,6 +1250,9 @@ export abstract class OperationMethods {
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
    * @throws NotFoundError: The collection has no schema.
+   * @throws ConflictError: A foreign key, or a graph with integrity, depends on
+   * the collection, index or primary key; `detail` names it. Nothing was
+   * changed.
    */
   async dropSchema(collection: string, options: WriteOptions & NamespaceOption = {}): Promise<string> {
     const answer = await ask(this.#core, "dropSchema", isDropped, options, {
@@ -1265,6 +1299,10 @@ export abstract class OperationMethods {
    * @param name Its name.
    * @param edgeDefinitions Its collections of edges.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws ConflictError: The collection has reached its limit of `limit`
+   * indexes.
    * @throws AlreadyExistsError: A graph of this name exists already in the
    * namespace.
    * @throws ModelMismatchError: The collection's model differs from the one in
@@ -1280,6 +1318,7 @@ export abstract class OperationMethods {
         name: checkName(name, "name"),
         edge_definitions: edgeDefinitions,
         orphan_collections: options.orphanCollections,
+        integrity: options.integrity,
       },
     });
   }
@@ -1338,7 +1377,8 @@ export abstract class OperationMethods {
   /**
    * Describe a graph.
    *
-   * Returns its collections.
+   * Returns its collections and, if it has integrity, whether its existing
+   * edges are valid.
    *
    * @param graph The name of the graph.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
@@ -2139,11 +2179,15 @@ export abstract class HandleOperations {
    * Drop a collection with its data.
    *
    * After the response no read finds the collection's entities; disk space is
-   * reclaimed in the background.
+   * reclaimed in the background. A collection that another one refers to, or
+   * that is part of a graph with integrity, cannot be dropped.
    *
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
+   * @throws ConflictError: A foreign key, or a graph with integrity, depends on
+   * the collection, index or primary key; `detail` names it. Nothing was
+   * changed.
    */
   async drop(options: WriteOptions = {}): Promise<string> {
     return this.client.dropCollection(this.name, { ...options, namespace: this.namespace });
@@ -2212,6 +2256,9 @@ export abstract class HandleOperations {
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
    * @throws NotFoundError: The collection has no index of this name.
+   * @throws ConflictError: A foreign key, or a graph with integrity, depends on
+   * the collection, index or primary key; `detail` names it. Nothing was
+   * changed.
    */
   async dropIndex(index: string, options: WriteOptions = {}): Promise<string> {
     return this.client.dropIndex(this.name, index, { ...options, namespace: this.namespace });
@@ -2277,6 +2324,9 @@ export abstract class HandleOperations {
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
+   * @throws ConflictError: The collection has reached its limit of `limit`
+   * indexes. A foreign key, or a graph with integrity, depends on the
+   * collection, index or primary key; `detail` names it. Nothing was changed.
    * @throws ModelMismatchError: The collection's model differs from the one in
    * the URN or request; `expected` is its actual model.
    */
@@ -2296,6 +2346,9 @@ export abstract class HandleOperations {
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
    * @throws NotFoundError: The collection has no schema.
+   * @throws ConflictError: A foreign key, or a graph with integrity, depends on
+   * the collection, index or primary key; `detail` names it. Nothing was
+   * changed.
    */
   async dropSchema(options: WriteOptions = {}): Promise<string> {
     return this.client.dropSchema(this.name, { ...options, namespace: this.namespace });

@@ -81,6 +81,27 @@ export const IndexType = {
 export type IndexType = (typeof IndexType)[keyof typeof IndexType];
 
 /**
+ * What the delete of a parent does. `restrict`: it fails while children exist.
+ * `cascade`: it deletes them. `set_null`: it removes their referring
+ * attributes.
+ */
+export const OnDelete = {
+  /** `restrict`. */
+  RESTRICT: "restrict",
+  /** `cascade`. */
+  CASCADE: "cascade",
+  /** `set_null`. */
+  SET_NULL: "set_null",
+} as const;
+
+/**
+ * What the delete of a parent does. `restrict`: it fails while children exist.
+ * `cascade`: it deletes them. `set_null`: it removes their referring
+ * attributes.
+ */
+export type OnDelete = (typeof OnDelete)[keyof typeof OnDelete];
+
+/**
  * `put`: the document was created, replaced or patched. `delete`: it was
  * deleted. `leave`: it was updated and does not meet the filter.
  */
@@ -398,6 +419,20 @@ export interface ItemError {
 
   /** With unique_violation, the key of the document that has the value. */
   readonly existing_key?: string;
+
+  /**
+   * With foreign_key_violation, the name of the foreign key or of the graph.
+   */
+  readonly constraint?: string;
+
+  /** With foreign_key_violation, the `_id` of the referring document. */
+  readonly child?: string;
+
+  /**
+   * With foreign_key_violation, the `_id` that it refers to; missing if its
+   * value is no key.
+   */
+  readonly parent?: string;
 }
 
 /**
@@ -548,6 +583,24 @@ export interface CollectionOptions {
   readonly points_retention_days?: number;
 }
 
+/** A foreign key that refers to a collection. */
+export interface Referrer {
+  /** The referring collection. */
+  readonly collection: string;
+
+  /** The name of the foreign key or of the graph. */
+  readonly constraint: string;
+
+  /** The referring attributes. */
+  readonly fields: readonly string[];
+
+  /** What the delete of a parent does. */
+  readonly on_delete: string;
+
+  /** Whether it is an end of the edges of a graph with integrity. */
+  readonly is_graph: boolean;
+}
+
 /** A collection. */
 export interface Collection {
   /** Its name. */
@@ -567,6 +620,9 @@ export interface Collection {
 
   /** When it was created (RFC 3339). */
   readonly created_at: string;
+
+  /** The foreign keys that refer to it; missing if there are none. */
+  readonly referenced_by?: readonly Referrer[];
 }
 
 /**
@@ -792,6 +848,34 @@ export interface IndexVerified {
   readonly claims?: IndexClaims;
 }
 
+/**
+ * A foreign key: attributes that hold the key of a parent document, or the
+ * values of its primary key. If one of them is null or missing, the document
+ * refers to nothing. An index on them is created unless there is one.
+ */
+export interface ForeignKeyDefinition {
+  /**
+   * The referring attributes: one, or one for each attribute of a compound
+   * primary key.
+   */
+  readonly fields: readonly string[];
+
+  /** The parent collection; it may be the same one. */
+  readonly references: string;
+
+  /**
+   * The parent's attribute for each of `fields`. They must make up its primary
+   * key, which is the default.
+   */
+  readonly referenced_fields?: readonly string[];
+
+  /** What the delete of a parent does. By default restrict. */
+  readonly on_delete?: OnDelete;
+
+  /** Its name. By default it is derived from the fields. */
+  readonly name?: string;
+}
+
 /** A collection's schema and constraints. */
 export interface CollectionSchemaChange {
   /**
@@ -818,6 +902,32 @@ export interface CollectionSchemaChange {
    * for a new uuid.
    */
   readonly generated?: Record<string, unknown>;
+
+  /** References to documents of the same namespace, which must exist. */
+  readonly foreign_keys?: readonly ForeignKeyDefinition[];
+}
+
+/** A foreign key of a schema. */
+export interface ForeignKey {
+  /** Its name. */
+  readonly name: string;
+
+  /** The referring attributes. */
+  readonly fields: readonly string[];
+
+  /** The parent collection. */
+  readonly references: string;
+
+  /**
+   * The parent's primary key; empty if the foreign key refers to plain keys.
+   */
+  readonly referenced_fields: readonly string[];
+
+  /** What the delete of a parent does. */
+  readonly on_delete: string;
+
+  /** Whether all existing documents are known to satisfy it. */
+  readonly validated: boolean;
 }
 
 /** A collection's schema and constraints, and their validation state. */
@@ -849,6 +959,9 @@ export interface CollectionSchema {
 
   /** When the schema was set (RFC 3339). */
   readonly created_at: string;
+
+  /** Its foreign keys; missing if there are none. */
+  readonly foreign_keys?: readonly ForeignKey[];
 }
 
 /** A page of collections. */
@@ -1375,6 +1488,22 @@ export interface Graph {
 
   /** When it was created. */
   readonly created_at: string;
+
+  /** True if the ends of its edges must exist; otherwise missing. */
+  readonly integrity?: boolean;
+
+  /**
+   * From getGraph, with integrity. `checking`: the edges from before the graph
+   * are being validated. `valid`: all edges have their ends. `violated`: some
+   * do not.
+   */
+  readonly state?: string;
+
+  /** With `state`, how many edges are known to lack an end. */
+  readonly violations?: number;
+
+  /** The first 100 of them. */
+  readonly violating?: readonly string[];
 }
 
 /** A page of graphs. */
@@ -1408,6 +1537,14 @@ export interface GraphCreate {
 
   /** Collections of entities that need not have edges. */
   readonly orphan_collections?: readonly string[];
+
+  /**
+   * Whether both ends of each edge must exist in the collections of its
+   * definition. Deleting a vertex then deletes its edges. Indexes on `_from`
+   * and `_to` are created, and existing edges are validated in the background.
+   * Default: false.
+   */
+  readonly integrity?: boolean;
 }
 
 /** A nearest-neighbor search. */
@@ -2918,6 +3055,20 @@ export interface Problem {
 
   /** For a transaction, the entity whose operation failed. */
   readonly urn?: string;
+
+  /**
+   * With foreign_key_violation, the name of the foreign key or of the graph.
+   */
+  readonly constraint?: string;
+
+  /** With foreign_key_violation, the `_id` of the referring document. */
+  readonly child?: string;
+
+  /**
+   * With foreign_key_violation, the `_id` that it refers to; missing if its
+   * value is no key.
+   */
+  readonly parent?: string;
 
   /** For a query, the AQL error number. */
   readonly error_num?: number;

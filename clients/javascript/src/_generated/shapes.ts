@@ -41,6 +41,7 @@ import type {
   FieldSample,
   FileExport,
   FileImport,
+  ForeignKey,
   Graph,
   GraphEdges,
   GraphList,
@@ -95,6 +96,7 @@ import type {
   QueryStep,
   QueryStopped,
   QueryWarning,
+  Referrer,
   RejectedRow,
   RejectList,
   Replica,
@@ -153,6 +155,9 @@ export const isItemError: Shape<ItemError> = record<ItemError>({
   fields: optional(list(text)),
   values: optional(list(anything)),
   existing_key: optional(text),
+  constraint: optional(text),
+  child: optional(text),
+  parent: optional(text),
 });
 
 export const isBatchItem: Shape<BatchItem> = record<BatchItem>({
@@ -202,6 +207,14 @@ export const isCollectionOptions: Shape<CollectionOptions> = record<CollectionOp
   points_retention_days: optional(integer),
 });
 
+export const isReferrer: Shape<Referrer> = record<Referrer>({
+  collection: text,
+  constraint: text,
+  fields: list(text),
+  on_delete: text,
+  is_graph: flag,
+});
+
 export const isCollection: Shape<Collection> = record<Collection>({
   name: text,
   namespace: text,
@@ -209,6 +222,7 @@ export const isCollection: Shape<Collection> = record<Collection>({
   id: integer,
   options: isCollectionOptions,
   created_at: text,
+  referenced_by: optional(list(isReferrer)),
 });
 
 export const isCollectionList: Shape<CollectionList> = record<CollectionList>({
@@ -276,6 +290,15 @@ export const isFieldSample: Shape<FieldSample> = record<FieldSample>({
   fields: list(isSampledField),
 });
 
+export const isForeignKey: Shape<ForeignKey> = record<ForeignKey>({
+  name: text,
+  fields: list(text),
+  references: text,
+  referenced_fields: list(text),
+  on_delete: text,
+  validated: flag,
+});
+
 export const isCollectionSchema: Shape<CollectionSchema> = record<CollectionSchema>({
   schema: isObject,
   primary_key: list(text),
@@ -285,6 +308,7 @@ export const isCollectionSchema: Shape<CollectionSchema> = record<CollectionSche
   violations: integer,
   violating: list(text),
   created_at: text,
+  foreign_keys: optional(list(isForeignKey)),
 });
 
 export const isShardCount: Shape<ShardCount> = record<ShardCount>({
@@ -337,6 +361,10 @@ export const isGraph: Shape<Graph> = record<Graph>({
   edge_definitions: list(isGraphEdges),
   orphan_collections: list(text),
   created_at: text,
+  integrity: optional(flag),
+  state: optional(text),
+  violations: optional(integer),
+  violating: optional(list(text)),
 });
 
 export const isGraphList: Shape<GraphList> = record<GraphList>({

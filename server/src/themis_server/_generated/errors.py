@@ -147,6 +147,12 @@ class ErrorCode(StrEnum):
     COLLECTION_MODEL_MISMATCH = "collection_model_mismatch"
     """409: Collection has another model"""
 
+    FOREIGN_KEY_VIOLATION = "foreign_key_violation"
+    """409: Foreign key violation"""
+
+    REQUIRED_BY_CONSTRAINT = "required_by_constraint"
+    """409: Required by a constraint"""
+
     NAMESPACE_NOT_EMPTY = "namespace_not_empty"
     """409: Namespace is not empty"""
 
@@ -707,6 +713,24 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         meaning="The collection's model differs from the one in the URN or request; `expected` is its actual model.",
         cause="A collection's name is unique in its namespace across models, and its model is fixed at creation.",
         remedy="Use the model that `expected` names, or another collection.",
+        retryable="no",
+    ),
+    ErrorCode.FOREIGN_KEY_VIOLATION: ErrorInfo(
+        code=ErrorCode.FOREIGN_KEY_VIOLATION,
+        status=409,
+        title="Foreign key violation",
+        meaning="The write would leave `child` referring to a `parent` that does not exist. `constraint` is the foreign key, or the graph with integrity. Nothing was written.",
+        cause="A reference to a missing document, a value that cannot be a key, or the delete of a parent whose children restrict it.",
+        remedy="Write the parent first, or delete its children first; or do both in one transaction.",
+        retryable="no",
+    ),
+    ErrorCode.REQUIRED_BY_CONSTRAINT: ErrorInfo(
+        code=ErrorCode.REQUIRED_BY_CONSTRAINT,
+        status=409,
+        title="Required by a constraint",
+        meaning="A foreign key, or a graph with integrity, depends on the collection, index or primary key; `detail` names it. Nothing was changed.",
+        cause="Dropping a referenced collection or the index of a foreign key, or changing a referenced primary key.",
+        remedy="First remove the foreign key from its schema, or drop the referring collection or the graph.",
         retryable="no",
     ),
     ErrorCode.NAMESPACE_NOT_EMPTY: ErrorInfo(

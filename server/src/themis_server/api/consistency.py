@@ -58,12 +58,10 @@ def read_headers(served: ServedBy) -> str:
     return f"Themis-Node: {served.node_id}\r\nThemis-Role: {served.role}\r\n{lag}{seen}"
 
 
-def write_headers(served: ServedBy) -> str:
-    """Return the headers for a write: the serving replica and the session token."""
-    return (
-        f"Themis-Node: {served.node_id}\r\nThemis-Role: {served.role}\r\n"
-        f"Themis-Session: {served.shard_id}:{served.version}\r\n"
-    )
+def write_headers(served: ServedBy, seen: Mapping[str, int] | None = None) -> str:
+    """Return the headers for a write: the serving replica and the session token, of all shards `seen` if given."""
+    token = session.render(seen) if seen else f"{served.shard_id}:{served.version}"
+    return f"Themis-Node: {served.node_id}\r\nThemis-Role: {served.role}\r\nThemis-Session: {token}\r\n"
 
 
 def multi_shard_headers(sources: Provenance, *, read: bool = True) -> str:

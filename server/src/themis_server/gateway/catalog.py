@@ -15,6 +15,7 @@ from themis_server.gateway.catalog_sync import STALE_CATALOG_ERRORS, CatalogSync
 from themis_server.gateway.commands import digest
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import NO_EXTRAS, Catalog, TransactionExtras
+from themis_server.metadata.foreign_key_changes import check_collection_drop
 from themis_server.metadata.store import Delete, MetadataStore, Put, Value
 
 _IDEMPOTENCY_PREFIX = "/idempotency/"
@@ -132,6 +133,7 @@ class CatalogChanges:
 
     async def drop_collection(self, namespace: str, name: str, extras: TransactionExtras) -> None:
         """Drop a collection and remove its data from every shard."""
+        extras = extras.joined(check_collection_drop(self._catalog, self._catalog.collection(namespace, name)))
         await self.remove_dropped(await self._catalog.begin_drop_collection(namespace, name, extras))
 
     async def drop_namespace(self, name: str, *, force: bool, extras: TransactionExtras) -> None:

@@ -29,6 +29,7 @@ STALE_CATALOG_ERRORS: Final = frozenset(
         ErrorCode.COLLECTION_MODEL_MISMATCH,
         ErrorCode.GRAPH_NOT_FOUND,
         ErrorCode.GRAPH_EXISTS,
+        ErrorCode.REQUIRED_BY_CONSTRAINT,
     }
 )
 """Errors that a stale catalog can cause."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import Final, NamedTuple
 
 import msgspec
@@ -49,6 +50,8 @@ class Written(NamedTuple):
     served: ServedBy
     uuid: str
     """For a new document with a primary key, the uuid derived from that key."""
+    session: Mapping[str, int] | None = None
+    """If it ran as a transaction: the version of each shard that took part."""
 
 
 class NotWritten(ThemisServerError):
@@ -192,7 +195,7 @@ class Entities:
         failure = outcome_error(outcome, collection, collection.prefix.text + uuid, self._writes.commands.limits, write)
         if failure is not None:
             return NotWritten(failure, served, replayed=replayed)
-        return Written(outcome.version, outcome.status == Status.CREATED, replayed, served, uuid)
+        return Written(outcome.version, outcome.status == Status.CREATED, replayed, served, uuid, provenance.session)
 
     async def _validate(self, handle: CollectionHandle, uuid: str, requested: Write) -> tuple[Write, Validation]:
         """Return the write with the schema's defaults, and what it was validated against."""

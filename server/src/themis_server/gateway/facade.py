@@ -10,6 +10,8 @@ from themis_server.gateway.context import RequestContext
 from themis_server.gateway.entities import Entities
 from themis_server.gateway.features import Feature
 from themis_server.gateway.feed.reader import FeedReader
+from themis_server.gateway.foreign_keys.constraint import ForeignKeyConstraint
+from themis_server.gateway.foreign_keys.validation import ReferenceValidator
 from themis_server.gateway.read_session import ReadSession
 from themis_server.gateway.records import Records
 from themis_server.gateway.resolve import Action, CollectionHandle, CollectionName, Resolver
@@ -48,6 +50,8 @@ class Gateway:
         self.resolver = resolver = Resolver(catalog_sync, clock)
         commands = CommandBuilder(clock, limits)
         self.transaction_service = service = TransactionService(resolver, router, shards, commands, clock)
+        service.constraints.append(ForeignKeyConstraint(catalog_sync, shards, limits.document_bytes_max))
+        self.references = ReferenceValidator(catalog_sync.catalog, router, shards, service, clock)
         self.transactions = Transactions(resolver, service, shards.routing.me)
         self.transaction_recovery = TransactionRecovery(shards, service.driver, clock)
         self.writes = WritePath(resolver, router, shards, commands, service, clock)

@@ -29,6 +29,7 @@ class Feature(Enum):
     SCHEMA_SYNTAX = "schemas with references by $id, or with lookarounds and other ECMA-262 syntax in patterns", "0.4"
     SNAPSHOTS = "snapshot reads and backups", "0.4"
     RECORDS = "queries with an Idempotency-Key or the option exclusive", "0.4"
+    FOREIGN_KEYS = "foreign keys and graphs with integrity", "0.4"
     TRANSACTIONS = "transactions", "0.4"
     UNIQUE_INDEXES = "unique indexes", "0.4"
 

@@ -9,5 +9,6 @@ older epoch than it has seen, and collection ids are never reused. This package 
     nodes (leased reports) -> controller -> placer/ (pure) | assignments: the replicas of one node
     join, address_change, topology_gossip: how nodes enter the cluster and find each other
     catalog: catalog_records, indexes, schemas, graphs, saved_queries, registry
+    foreign_keys, foreign_key_changes: references between collections, and the DDL checks that protect them
     releases: version compatibility | recovery, writeback: disaster recovery
 """

@@ -33,6 +33,7 @@ from themis_server.metadata.catalog_records import (
     NamespaceOptions,
     NamespaceRecord,
 )
+from themis_server.metadata.foreign_keys import ForeignKeys, collect_keys
 from themis_server.metadata.graphs import graph_registry
 from themis_server.metadata.saved_queries import query_registry
 from themis_server.metadata.schemas import SCHEMAS, Schema, SchemaRecord, decode
@@ -95,6 +96,10 @@ class TransactionExtras(NamedTuple):
     compares: Mapping[str, int] = {}
     puts: tuple[Put, ...] = ()
 
+    def joined(self, other: TransactionExtras) -> TransactionExtras:
+        """Return the comparisons and puts of both."""
+        return TransactionExtras({**self.compares, **other.compares}, self.puts + other.puts)
+
 
 NO_EXTRAS = TransactionExtras()
 
@@ -122,6 +127,14 @@ class Catalog:
         self.schemas: dict[int, Schema] = {}
         self.graphs = graph_registry()
         self.queries = query_registry()
+        self._foreign_keys: ForeignKeys | None = None
+
+    @property
+    def foreign_keys(self) -> ForeignKeys:
+        """The foreign keys of schemas and graphs; the same object until one of those changes."""
+        if self._foreign_keys is None:
+            self._foreign_keys = collect_keys(self.collections, self.graphs.entries())
+        return self._foreign_keys
 
     @property
     def revision(self) -> int:
@@ -137,7 +150,7 @@ class Catalog:
                 "the only available copy of the catalog is older than the one this node has loaded",
             )
         self.namespaces, self.collections, self.by_prefix, self.by_id, self.indexes = {}, {}, {}, {}, {}
-        self.schemas = {}
+        self.schemas, self._foreign_keys = {}, None
         self.graphs, self.queries = graph_registry(), query_registry()
         for key, value in listing.values.items():
             self._apply(key, value.data, value.revision)
@@ -231,6 +244,8 @@ class Catalog:
         return collection and collection.revision
 
     def _apply(self, key: str, data: bytes | None, revision: int) -> None:
+        if key.startswith((SCHEMAS, self.graphs.root)):
+            self._foreign_keys = None
         if key.startswith(_NAMESPACES):
             name = key.removeprefix(_NAMESPACES)
             if data is None:
@@ -543,6 +558,11 @@ def begin_removal(collection_id: int) -> Put:
 
 def _stored_ids(collections: Iterable[Collection]) -> list[int]:
     return [number for one in collections for number in (one.id, *[index.claims for index in one.unique])]
+
+
+def namespace_key(name: str) -> str:
+    """Return the key of a namespace."""
+    return _NAMESPACES + name
 
 
 def collection_key(collection: Collection) -> str:

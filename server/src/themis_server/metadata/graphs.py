@@ -16,6 +16,8 @@ class EdgeDefinition(msgspec.Struct, frozen=True):
     collection: str
     begins: tuple[str, ...] = ()
     ends: tuple[str, ...] = ()
+    indexes: tuple[int, ...] = ()
+    """If the graph has or had integrity: the numbers of the indexes on `_from` and `_to`."""
 
 
 class GraphRecord(msgspec.Struct, frozen=True):
@@ -25,6 +27,8 @@ class GraphRecord(msgspec.Struct, frozen=True):
     orphans: tuple[str, ...]
     """Collections of vertices that need not have edges."""
     created_ms: int
+    integrity: bool = False
+    """Whether the ends of its edges are foreign keys (see `metadata.foreign_keys`)."""
 
     @property
     def edge_collections(self) -> tuple[str, ...]:

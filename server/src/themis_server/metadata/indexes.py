@@ -77,10 +77,7 @@ async def create(
     cached = catalog.indexes.get(collection.id)
     record = IndexesRecord() if cached is None else cached.record
     kept = [index for index in record.indexes if index.name != definition.name or index.failure is None]
-    if len(kept) >= INDEXES_MAX:
-        raise ThemisServerError(
-            ErrorCode.INDEX_LIMIT, f"a collection has at most {INDEXES_MAX} indexes", limit=INDEXES_MAX
-        )
+    require_room(kept)
     index = msgspec.structs.replace(definition, number=record.next_number)
     compares, puts = _unchanged(catalog, collection), []
     if index.uniqueness is not None:
@@ -90,6 +87,14 @@ async def create(
     stored = _put(collection, IndexesRecord(record.next_number + 1, (*kept, index)))
     await catalog.commit(compares, [stored, *puts], extras(index))
     return index
+
+
+def require_room(existing: Sequence[IndexRecord]) -> None:
+    """Raise index_limit if a collection can have no further index."""
+    if len(existing) >= INDEXES_MAX:
+        raise ThemisServerError(
+            ErrorCode.INDEX_LIMIT, f"a collection has at most {INDEXES_MAX} indexes", limit=INDEXES_MAX
+        )
 
 
 async def drop(catalog: Catalog, collection: Collection, name: str, extras: TransactionExtras) -> list[int]:

@@ -9,7 +9,8 @@ the revision, and the record stays for the lifetime of its collection.
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
+from enum import StrEnum
 from functools import cached_property
 from itertools import islice
 from typing import Any, Final, NamedTuple
@@ -23,7 +24,7 @@ from themis_server.query.check_constraints import Check, InvalidCheck, compile_c
 from themis_server.schema.defaults import Defaults, TooLarge
 from themis_server.schema.generated import UUID, extend_patch, generate_attributes, with_additions
 from themis_server.schema.keys import InvalidPrimaryKey, row_key
-from themis_server.schema.subschemas import InvalidSchema
+from themis_server.schema.subschemas import InvalidSchema, pointer_of
 from themis_server.schema.validator import VIOLATIONS_MAX, CompiledSchema, Violation
 from themis_server.statemachine import patch
 from themis_server.storage.references import EDGE_ENDPOINTS
@@ -31,6 +32,28 @@ from themis_server.storage.references import EDGE_ENDPOINTS
 SCHEMAS: Final = "/catalog/schemas/"
 PRIMARY_KEY: Final = "primary_key"
 """The name of the constraint that a document's key matches its primary key values."""
+
+
+class OnDelete(StrEnum):
+    """What the delete of a parent does to its children."""
+
+    RESTRICT = "restrict"
+    CASCADE = "cascade"
+    SET_NULL = "set_null"
+
+
+class ForeignKeyRecord(msgspec.Struct, frozen=True):
+    """A foreign key as stored (see `metadata.foreign_keys`)."""
+
+    name: str
+    fields: tuple[str, ...]
+    references: str
+    """The parent collection, in the same namespace."""
+    referenced_fields: tuple[str, ...] = ()
+    """The parent's primary key; empty if it had none."""
+    on_delete: OnDelete = OnDelete.RESTRICT
+    index: int = 0
+    """The number of the index on `fields`."""
 
 
 class SchemaRecord(msgspec.Struct, frozen=True):
@@ -44,6 +67,9 @@ class SchemaRecord(msgspec.Struct, frozen=True):
     created_ms: int = 0
     asserts_formats: bool = True
     """Whether `format` is asserted by default; true for schemas stored by release 0.3."""
+    foreign_keys: tuple[ForeignKeyRecord, ...] = ()
+    is_fenced: bool = False
+    """Whether the collection has or had foreign keys, so that each revision needs a write fence."""
 
 
 class _Check(NamedTuple):
@@ -124,6 +150,14 @@ class Schema:
                 compile_check(text)
             except InvalidCheck as error:
                 raise InvalidSchema(str(error), f"/checks/{name}") from None
+
+    def requires(self, path: Sequence[str]) -> bool:
+        """Whether the attribute at a path must be present wherever its enclosing object is."""
+        without: dict[str, Any] = {}
+        for name in reversed(path[:-1]):
+            without = {name: without}
+        missing = {violation.pointer for violation in self._shape.violations(without) if violation.rule == "required"}
+        return pointer_of(path) in missing or (len(path) == 1 and path[0] in self.primary_key)
 
     # Documents
 

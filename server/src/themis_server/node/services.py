@@ -234,7 +234,7 @@ def build_services(components: Components) -> Services:
         admin,
         QueryHandlers(queries, cluster_queries, config.query, strict_json=limits.strict_json),
         GraphHandlers(
-            components.freshness,
+            gateway,
             changes,
             GraphSearch(gateway, generated_queries),
             clock,
@@ -266,6 +266,7 @@ def build_services(components: Components) -> Services:
         **imports.handlers(),
     }
     jobs = {
+        "foreign-key-validation": gateway.references.run,
         "import-sweep": imports.sweep,
         "unique-indexes": partial(unique.run, lambda: components.coordinator() == me),
         "intent-recovery": gateway.transaction_recovery.resolve_intents,

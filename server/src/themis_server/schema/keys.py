@@ -35,6 +35,11 @@ def key_text(document: Mapping[str, Any], fields: Sequence[str]) -> str:
     return _SEPARATOR.join(values)
 
 
+def key_parts(text: str) -> list[str]:
+    """Return the values, as strings, from which `key_text` made a compound key."""
+    return [part.replace("%2C", _SEPARATOR).replace("%25", "%") for part in text.split(_SEPARATOR)]
+
+
 def key_of_values(values: Sequence[Any]) -> str | None:
     """Return the key of the row that has values equal to these; None if there can be none."""
     names = [str(at) for at in range(len(values))]

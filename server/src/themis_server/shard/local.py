@@ -11,7 +11,7 @@ import msgspec
 
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError, outcome_unknown
-from themis_server.indexes.secondary.lookup import lookup_keys
+from themis_server.indexes.secondary.lookup import lookup_keys, uuids_by_span
 from themis_server.metadata.topology import TopologyView
 from themis_server.shard import feed_reads, points
 from themis_server.shard.barriers import wait_for_barriers
@@ -43,6 +43,7 @@ from themis_server.shard.wire import (
     ReadPart,
     ReadResult,
     ReadResultT,
+    ReferenceReport,
     SchemaReport,
     ShardRequest,
     WatchPart,
@@ -72,7 +73,11 @@ class _ReadingPart(_Part, Protocol):
 
 
 _Counts = tuple[
-    bool, list[CollectionStats], list[dict[int, float]] | None, list[tuple[int, SchemaReport | None]] | None
+    bool,
+    list[CollectionStats],
+    list[dict[int, float]] | None,
+    list[tuple[int, SchemaReport | None]] | None,
+    list[ReferenceReport],
 ]
 PartT = TypeVar("PartT", bound=_Part)
 ReadingT = TypeVar("ReadingT", bound=_ReadingPart)
@@ -144,23 +149,28 @@ class LocalHost:
                 statistics = [replica.stats(collection) for collection in part.collections]
                 layouts = map(replica.indexes, part.collections if part.with_indexes else ())
                 built = [{build.index.number: build.progress for build in layout.built} for layout in layouts]
-                schemas = None
+                schemas, references = None, []
                 if part.with_schemas:
                     schemas = [
                         (replica.schema(number), replica.schema_reports.get(number)) for number in part.collections
                     ]
-                return replica.view.rules > 0, statistics, built if part.with_indexes else None, schemas
+                    references = [
+                        one for one in replica.reference_reports.values() if one.collection in part.collections
+                    ]
+                return replica.view.rules > 0, statistics, built if part.with_indexes else None, schemas, references
 
             return read_storage
 
         def to_result(data: _Counts, served: ReadGrant) -> CountResult:
-            has_versions, statistics, built, schemas = data
+            has_versions, statistics, built, schemas, references = data
             counts = [stats.entities for stats in statistics]
             if not has_versions:
                 return CountResult(served.role, served.lag_ms, served.version, counts)
             versions = [stats.version for stats in statistics]
             sizes = [stats.size_bytes if stats.is_complete else None for stats in statistics]
-            return CountResult(served.role, served.lag_ms, served.version, counts, versions, sizes, built, schemas)
+            return CountResult(
+                served.role, served.lag_ms, served.version, counts, versions, sizes, built, schemas, references
+            )
 
         return await self._each_read(request, make_reader, to_result)
 
@@ -177,11 +187,11 @@ class LocalHost:
     async def lookup(self, request: ShardRequest[LookupPart]) -> list[LookupResult | Failure]:
         """Look up entities by an index."""
 
-        def make_reader(replica: Replica, part: LookupPart) -> Callable[[], bytes | None]:
+        def make_reader(replica: Replica, part: LookupPart) -> Callable[[], tuple[bytes | None, list[bytes] | None]]:
             return lambda: _uuids_within(replica, part)
 
         return await self._each_read(
-            request, make_reader, lambda uuids, served: LookupResult(served.role, served.lag_ms, served.version, uuids)
+            request, make_reader, lambda found, served: LookupResult(served.role, served.lag_ms, served.version, *found)
         )
 
     async def feed(self, request: ShardRequest[FeedPart]) -> list[FeedResult | Failure]:
@@ -401,9 +411,13 @@ def _read_up_to(replica: Replica, entity_keys: bytes, room: int) -> tuple[list[b
     return values, tuple([number for number in map(int.from_bytes, missed) if replica.is_dropped(number)])
 
 
-def _uuids_within(replica: Replica, part: LookupPart) -> bytes | None:
+def _uuids_within(replica: Replica, part: LookupPart) -> tuple[bytes | None, list[bytes] | None]:
+    if part.by_span:
+        return None, uuids_by_span(
+            replica.engine, replica.group, part.collection, part.index, part.spans, part.count_max
+        )
     found = lookup_keys(replica.engine, [replica.group], part.collection, part.index, part.spans, part.count_max)
-    return None if found is None else b"".join([key[-_UUID_BYTES:] for key in found])
+    return None if found is None else b"".join([key[-_UUID_BYTES:] for key in found]), None
 
 
 async def _all(coroutines: Sequence[Coroutine[Any, Any, None]]) -> None:

@@ -28,7 +28,7 @@ from themis_server.shard.read_guard import (
     lag_between,
     role_of,
 )
-from themis_server.shard.wire import ENTITY_KEY_BYTES, SchemaReport
+from themis_server.shard.wire import ENTITY_KEY_BYTES, ReferenceReport, SchemaReport
 from themis_server.statemachine import collection_stats
 from themis_server.statemachine.collection_stats import CollectionStats
 from themis_server.statemachine.command import (
@@ -98,6 +98,8 @@ class Replica:
         self._prefixes: dict[int, bytes] = {}
         self.schema_reports: dict[int, SchemaReport] = {}
         """The results of this node's schema validation scans, by collection (see `shard.schema_validation`)."""
+        self.reference_reports: dict[tuple[int, int], ReferenceReport] = {}
+        """The same for foreign keys, by collection and revision (see `gateway.foreign_keys.validation`)."""
         self._before_collection = keys.entity_prefix(group, 0)[:-_COLLECTION_BYTES]
 
     # Writing

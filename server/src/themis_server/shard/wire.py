@@ -120,6 +120,13 @@ class LookupPart(msgspec.Struct, array_like=True, frozen=True):
     index: _Count
     spans: Annotated[tuple[Span, ...], Meta(max_length=KEYS_MAX)]
     count_max: Annotated[int, Meta(ge=1, le=KEYS_MAX)]
+    by_span: bool = False
+    """Whether to return the first `count_max` entries of each span, instead of all matches or none."""
+
+    def __post_init__(self) -> None:
+        """Reject a lookup whose response has no bound."""
+        if self.by_span and self.count_max * len(self.spans) > KEYS_MAX:
+            raise ValueError(f"a lookup returns at most {KEYS_MAX} entries")
 
 
 class FeedCursor(msgspec.Struct, array_like=True, frozen=True, omit_defaults=True):
@@ -248,6 +255,17 @@ class SchemaReport(msgspec.Struct, array_like=True, frozen=True):
     first: list[bytes]
 
 
+class ReferenceReport(msgspec.Struct, array_like=True, frozen=True):
+    """The same for the foreign keys that the schema or graph of a catalog revision gives a collection."""
+
+    collection: int
+    revision: int
+    violations: int
+    first: list[bytes]
+    violated: list[str]
+    """The names of the violated foreign keys."""
+
+
 class CountResult(msgspec.Struct, array_like=True, frozen=True, tag="c"):
     """A count for each requested collection."""
 
@@ -265,6 +283,8 @@ class CountResult(msgspec.Struct, array_like=True, frozen=True, tag="c"):
     """If requested: for each collection, the build progress (0 to 1) by index number."""
     schemas: list[tuple[int, SchemaReport | None]] | None = None
     """If requested: for each collection, its schema revision and the result of its validation scan."""
+    references: list[ReferenceReport] = []
+    """With `schemas`: the results of the scans for the collections' foreign keys."""
 
 
 class PointsResult(msgspec.Struct, array_like=True, frozen=True, tag="w"):
@@ -285,6 +305,8 @@ class LookupResult(msgspec.Struct, array_like=True, frozen=True, tag="i"):
     lag_ms: int | None
     version: int
     uuids: bytes | None
+    by_span: list[bytes] | None = None
+    """If requested, instead of `uuids`: those of each span, in index order. None if the index is incomplete."""
 
 
 class FeedItem(msgspec.Struct, array_like=True, frozen=True):

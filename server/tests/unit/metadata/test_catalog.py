@@ -262,9 +262,9 @@ async def test_a_catalog_that_fell_too_far_behind_reads_everything_again(
 # Graphs
 
 
-async def test_a_namespace_takes_its_graphs_along(catalog: Catalog) -> None:
+async def test_a_namespace_takes_its_graphs_along(node: InProcess, catalog: Catalog) -> None:
     await catalog.ensure(USERS, 5)
-    changes = GraphChanges(catalog)
+    changes = GraphChanges(catalog, node.gateway.references)
     record = GraphRecord((EdgeDefinition("knows", ("users",), ("users",)),), ("cities",), 5)
     await changes.create("app", "friends", record, NO_EXTRAS)
     assert [found.record.model for _, found in sorted(catalog.collections["app"].items())] == [
@@ -279,10 +279,12 @@ async def test_a_namespace_takes_its_graphs_along(catalog: Catalog) -> None:
     assert not catalog.graphs.in_namespace("app")
 
 
-async def test_a_graph_is_created_once(catalog: Catalog) -> None:
+async def test_a_graph_is_created_once(node: InProcess, catalog: Catalog) -> None:
     await catalog.ensure(USERS, 5)
     record = GraphRecord((), (), 5)
-    attempts = [GraphChanges(catalog).create("app", "friends", record, NO_EXTRAS) for _ in range(3)]
+    attempts = [
+        GraphChanges(catalog, node.gateway.references).create("app", "friends", record, NO_EXTRAS) for _ in range(3)
+    ]
     results = await asyncio.gather(*attempts, return_exceptions=True)
 
     errors = [result for result in results if isinstance(result, ThemisServerError)]

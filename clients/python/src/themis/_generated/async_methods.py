@@ -30,6 +30,7 @@ from themis._generated.models import (
     FieldSample,
     FileExport,
     FileImport,
+    ForeignKeyDefinition,
     Graph,
     GraphCreate,
     GraphList,
@@ -383,7 +384,8 @@ class AsyncOperationMethods(AsyncMethods):
     ) -> str:
         """Drop a collection with its data.
 
-        After the response no read finds the collection's entities; disk space is reclaimed in the background.
+        After the response no read finds the collection's entities; disk space is reclaimed in the background. A
+        collection that another one refers to, or that is part of a graph with integrity, cannot be dropped.
 
         Args:
             name: The name of the collection.
@@ -391,6 +393,8 @@ class AsyncOperationMethods(AsyncMethods):
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
+            Conflict: A foreign key, or a graph with integrity, depends on the collection, index or primary key;
+                `detail` names it. Nothing was changed.
         """
         answer = await self._run(
             call_operation(
@@ -561,6 +565,8 @@ class AsyncOperationMethods(AsyncMethods):
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
             NotFound: The collection has no index of this name.
+            Conflict: A foreign key, or a graph with integrity, depends on the collection, index or primary key;
+                `detail` names it. Nothing was changed.
         """
         answer = await self._run(
             call_operation(
@@ -676,6 +682,7 @@ class AsyncOperationMethods(AsyncMethods):
         primary_key: list[str] | Array | None = None,
         checks: dict[str, Any] | None = None,
         generated: dict[str, Any] | None = None,
+        foreign_keys: list[ForeignKeyDefinition] | None = None,
         namespace: str | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
@@ -693,10 +700,13 @@ class AsyncOperationMethods(AsyncMethods):
             primary_key: The attributes that form a document's key, and are therefore unique together.
             checks: Named AQL check constraints, in which NEW is the document: `{"positive": "NEW.price > 0"}`.
             generated: Generators for missing attributes: `now` for a timestamp string, or `uuid` for a new uuid.
+            foreign_keys: References to documents of the same namespace, which must exist.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
+            Conflict: The collection has reached its limit of `limit` indexes. A foreign key, or a graph with integrity,
+                depends on the collection, index or primary key; `detail` names it. Nothing was changed.
             ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
                 model.
         """
@@ -715,6 +725,7 @@ class AsyncOperationMethods(AsyncMethods):
                     primary_key=None if primary_key is None else as_builtin(primary_key),
                     checks=checks,
                     generated=generated,
+                    foreign_keys=foreign_keys,
                 ),
                 key=idempotency_key,
             )
@@ -739,6 +750,8 @@ class AsyncOperationMethods(AsyncMethods):
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
             NotFound: The collection has no schema.
+            Conflict: A foreign key, or a graph with integrity, depends on the collection, index or primary key;
+                `detail` names it. Nothing was changed.
         """
         answer = await self._run(
             call_operation(
@@ -806,6 +819,7 @@ class AsyncOperationMethods(AsyncMethods):
         edge_definitions: list[EdgeDefinition],
         *,
         orphan_collections: list[str] | Array | None = None,
+        integrity: bool | None = None,
         namespace: str | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
@@ -819,9 +833,14 @@ class AsyncOperationMethods(AsyncMethods):
             name: Its name.
             edge_definitions: Its collections of edges.
             orphan_collections: Collections of entities that need not have edges.
+            integrity: Whether both ends of each edge must exist in the collections of its definition. Deleting a vertex
+                then deletes its edges. Indexes on `_from` and `_to` are created, and existing edges are validated in
+                the background. Default: false.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
+            CollectionNotFound: There is no collection of this name in the namespace.
+            Conflict: The collection has reached its limit of `limit` indexes.
             AlreadyExists: A graph of this name exists already in the namespace.
             ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
                 model.
@@ -837,6 +856,7 @@ class AsyncOperationMethods(AsyncMethods):
                     name=check_name(name, "name"),
                     edge_definitions=edge_definitions,
                     orphan_collections=None if orphan_collections is None else as_builtin(orphan_collections),
+                    integrity=integrity,
                 ),
                 key=idempotency_key,
             )
@@ -942,7 +962,7 @@ class AsyncOperationMethods(AsyncMethods):
     async def get_graph(self, name: str, *, namespace: str | None = None, timeout: float | None = None) -> Graph:
         """Describe a graph.
 
-        Returns its collections.
+        Returns its collections and, if it has integrity, whether its existing edges are valid.
 
         Args:
             name: The name of the graph.

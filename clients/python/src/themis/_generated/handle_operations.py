@@ -11,6 +11,7 @@ from themis._generated.models import (
     EdgeDirection,
     FieldSample,
     FileImport,
+    ForeignKeyDefinition,
     GraphPath,
     ImportDuplicates,
     ImportFormat,
@@ -128,11 +129,14 @@ class HandleOperations(HandleMethods):
     def drop(self, *, idempotency_key: IdempotencyKey = None, timeout: float | None = None) -> str:
         """Drop a collection with its data.
 
-        After the response no read finds the collection's entities; disk space is reclaimed in the background.
+        After the response no read finds the collection's entities; disk space is reclaimed in the background. A
+        collection that another one refers to, or that is part of a graph with integrity, cannot be dropped.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
+            Conflict: A foreign key, or a graph with integrity, depends on the collection, index or primary key;
+                `detail` names it. Nothing was changed.
         """
         return self._client.drop_collection(
             name=self.name, namespace=self.namespace, idempotency_key=idempotency_key, timeout=timeout
@@ -236,6 +240,8 @@ class HandleOperations(HandleMethods):
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
             NotFound: The collection has no index of this name.
+            Conflict: A foreign key, or a graph with integrity, depends on the collection, index or primary key;
+                `detail` names it. Nothing was changed.
         """
         return self._client.drop_index(
             name=name, collection=self.name, namespace=self.namespace, idempotency_key=idempotency_key, timeout=timeout
@@ -294,6 +300,7 @@ class HandleOperations(HandleMethods):
         primary_key: list[str] | Array | None = None,
         checks: dict[str, Any] | None = None,
         generated: dict[str, Any] | None = None,
+        foreign_keys: list[ForeignKeyDefinition] | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
     ) -> CollectionSchema:
@@ -309,10 +316,13 @@ class HandleOperations(HandleMethods):
             primary_key: The attributes that form a document's key, and are therefore unique together.
             checks: Named AQL check constraints, in which NEW is the document: `{"positive": "NEW.price > 0"}`.
             generated: Generators for missing attributes: `now` for a timestamp string, or `uuid` for a new uuid.
+            foreign_keys: References to documents of the same namespace, which must exist.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
+            Conflict: The collection has reached its limit of `limit` indexes. A foreign key, or a graph with integrity,
+                depends on the collection, index or primary key; `detail` names it. Nothing was changed.
             ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
                 model.
         """
@@ -321,6 +331,7 @@ class HandleOperations(HandleMethods):
             primary_key=primary_key,
             checks=checks,
             generated=generated,
+            foreign_keys=foreign_keys,
             collection=self.name,
             namespace=self.namespace,
             idempotency_key=idempotency_key,
@@ -336,6 +347,8 @@ class HandleOperations(HandleMethods):
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
             NotFound: The collection has no schema.
+            Conflict: A foreign key, or a graph with integrity, depends on the collection, index or primary key;
+                `detail` names it. Nothing was changed.
         """
         return self._client.drop_schema(
             collection=self.name, namespace=self.namespace, idempotency_key=idempotency_key, timeout=timeout

@@ -54,6 +54,8 @@ __all__ = [
     "Figures",
     "FileExport",
     "FileImport",
+    "ForeignKey",
+    "ForeignKeyDefinition",
     "Graph",
     "GraphCreate",
     "GraphEdges",
@@ -113,6 +115,7 @@ __all__ = [
     "NodeGroup",
     "NodeHistory",
     "NodeRemoved",
+    "OnDelete",
     "OpenapiDocument",
     "OperationFigures",
     "Point",
@@ -144,6 +147,7 @@ __all__ = [
     "QueryView",
     "QueryWarning",
     "ReadLevel",
+    "Referrer",
     "RejectList",
     "RejectedRow",
     "Replica",
@@ -202,6 +206,11 @@ IndexType: TypeAlias = Literal["persistent", "ttl", "geo"]
 """The index type. `persistent` serves equality and range lookups. `ttl` does too, and deletes expired documents.
 `geo` is a geospatial index on one field with GeoJSON or [longitude, latitude], or on two fields, latitude and
 longitude.
+"""
+
+OnDelete: TypeAlias = Literal["restrict", "cascade", "set_null"]
+"""What the delete of a parent does. `restrict`: it fails while children exist. `cascade`: it deletes them.
+`set_null`: it removes their referring attributes.
 """
 
 ChangeType: TypeAlias = Literal["put", "delete", "leave"]
@@ -382,6 +391,15 @@ class ItemError(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     existing_key: str | None = None
     """With unique_violation, the key of the document that has the value."""
 
+    constraint: str | None = None
+    """With foreign_key_violation, the name of the foreign key or of the graph."""
+
+    child: str | None = None
+    """With foreign_key_violation, the `_id` of the referring document."""
+
+    parent: str | None = None
+    """With foreign_key_violation, the `_id` that it refers to; missing if its value is no key."""
+
 
 class BatchItem(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """The outcome of one item; it has either `version` (and `doc`, if it was read) or `error`."""
@@ -524,7 +542,26 @@ class CollectionOptions(msgspec.Struct, kw_only=True, frozen=True, omit_defaults
     """The retention of time-series points in days. If missing, they never expire."""
 
 
-class Collection(msgspec.Struct, kw_only=True, frozen=True):
+class Referrer(msgspec.Struct, kw_only=True, frozen=True):
+    """A foreign key that refers to a collection."""
+
+    collection: str
+    """The referring collection."""
+
+    constraint: str
+    """The name of the foreign key or of the graph."""
+
+    fields: list[str]
+    """The referring attributes."""
+
+    on_delete: str
+    """What the delete of a parent does."""
+
+    is_graph: bool
+    """Whether it is an end of the edges of a graph with integrity."""
+
+
+class Collection(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """A collection."""
 
     name: str
@@ -544,6 +581,9 @@ class Collection(msgspec.Struct, kw_only=True, frozen=True):
 
     created_at: datetime.datetime
     """When it was created (RFC 3339)."""
+
+    referenced_by: list[Referrer] | None = None
+    """The foreign keys that refer to it; missing if there are none."""
 
 
 class CollectionOptionsChange(
@@ -755,6 +795,27 @@ class IndexVerified(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tru
     """For a unique index that is built, its claims in all shards."""
 
 
+class ForeignKeyDefinition(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """A foreign key: attributes that hold the key of a parent document, or the values of its primary key. If one of
+    them is null or missing, the document refers to nothing. An index on them is created unless there is one.
+    """
+
+    fields: list[str]
+    """The referring attributes: one, or one for each attribute of a compound primary key."""
+
+    references: str
+    """The parent collection; it may be the same one."""
+
+    referenced_fields: list[str] | None = None
+    """The parent's attribute for each of `fields`. They must make up its primary key, which is the default."""
+
+    on_delete: OnDelete | None = None
+    """What the delete of a parent does. By default restrict."""
+
+    name: str | None = None
+    """Its name. By default it is derived from the fields."""
+
+
 class CollectionSchemaChange(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
     """A collection's schema and constraints."""
 
@@ -772,8 +833,33 @@ class CollectionSchemaChange(msgspec.Struct, kw_only=True, frozen=True, forbid_u
     generated: dict[str, Any] | None = None
     """Generators for missing attributes: `now` for a timestamp string, or `uuid` for a new uuid."""
 
+    foreign_keys: list[ForeignKeyDefinition] | None = None
+    """References to documents of the same namespace, which must exist."""
 
-class CollectionSchema(msgspec.Struct, kw_only=True, frozen=True):
+
+class ForeignKey(msgspec.Struct, kw_only=True, frozen=True):
+    """A foreign key of a schema."""
+
+    name: str
+    """Its name."""
+
+    fields: list[str]
+    """The referring attributes."""
+
+    references: str
+    """The parent collection."""
+
+    referenced_fields: list[str]
+    """The parent's primary key; empty if the foreign key refers to plain keys."""
+
+    on_delete: str
+    """What the delete of a parent does."""
+
+    validated: bool
+    """Whether all existing documents are known to satisfy it."""
+
+
+class CollectionSchema(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """A collection's schema and constraints, and their validation state."""
 
     schema: dict[str, Any]
@@ -801,6 +887,9 @@ class CollectionSchema(msgspec.Struct, kw_only=True, frozen=True):
 
     created_at: datetime.datetime
     """When the schema was set (RFC 3339)."""
+
+    foreign_keys: list[ForeignKey] | None = None
+    """Its foreign keys; missing if there are none."""
 
 
 class CollectionList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
@@ -1315,7 +1404,7 @@ class GraphEdges(msgspec.Struct, kw_only=True, frozen=True):
     """The collections of the entities at which its edges end."""
 
 
-class Graph(msgspec.Struct, kw_only=True, frozen=True):
+class Graph(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """A graph."""
 
     name: str
@@ -1332,6 +1421,20 @@ class Graph(msgspec.Struct, kw_only=True, frozen=True):
 
     created_at: datetime.datetime
     """When it was created."""
+
+    integrity: bool | None = None
+    """True if the ends of its edges must exist; otherwise missing."""
+
+    state: str | None = None
+    """From getGraph, with integrity. `checking`: the edges from before the graph are being validated. `valid`: all
+    edges have their ends. `violated`: some do not.
+    """
+
+    violations: int | None = None
+    """With `state`, how many edges are known to lack an end."""
+
+    violating: list[str] | None = None
+    """The first 100 of them."""
 
 
 class GraphList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
@@ -1368,6 +1471,12 @@ class GraphCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
 
     orphan_collections: list[str] | None = None
     """Collections of entities that need not have edges."""
+
+    integrity: bool | None = None
+    """Whether both ends of each edge must exist in the collections of its definition. Deleting a vertex then deletes
+    its edges. Indexes on `_from` and `_to` are created, and existing edges are validated in the background.
+    Default: false.
+    """
 
 
 class VectorSearch(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
@@ -2792,6 +2901,15 @@ class Problem(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     urn: str | None = None
     """For a transaction, the entity whose operation failed."""
+
+    constraint: str | None = None
+    """With foreign_key_violation, the name of the foreign key or of the graph."""
+
+    child: str | None = None
+    """With foreign_key_violation, the `_id` of the referring document."""
+
+    parent: str | None = None
+    """With foreign_key_violation, the `_id` that it refers to; missing if its value is no key."""
 
     error_num: int | None = None
     """For a query, the AQL error number."""

@@ -13,6 +13,7 @@ from themis_server.api.call import Call
 from themis_server.api.catalog import page_by_name, run_idempotent, time_of
 from themis_server.api.codec import decode_body, decode_cursor, encode_cursor
 from themis_server.api.consistency import consistency_of, multi_shard_headers
+from themis_server.api.foreign_keys import referrer_models
 from themis_server.api.previews import preview
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
@@ -141,7 +142,7 @@ class CatalogHandlers:
         await self._freshness.confirm_all()
         self._catalog.namespace(namespace)
         collections = self._catalog.collections.get(namespace, {})
-        return page_by_name(call, f"collections/{namespace}", collections, _collection)
+        return page_by_name(call, f"collections/{namespace}", collections, self._describe)
 
     async def create_collection(self, call: Call) -> Response:
         """Create a collection."""
@@ -166,7 +167,7 @@ class CatalogHandlers:
     async def get_collection(self, call: Call) -> Response:
         """Describe a collection."""
         call.query()
-        return Response(200, _encode(_collection((await self._resolve(call)).collection)))
+        return Response(200, _encode(self._describe((await self._resolve(call)).collection)))
 
     async def alter_collection(self, call: Call) -> Response:
         """Change options of a collection."""
@@ -179,7 +180,7 @@ class CatalogHandlers:
             old = (await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)).collection
             options = _merge_options(old.record.options, body.options)
             changed = old._replace(record=msgspec.structs.replace(old.record, options=options))
-            outcome = (200, _encode(_collection(changed)))
+            outcome = (200, _encode(self._describe(changed)))
             await self._catalog.alter_collection(
                 namespace, name, options, self._clock.unix_ms(), record_outcome(outcome)
             )
@@ -241,6 +242,11 @@ class CatalogHandlers:
 
     # Shared
 
+    def _describe(self, collection: Collection) -> models.Collection:
+        model = _collection_model(collection.namespace, collection.name, collection.record)
+        referrers = referrer_models(self._catalog.foreign_keys.by_parent.get(collection.id, ()))
+        return msgspec.structs.replace(model, referenced_by=referrers or None)
+
     async def _resolve(self, call: Call, consistency: Consistency = STRONG) -> CollectionHandle:
         return await self._gateway.resolve(QualifiedName(*call.path_values()), Action.READ, consistency)
 
@@ -292,10 +298,6 @@ def _namespace(namespace: Namespace) -> models.Namespace:
         options=_namespace_options(namespace.record.options),
         created_at=time_of(namespace.record.created_ms),
     )
-
-
-def _collection(collection: Collection) -> models.Collection:
-    return _collection_model(collection.namespace, collection.name, collection.record)
 
 
 def _collection_model(namespace: str, name: str, record: CollectionRecord) -> models.Collection:

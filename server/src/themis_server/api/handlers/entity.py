@@ -220,7 +220,7 @@ def _expected_versions(call: Call) -> tuple[int, ...] | None:
 
 
 def _write_response(written: Written, urn: str, status: int, etag: str = "") -> Response:
-    head = etag + write_headers(written.served)
+    head = etag + write_headers(written.served, written.session)
     if written.replayed:
         head += "Idempotency-Replayed: true\r\n"
     return Response(status, f'{{"urn":"{urn}","version":{written.version}}}'.encode(), head)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Final
 
 import msgspec
@@ -15,8 +15,10 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.coordinator.graph_search import GraphSearch
+from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
-from themis_server.gateway.catalog_sync import CatalogSync
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.features import Feature
 from themis_server.gateway.graphs import GraphChanges, find_graph
 from themis_server.metadata.graphs import EdgeDefinition, Graph, GraphRecord
 
@@ -34,16 +36,17 @@ class GraphHandlers:
 
     def __init__(
         self,
-        freshness: CatalogSync,
+        gateway: Gateway,
         changes: CatalogChanges,
         search: GraphSearch,
         clock: Clock,
         *,
         strict_json: bool,
     ) -> None:
-        self._freshness = freshness
+        self._gateway = gateway
+        self._freshness = gateway.catalog_sync
         self._changes = changes
-        self._graphs = GraphChanges(freshness.catalog)
+        self._graphs = GraphChanges(gateway.catalog_sync.catalog, gateway.references)
         self._graph_search = search
         self._clock = clock
         self._strict_json = strict_json
@@ -75,21 +78,35 @@ class GraphHandlers:
         body = decode_body(_create, raw, strict=self._strict_json)
         orphans = () if body.orphan_collections is msgspec.UNSET else tuple(body.orphan_collections)
         edges = [EdgeDefinition(edge.collection, tuple(edge.from_), tuple(edge.to)) for edge in body.edge_definitions]
+        if integrity := body.integrity is True:
+            _check_enforceable(edges)
+            self._gateway.require(Feature.FOREIGN_KEYS)
 
         async def create(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
-            record = GraphRecord(tuple(edges), orphans, self._clock.unix_ms())
+            record = GraphRecord(tuple(edges), orphans, self._clock.unix_ms(), integrity)
             outcome = (201, _encode(_graph_model(Graph(namespace, body.name, record, 0))))
             await self._graphs.create(namespace, body.name, record, record_outcome(outcome))
             return outcome
 
-        return await run_idempotent(self._changes, call, raw, create)
+        response = await run_idempotent(self._changes, call, raw, create)
+        if integrity:
+            # Outside the idempotent part: a retry must also wait for the shards.
+            await self._freshness.confirm_all()
+            await self._graphs.activate(namespace, body.name)
+        return response
 
     async def get(self, call: Call) -> Response:
         """Describe a graph."""
         call.query()
         namespace, name = call.path_values()
         await self._freshness.look_up(lambda: self._freshness.catalog.namespace(namespace), namespace)
-        return Response(200, _encode(_graph_model(await find_graph(self._freshness, namespace, name))))
+        graph = await find_graph(self._freshness, namespace, name)
+        model = _graph_model(graph)
+        if graph.record.integrity:
+            status = await self._graphs.status(graph)
+            state = "checking" if not status.is_checked else "violated" if status.violations else "valid"
+            model = msgspec.structs.replace(model, state=state, violations=status.violations, violating=[*status.first])
+        return Response(200, _encode(model))
 
     async def drop(self, call: Call) -> Response:
         """Drop a graph; its collections stay."""
@@ -137,6 +154,20 @@ class GraphHandlers:
         return Response(200, _encode({"paths": await call.cancel_on_disconnect(paths)}))
 
 
+def _check_enforceable(edges: Sequence[EdgeDefinition]) -> None:
+    """Raise invalid_body unless each edge collection has one definition, which some edge can satisfy."""
+    seen: set[str] = set()
+    for position, definition in enumerate(edges):
+        if definition.collection in seen or not (definition.begins and definition.ends):
+            raise ThemisServerError(
+                ErrorCode.INVALID_BODY,
+                f"with integrity, {definition.collection!r} needs exactly one edge definition, with at least one "
+                "collection in from and one in to",
+                pointer=f"/edge_definitions/{position}",
+            )
+        seen.add(definition.collection)
+
+
 def _graph_model(graph: Graph) -> models.Graph:
     return models.Graph(
         name=graph.name,
@@ -147,4 +178,5 @@ def _graph_model(graph: Graph) -> models.Graph:
         ],
         orphan_collections=[*graph.record.orphans],
         created_at=time_of(graph.record.created_ms),
+        integrity=graph.record.integrity or None,
     )

@@ -33,6 +33,7 @@ from themis_server.indexes.secondary.entries import FIELDS_MAX, InvalidField, pa
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.catalog_records import GEO, IndexRecord, Uniqueness
+from themis_server.metadata.foreign_key_changes import check_index_drop
 from themis_server.shard.ttl import TTL
 
 _encode: Final = msgspec.json.Encoder().encode
@@ -163,8 +164,9 @@ class IndexHandlers:
             outcome = (200, _encode(models.Dropped(dropped=index)))
             handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)
             collection = handle.collection
+            unused = check_index_drop(self._catalog, collection, indexes.get_index(self._catalog, collection, index))
             await self._changes.remove_dropped(
-                await indexes.drop(self._catalog, collection, index, record_outcome(outcome))
+                await indexes.drop(self._catalog, collection, index, record_outcome(outcome).joined(unused))
             )
             return outcome
 

@@ -12,6 +12,7 @@ from themis_server._generated import models
 from themis_server.api.call import Call
 from themis_server.api.catalog import run_idempotent, time_of
 from themis_server.api.codec import check_integers, decode_body
+from themis_server.api.foreign_keys import foreign_key_model, parse_foreign_keys
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
@@ -19,21 +20,25 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
+from themis_server.gateway.foreign_keys.validation import ReferenceStatus
 from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.gateway.schemas import SchemaStatus
 from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
 from themis_server.metadata import schemas
+from themis_server.metadata.catalog import Collection
+from themis_server.metadata.foreign_key_changes import plan_schema
 from themis_server.metadata.schemas import Schema, SchemaRecord
 from themis_server.schema.generated import NOW, UUID
 from themis_server.schema.subschemas import InvalidSchema
 from themis_server.schema.validator import is_usable_by_0_3
+from themis_server.shard.schema_validation import FIRST_MAX
 
 _encode: Final = msgspec.json.Encoder().encode
 _change: Final = msgspec.json.Decoder(models.CollectionSchemaChange)
 _CHECKS_MAX: Final = 64
 _UNSUPPORTED: Final = {
     "unique": "unique attributes need cross-shard transactions, which are not supported yet; a primary key is unique",
-    "references": "references need cross-shard transactions, which are not supported yet",
+    "references": "declare references to other collections in foreign_keys",
 }
 
 
@@ -64,7 +69,10 @@ class SchemaHandlers:
         handle = await self._gateway.resolve(QualifiedName(*call.path_values()), Action.DESCRIBE)
         collection = handle.collection
         schema = schemas.require_schema(collection.name, collection.schema)
-        return Response(200, _encode(_schema_model(schema, await self._gateway.schemas.status(collection))))
+        status, references = await self._gateway.schemas.status(collection), ReferenceStatus()
+        if schema.record.foreign_keys:
+            references = await self._gateway.references.status([collection], schema.revision)
+        return Response(200, _encode(_schema_model(schema, status, references)))
 
     async def set(self, call: Call) -> Response:
         """Set the schema of a collection, and return once every shard enforces it."""
@@ -75,6 +83,9 @@ class SchemaHandlers:
         self._gateway.require(Feature.SCHEMAS)
         if not is_usable_by_0_3(record.schema or {}):
             self._gateway.require(Feature.SCHEMA_SYNTAX)
+        if record.foreign_keys:
+            self._gateway.require(Feature.FOREIGN_KEYS)
+            await self._gateway.catalog_sync.confirm_all()  # the parents' primary keys may be new
 
         async def change(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)
@@ -84,13 +95,16 @@ class SchemaHandlers:
                     ErrorCode.COLLECTION_MODEL_MISMATCH,
                     "a time series collection cannot have a schema: it generates its own documents",
                 )
-            outcome = 200, _encode(_schema_model(Schema(record, 0), SchemaStatus(True, False, 0, ())))
-            await self._catalog.set_schema(collection, record, record_outcome(outcome))
+            planned, extras = plan_schema(self._catalog, collection, record)
+            status = SchemaStatus(True, False, 0, ())
+            outcome = 200, _encode(_schema_model(Schema(planned, 0), status, ReferenceStatus(is_checked=False)))
+            await self._catalog.set_schema(collection, planned, record_outcome(outcome).joined(extras))
             return outcome
 
         response = await run_idempotent(self._changes, call, raw, change)
         # Outside the idempotent part: a retry must also wait for the shards.
         altered = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)
+        await self._fence(altered.collection)
         await self._gateway.schemas.wait_until_active(altered.collection)
         return response
 
@@ -104,10 +118,19 @@ class SchemaHandlers:
             handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)
             collection = handle.collection
             schemas.require_schema(name, collection.schema)
-            await self._catalog.set_schema(collection, SchemaRecord(), record_outcome(outcome))
+            planned, extras = plan_schema(self._catalog, collection, SchemaRecord())
+            await self._catalog.set_schema(collection, planned, record_outcome(outcome).joined(extras))
             return outcome
 
-        return await run_idempotent(self._changes, call, b"", change)
+        response = await run_idempotent(self._changes, call, b"", change)
+        if (altered := self._catalog.collections.get(namespace, {}).get(name)) is not None:
+            await self._fence(altered)
+        return response
+
+    async def _fence(self, collection: Collection) -> None:
+        """Shut out the gateways that still enforce other foreign keys than the collection has now."""
+        if collection.schema is not None and collection.schema.record.is_fenced:
+            await self._gateway.references.activate([collection], collection.schema.revision)
 
     def _record(self, raw: bytes) -> SchemaRecord:
         """Parse and validate a schema change; raises invalid_body."""
@@ -122,11 +145,13 @@ class SchemaHandlers:
             created_ms=self._clock.unix_ms(),
             asserts_formats=False,
         )
+        schema = Schema(record, 0)
         try:
-            Schema(record, 0).compile()
+            schema.compile()
         except InvalidSchema as error:
             raise _invalid(str(error), error.pointer) from None
-        return record
+        keys = () if body.foreign_keys is msgspec.UNSET else parse_foreign_keys(body.foreign_keys, schema)
+        return msgspec.structs.replace(record, foreign_keys=tuple(keys))
 
 
 def _reject_unsupported(raw: bytes) -> None:
@@ -172,12 +197,12 @@ def _invalid(detail: str, pointer: str) -> ThemisServerError:
     return ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=pointer)
 
 
-def _schema_model(schema: Schema, status: SchemaStatus) -> models.CollectionSchema:
+def _schema_model(schema: Schema, status: SchemaStatus, references: ReferenceStatus) -> models.CollectionSchema:
     record = schema.record
-    state = "violated" if status.violations else "valid"
+    state = "violated" if status.violations or references.violated else "valid"
     if not status.is_active:
         state = "beginning"
-    elif not status.is_checked:
+    elif not (status.is_checked and references.is_checked):
         state = "checking"
     return models.CollectionSchema(
         schema=msgspec.Raw(_encode(record.schema)),
@@ -185,7 +210,8 @@ def _schema_model(schema: Schema, status: SchemaStatus) -> models.CollectionSche
         checks=msgspec.Raw(_encode(record.checks)),
         generated=msgspec.Raw(_encode(record.generated)),
         state=state,  # type: ignore[arg-type]
-        violations=status.violations,
-        violating=list(status.first),
+        violations=status.violations + references.violations,
+        violating=sorted({*status.first, *references.first})[:FIRST_MAX],
+        foreign_keys=[foreign_key_model(key, references) for key in record.foreign_keys] or None,
         created_at=time_of(record.created_ms),
     )

@@ -9,14 +9,15 @@ from __future__ import annotations
 
 import asyncio
 from collections import Counter
-from collections.abc import Awaitable, Callable, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from itertools import count
 from typing import Final, NamedTuple, TypeVar
 
 import msgspec
 
 from themis_server.clock import Clock
-from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.gateway.commands import CommandBuilder, digest, fingerprint, key_in_collection, rules_too_old
 from themis_server.gateway.context import BACKGROUND, RequestContext
 from themis_server.gateway.features import Feature
@@ -36,15 +37,7 @@ from themis_server.gateway.transactions.transaction import (
 from themis_server.gateway.write import ATTEMPTS_MAX, Applied, EntityWrite, WriteOptions, is_rejection
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.wire import Failure
-from themis_server.statemachine.command import (
-    Outcome,
-    Receipt,
-    SetWriteFence,
-    Status,
-    StepStatus,
-    Write,
-    WriteOp,
-)
+from themis_server.statemachine.command import Outcome, Receipt, SetWriteFence, Status, StepStatus, Write, WriteOp
 from themis_server.storage import values
 
 T = TypeVar("T")
@@ -283,16 +276,44 @@ class TransactionService:
     ) -> list[Applied | ThemisServerError]:
         """Apply the mutations of `WritePath.write` to a collection with constraints."""
         results: list[Applied | ThemisServerError] = []
-        for part, chunk in enumerate(self._chunks(mutations, atomic=options.atomic)):
+        chunks = self._chunks(mutations, atomic=options.atomic)
+        spare_parts = count(len(chunks))
+        for part, chunk in enumerate(chunks):
             items = [Item(handle, mutation) for mutation in chunk]
             run = Options(options.idempotency_key, part, independent=not options.atomic)
             try:
-                results += (await self.run(handle.context, items, run, provenance)).results
+                results += await self._run_or_split(handle.context, items, run, provenance, spare_parts)
             except ThemisServerError as error:
                 # Later mutations must not overtake those that the caller may send again.
                 is_unknown = error.code == ErrorCode.OUTCOME_UNKNOWN
                 skipped = _contention("was not attempted, as an earlier write failed") if is_unknown else error
                 return results + [error] * len(chunk) + [skipped] * (len(mutations) - len(results) - len(chunk))
+        return results
+
+    async def _run_or_split(
+        self,
+        context: RequestContext,
+        items: Sequence[Item],
+        options: Options,
+        provenance: Provenance,
+        parts: Iterator[int],
+    ) -> list[Applied | ThemisServerError]:
+        """Run items; repeat in two halves those that are too large together, with their cascades.
+
+        That failure is recorded like any other, so a repeated request is split in the same way.
+        """
+        results = (await self.run(context, items, options, provenance)).results
+        failed = [(at, result) for at, result in enumerate(results) if isinstance(result, ThemisServerError)]
+        large = [at for at, error in failed if error.code == ErrorCode.TRANSACTION_TOO_LARGE]
+        if len(large) > 1 and options.independent:
+            for half in (large[: len(large) // 2], large[len(large) // 2 :]):
+                subset, run = [items[at] for at in half], options._replace(part=next(parts))
+                try:
+                    repeated = await self._run_or_split(context, subset, run, provenance, parts)
+                except ThemisServerError as error:
+                    raise outcome_unknown(f"only some of the writes may have been applied: {error.detail}") from None
+                for at, result in zip(half, repeated, strict=True):
+                    results[at] = result
         return results
 
     def _chunks(self, mutations: Sequence[EntityWrite], *, atomic: bool) -> list[list[EntityWrite]]:

@@ -137,6 +137,7 @@ class Transaction:
         self._table_epoch = environment.router.table_epoch
         self._catalog_revision: int | None = None
         self._stored: dict[bytes, bytes | None] = {}
+        self._read_bytes = 0
         self._pinned: set[bytes] = set()
         self._origins: dict[bytes, int] = {}
         self._documents: dict[bytes, int] = {}
@@ -173,6 +174,9 @@ class Transaction:
                 if found.served is not None:
                     self.provenance.add(found.served)
                 self._stored.update(zip(wanted[shard_id], found.values, strict=True))
+                self._read_bytes += sum([len(stored) for stored in found.values if stored is not None])
+            if self._read_bytes > _READ_BYTES_MAX:
+                raise too_large("replaces more bytes than it may read", _READ_BYTES_MAX)
         return [self._stored[key] for key in entity_keys]
 
     async def lock(self, entity_keys: Iterable[bytes]) -> None:

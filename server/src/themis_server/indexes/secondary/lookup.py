@@ -47,6 +47,19 @@ def lookup_keys(
     return sorted({b"E%b%b" % (entry[_SHARD_AND_COLLECTION], entry[_UUID]) for entry in entries})
 
 
+def uuids_by_span(
+    engine: BatchReader, shard: int, collection: int, index: int, spans: Sequence[Span], count_max: int
+) -> list[bytes] | None:
+    """Return the concatenated uuids of the first `count_max` entries of each span; None if the index is incomplete."""
+    layout_keys, (prefix,) = _shard_keys((shard,), collection, index)
+    if not _is_complete(tuple(engine.multi_get(layout_keys)), index):
+        return None
+    found = [engine.keys_within([(prefix + start, prefix + end)], count_max) for start, end in spans]
+    if not _is_complete(tuple(engine.multi_get(layout_keys)), index):  # it may have been dropped meanwhile
+        return None
+    return [b"".join([entry[_UUID] for entry in entries]) for entries in found]
+
+
 @lru_cache(1024)
 def _shard_keys(shards: tuple[int, ...], collection: int, index: int) -> tuple[list[bytes], list[bytes]]:
     """Return each shard's layout key and entry key prefix."""

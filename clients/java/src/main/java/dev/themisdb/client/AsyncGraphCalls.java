@@ -84,7 +84,8 @@ abstract class AsyncGraphCalls extends AsyncIndexCalls {
    * <p>Groups collections under one name for queries: {@code GRAPH "network"}. Missing edge
    * collections are created with model graph, and others with model document.
    *
-   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#GRAPH_EXISTS}, {@link
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
+   * {@link ErrorCode#INDEX_LIMIT}, {@link ErrorCode#GRAPH_EXISTS}, {@link
    * ErrorCode#COLLECTION_MODEL_MISMATCH}, or what any call fails with.
    *
    * @param name its name
@@ -102,6 +103,7 @@ abstract class AsyncGraphCalls extends AsyncIndexCalls {
     ask.member("name", name, RequestBuilder.NAME);
     ask.member("edge_definitions", edgeDefinitions, null);
     ask.member("orphan_collections", more.orphanCollections(), null);
+    ask.member("integrity", more.integrity(), null);
     return run(() -> ask.answer(core(), Graph.class));
   }
 
@@ -118,7 +120,7 @@ abstract class AsyncGraphCalls extends AsyncIndexCalls {
   /**
    * Describes a graph.
    *
-   * <p>Returns its collections.
+   * <p>Returns its collections and, if it has integrity, whether its existing edges are valid.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#GRAPH_NOT_FOUND}, or what
    * any call fails with.

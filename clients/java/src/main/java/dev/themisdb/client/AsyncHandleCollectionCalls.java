@@ -191,10 +191,11 @@ abstract class AsyncHandleCollectionCalls extends AsyncHandleIndexCalls {
    * Drops a collection with its data.
    *
    * <p>After the response no read finds the collection's entities; disk space is reclaimed in the
-   * background.
+   * background. A collection that another one refers to, or that is part of a graph with integrity,
+   * cannot be dropped.
    *
-   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
-   * what any call fails with.
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
+   * {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, or what any call fails with.
    *
    * @param options the options of this call
    * @return the name

@@ -157,7 +157,8 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
    * <p>Queries continue without it. Its disk space is reclaimed in the background.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#INDEX_NOT_FOUND}, or what any call fails with.
+   * {@link ErrorCode#INDEX_NOT_FOUND}, {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, or what any call
+   * fails with.
    *
    * @param index the name of the index
    * @param options the options of this call
@@ -323,7 +324,8 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
    * are kept and validated in the background. The schema replaces any previous one.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or what any call fails with.
+   * {@link ErrorCode#INDEX_LIMIT}, {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, {@link
+   * ErrorCode#REQUIRED_BY_CONSTRAINT}, or what any call fails with.
    *
    * @param schema a JSON Schema (2020-12). References resolve only within it, by pointer, {@code
    *     $id} or {@code $anchor}. A {@code default} fills a missing attribute at any depth. Patterns
@@ -340,6 +342,7 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
     ask.member("primary_key", more.primaryKey(), null);
     ask.member("checks", more.checks(), null);
     ask.member("generated", more.generated(), null);
+    ask.member("foreign_keys", more.foreignKeys(), null);
     return run(() -> ask.answer(core(), CollectionSchema.class));
   }
 
@@ -358,7 +361,8 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
    * <p>Documents stay as they are.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#SCHEMA_NOT_FOUND}, or what any call fails with.
+   * {@link ErrorCode#SCHEMA_NOT_FOUND}, {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, or what any call
+   * fails with.
    *
    * @param options the options of this call
    * @return the name

@@ -17,9 +17,11 @@ public final class CreateGraphOptions {
   public static final CreateGraphOptions DEFAULT = builder().build();
 
   private final @Nullable List<String> orphanCollections;
+  private final @Nullable Boolean integrity;
 
   private CreateGraphOptions(Builder builder) {
     orphanCollections = builder.orphanCollections;
+    integrity = builder.integrity;
   }
 
   /**
@@ -40,10 +42,22 @@ public final class CreateGraphOptions {
     return orphanCollections;
   }
 
+  /**
+   * Whether both ends of each edge must exist in the collections of its definition. Deleting a
+   * vertex then deletes its edges. Indexes on {@code _from} and {@code _to} are created, and
+   * existing edges are validated in the background. Default: false.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable Boolean integrity() {
+    return integrity;
+  }
+
   /** Makes {@link CreateGraphOptions}. */
   public static final class Builder {
 
     private @Nullable List<String> orphanCollections;
+    private @Nullable Boolean integrity;
 
     private Builder() {}
 
@@ -55,6 +69,19 @@ public final class CreateGraphOptions {
      */
     public Builder orphanCollections(List<String> orphanCollections) {
       this.orphanCollections = List.copyOf(orphanCollections);
+      return this;
+    }
+
+    /**
+     * Whether both ends of each edge must exist in the collections of its definition. Deleting a
+     * vertex then deletes its edges. Indexes on {@code _from} and {@code _to} are created, and
+     * existing edges are validated in the background. Default: false.
+     *
+     * @param integrity what to take
+     * @return this
+     */
+    public Builder integrity(boolean integrity) {
+      this.integrity = integrity;
       return this;
     }
 

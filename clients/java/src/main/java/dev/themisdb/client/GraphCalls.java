@@ -82,7 +82,8 @@ abstract class GraphCalls extends IndexCalls {
    * <p>Groups collections under one name for queries: {@code GRAPH "network"}. Missing edge
    * collections are created with model graph, and others with model document.
    *
-   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#GRAPH_EXISTS}, {@link
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
+   * {@link ErrorCode#INDEX_LIMIT}, {@link ErrorCode#GRAPH_EXISTS}, {@link
    * ErrorCode#COLLECTION_MODEL_MISMATCH}, or what any call fails with.
    *
    * @param name its name
@@ -100,6 +101,7 @@ abstract class GraphCalls extends IndexCalls {
     ask.member("name", name, RequestBuilder.NAME);
     ask.member("edge_definitions", edgeDefinitions, null);
     ask.member("orphan_collections", more.orphanCollections(), null);
+    ask.member("integrity", more.integrity(), null);
     return run(() -> ask.answer(core(), Graph.class));
   }
 
@@ -116,7 +118,7 @@ abstract class GraphCalls extends IndexCalls {
   /**
    * Describes a graph.
    *
-   * <p>Returns its collections.
+   * <p>Returns its collections and, if it has integrity, whether its existing edges are valid.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#GRAPH_NOT_FOUND}, or what
    * any call fails with.

@@ -155,7 +155,8 @@ abstract class HandleIndexCalls extends HandleBatchCalls {
    * <p>Queries continue without it. Its disk space is reclaimed in the background.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#INDEX_NOT_FOUND}, or what any call fails with.
+   * {@link ErrorCode#INDEX_NOT_FOUND}, {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, or what any call
+   * fails with.
    *
    * @param index the name of the index
    * @param options the options of this call
@@ -320,7 +321,8 @@ abstract class HandleIndexCalls extends HandleBatchCalls {
    * are kept and validated in the background. The schema replaces any previous one.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or what any call fails with.
+   * {@link ErrorCode#INDEX_LIMIT}, {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, {@link
+   * ErrorCode#REQUIRED_BY_CONSTRAINT}, or what any call fails with.
    *
    * @param schema a JSON Schema (2020-12). References resolve only within it, by pointer, {@code
    *     $id} or {@code $anchor}. A {@code default} fills a missing attribute at any depth. Patterns
@@ -336,6 +338,7 @@ abstract class HandleIndexCalls extends HandleBatchCalls {
     ask.member("primary_key", more.primaryKey(), null);
     ask.member("checks", more.checks(), null);
     ask.member("generated", more.generated(), null);
+    ask.member("foreign_keys", more.foreignKeys(), null);
     return run(() -> ask.answer(core(), CollectionSchema.class));
   }
 
@@ -354,7 +357,8 @@ abstract class HandleIndexCalls extends HandleBatchCalls {
    * <p>Documents stay as they are.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#SCHEMA_NOT_FOUND}, or what any call fails with.
+   * {@link ErrorCode#SCHEMA_NOT_FOUND}, {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, or what any call
+   * fails with.
    *
    * @param options the options of this call
    * @return the name

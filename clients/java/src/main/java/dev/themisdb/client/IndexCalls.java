@@ -167,7 +167,8 @@ abstract class IndexCalls extends AdminCalls {
    * <p>Queries continue without it. Its disk space is reclaimed in the background.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#INDEX_NOT_FOUND}, or what any call fails with.
+   * {@link ErrorCode#INDEX_NOT_FOUND}, {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, or what any call
+   * fails with.
    *
    * @param collection the name of the collection
    * @param index the name of the index
@@ -345,7 +346,8 @@ abstract class IndexCalls extends AdminCalls {
    * are kept and validated in the background. The schema replaces any previous one.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or what any call fails with.
+   * {@link ErrorCode#INDEX_LIMIT}, {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, {@link
+   * ErrorCode#REQUIRED_BY_CONSTRAINT}, or what any call fails with.
    *
    * @param collection the name of the collection
    * @param schema a JSON Schema (2020-12). References resolve only within it, by pointer, {@code
@@ -363,6 +365,7 @@ abstract class IndexCalls extends AdminCalls {
     ask.member("primary_key", more.primaryKey(), null);
     ask.member("checks", more.checks(), null);
     ask.member("generated", more.generated(), null);
+    ask.member("foreign_keys", more.foreignKeys(), null);
     return run(() -> ask.answer(core(), CollectionSchema.class));
   }
 
@@ -382,7 +385,8 @@ abstract class IndexCalls extends AdminCalls {
    * <p>Documents stay as they are.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#SCHEMA_NOT_FOUND}, or what any call fails with.
+   * {@link ErrorCode#SCHEMA_NOT_FOUND}, {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, or what any call
+   * fails with.
    *
    * @param collection the name of the collection
    * @param options the options of this call

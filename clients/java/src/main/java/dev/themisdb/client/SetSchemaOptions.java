@@ -3,6 +3,7 @@
 package dev.themisdb.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.themisdb.client.generated.ForeignKeyDefinition;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,11 +21,13 @@ public final class SetSchemaOptions {
   private final @Nullable List<String> primaryKey;
   private final @Nullable ObjectNode checks;
   private final @Nullable ObjectNode generated;
+  private final @Nullable List<ForeignKeyDefinition> foreignKeys;
 
   private SetSchemaOptions(Builder builder) {
     primaryKey = builder.primaryKey;
     checks = builder.checks;
     generated = builder.generated;
+    foreignKeys = builder.foreignKeys;
   }
 
   /**
@@ -65,12 +68,22 @@ public final class SetSchemaOptions {
     return generated;
   }
 
+  /**
+   * References to documents of the same namespace, which must exist.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable List<ForeignKeyDefinition> foreignKeys() {
+    return foreignKeys;
+  }
+
   /** Makes {@link SetSchemaOptions}. */
   public static final class Builder {
 
     private @Nullable List<String> primaryKey;
     private @Nullable ObjectNode checks;
     private @Nullable ObjectNode generated;
+    private @Nullable List<ForeignKeyDefinition> foreignKeys;
 
     private Builder() {}
 
@@ -106,6 +119,17 @@ public final class SetSchemaOptions {
      */
     public Builder generated(ObjectNode generated) {
       this.generated = generated;
+      return this;
+    }
+
+    /**
+     * References to documents of the same namespace, which must exist.
+     *
+     * @param foreignKeys what to take
+     * @return this
+     */
+    public Builder foreignKeys(List<ForeignKeyDefinition> foreignKeys) {
+      this.foreignKeys = List.copyOf(foreignKeys);
       return this;
     }
 

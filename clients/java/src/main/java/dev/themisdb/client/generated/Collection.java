@@ -3,12 +3,15 @@
 package dev.themisdb.client.generated;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A collection.
@@ -19,8 +22,10 @@ import java.util.Objects;
  * @param id a number that is unique in the cluster and never reused
  * @param options its options
  * @param createdAt when it was created (RFC 3339)
+ * @param referencedBy the foreign keys that refer to it; missing if there are none; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record Collection(
     @JsonProperty(value = "name", required = true) String name,
     @JsonProperty(value = "namespace", required = true) String namespace,
@@ -30,7 +35,8 @@ public record Collection(
     @JsonProperty(value = "created_at", required = true)
         @JsonDeserialize(using = InstantReader.class)
         @JsonSerialize(using = ToStringSerializer.class)
-        Instant createdAt) {
+        Instant createdAt,
+    @JsonProperty("referenced_by") @Nullable List<Referrer> referencedBy) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -40,6 +46,8 @@ public record Collection(
    * @param id a number that is unique in the cluster and never reused
    * @param options its options
    * @param createdAt when it was created (RFC 3339)
+   * @param referencedBy the foreign keys that refer to it; missing if there are none; null if
+   *     absent
    */
   public Collection {
     Objects.requireNonNull(name, "name");
@@ -47,5 +55,26 @@ public record Collection(
     Objects.requireNonNull(model, "model");
     Objects.requireNonNull(options, "options");
     Objects.requireNonNull(createdAt, "created_at");
+    referencedBy = referencedBy == null ? null : List.copyOf(referencedBy);
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param name its name
+   * @param namespace the namespace it is in
+   * @param model its model, fixed when it was created
+   * @param id a number that is unique in the cluster and never reused
+   * @param options its options
+   * @param createdAt when it was created (RFC 3339)
+   */
+  public Collection(
+      String name,
+      String namespace,
+      String model,
+      long id,
+      CollectionOptions options,
+      Instant createdAt) {
+    this(name, namespace, model, id, options, createdAt, null);
   }
 }

@@ -3,6 +3,7 @@
 package dev.themisdb.client.generated;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
@@ -11,6 +12,7 @@ import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A collection's schema and constraints, and their validation state.
@@ -25,8 +27,10 @@ import java.util.Objects;
  * @param violations how many documents are known not to conform
  * @param violating the first 100 of them
  * @param createdAt when the schema was set (RFC 3339)
+ * @param foreignKeys its foreign keys; missing if there are none; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record CollectionSchema(
     @JsonProperty(value = "schema", required = true) ObjectNode schema,
     @JsonProperty(value = "primary_key", required = true) List<String> primaryKey,
@@ -38,7 +42,8 @@ public record CollectionSchema(
     @JsonProperty(value = "created_at", required = true)
         @JsonDeserialize(using = InstantReader.class)
         @JsonSerialize(using = ToStringSerializer.class)
-        Instant createdAt) {
+        Instant createdAt,
+    @JsonProperty("foreign_keys") @Nullable List<ForeignKey> foreignKeys) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -52,6 +57,7 @@ public record CollectionSchema(
    * @param violations how many documents are known not to conform
    * @param violating the first 100 of them
    * @param createdAt when the schema was set (RFC 3339)
+   * @param foreignKeys its foreign keys; missing if there are none; null if absent
    */
   public CollectionSchema {
     Objects.requireNonNull(schema, "schema");
@@ -61,5 +67,32 @@ public record CollectionSchema(
     Objects.requireNonNull(state, "state");
     violating = List.copyOf(violating);
     Objects.requireNonNull(createdAt, "created_at");
+    foreignKeys = foreignKeys == null ? null : List.copyOf(foreignKeys);
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param schema the JSON Schema
+   * @param primaryKey the attributes that form the key
+   * @param checks named AQL check constraints
+   * @param generated generators for missing attributes
+   * @param state {@code beginning}: some shards do not enforce it yet. {@code checking}: new writes
+   *     conform, and existing documents are being validated. {@code valid}: all documents conform.
+   *     {@code violated}: some existing ones do not
+   * @param violations how many documents are known not to conform
+   * @param violating the first 100 of them
+   * @param createdAt when the schema was set (RFC 3339)
+   */
+  public CollectionSchema(
+      ObjectNode schema,
+      List<String> primaryKey,
+      ObjectNode checks,
+      ObjectNode generated,
+      String state,
+      long violations,
+      List<String> violating,
+      Instant createdAt) {
+    this(schema, primaryKey, checks, generated, state, violations, violating, createdAt, null);
   }
 }

@@ -21,13 +21,16 @@ import org.jspecify.annotations.Nullable;
  *     "NEW.price > 0"}}; null if absent
  * @param generated generators for missing attributes: {@code now} for a timestamp string, or {@code
  *     uuid} for a new uuid; null if absent
+ * @param foreignKeys references to documents of the same namespace, which must exist; null if
+ *     absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record CollectionSchemaChange(
     ObjectNode schema,
     @JsonProperty("primary_key") @Nullable List<String> primaryKey,
     @Nullable ObjectNode checks,
-    @Nullable ObjectNode generated) {
+    @Nullable ObjectNode generated,
+    @JsonProperty("foreign_keys") @Nullable List<ForeignKeyDefinition> foreignKeys) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -40,9 +43,33 @@ public record CollectionSchemaChange(
    *     "NEW.price > 0"}}; null if absent
    * @param generated generators for missing attributes: {@code now} for a timestamp string, or
    *     {@code uuid} for a new uuid; null if absent
+   * @param foreignKeys references to documents of the same namespace, which must exist; null if
+   *     absent
    */
   public CollectionSchemaChange {
     Objects.requireNonNull(schema, "schema");
     primaryKey = primaryKey == null ? null : List.copyOf(primaryKey);
+    foreignKeys = foreignKeys == null ? null : List.copyOf(foreignKeys);
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param schema a JSON Schema (2020-12). References resolve only within it, by pointer, {@code
+   *     $id} or {@code $anchor}. A {@code default} fills a missing attribute at any depth. Patterns
+   *     are ECMA-262; {@code format} is not enforced by default
+   * @param primaryKey the attributes that form a document's key, and are therefore unique together;
+   *     null if absent
+   * @param checks named AQL check constraints, in which NEW is the document: {@code {"positive":
+   *     "NEW.price > 0"}}; null if absent
+   * @param generated generators for missing attributes: {@code now} for a timestamp string, or
+   *     {@code uuid} for a new uuid; null if absent
+   */
+  public CollectionSchemaChange(
+      ObjectNode schema,
+      @Nullable List<String> primaryKey,
+      @Nullable ObjectNode checks,
+      @Nullable ObjectNode generated) {
+    this(schema, primaryKey, checks, generated, null);
   }
 }

@@ -330,6 +330,25 @@ public enum ErrorCode {
       "collection_model_mismatch", 409, "Collection has another model", Retryable.NO, false),
 
   /**
+   * 409: The write would leave {@code child} referring to a {@code parent} that does not exist.
+   * {@code constraint} is the foreign key, or the graph with integrity. Nothing was written.
+   *
+   * <p>What to do: Write the parent first, or delete its children first; or do both in one
+   * transaction.
+   */
+  FOREIGN_KEY_VIOLATION("foreign_key_violation", 409, "Foreign key violation", Retryable.NO, false),
+
+  /**
+   * 409: A foreign key, or a graph with integrity, depends on the collection, index or primary key;
+   * {@code detail} names it. Nothing was changed.
+   *
+   * <p>What to do: First remove the foreign key from its schema, or drop the referring collection
+   * or the graph.
+   */
+  REQUIRED_BY_CONSTRAINT(
+      "required_by_constraint", 409, "Required by a constraint", Retryable.NO, false),
+
+  /**
    * 409: The namespace still has collections, and force=true was not given.
    *
    * <p>What to do: Drop its collections first, or repeat the request with force=true.

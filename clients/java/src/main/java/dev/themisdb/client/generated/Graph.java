@@ -3,6 +3,7 @@
 package dev.themisdb.client.generated;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
@@ -10,6 +11,7 @@ import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A graph.
@@ -19,8 +21,15 @@ import java.util.Objects;
  * @param edgeDefinitions its collections of edges
  * @param orphanCollections collections of entities that need not have edges
  * @param createdAt when it was created
+ * @param integrity true if the ends of its edges must exist; otherwise missing; null if absent
+ * @param state from getGraph, with integrity. {@code checking}: the edges from before the graph are
+ *     being validated. {@code valid}: all edges have their ends. {@code violated}: some do not;
+ *     null if absent
+ * @param violations with {@code state}, how many edges are known to lack an end; null if absent
+ * @param violating the first 100 of them; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record Graph(
     @JsonProperty(value = "name", required = true) String name,
     @JsonProperty(value = "namespace", required = true) String namespace,
@@ -29,7 +38,11 @@ public record Graph(
     @JsonProperty(value = "created_at", required = true)
         @JsonDeserialize(using = InstantReader.class)
         @JsonSerialize(using = ToStringSerializer.class)
-        Instant createdAt) {
+        Instant createdAt,
+    @Nullable Boolean integrity,
+    @Nullable String state,
+    @Nullable Long violations,
+    @Nullable List<String> violating) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -38,6 +51,12 @@ public record Graph(
    * @param edgeDefinitions its collections of edges
    * @param orphanCollections collections of entities that need not have edges
    * @param createdAt when it was created
+   * @param integrity true if the ends of its edges must exist; otherwise missing; null if absent
+   * @param state from getGraph, with integrity. {@code checking}: the edges from before the graph
+   *     are being validated. {@code valid}: all edges have their ends. {@code violated}: some do
+   *     not; null if absent
+   * @param violations with {@code state}, how many edges are known to lack an end; null if absent
+   * @param violating the first 100 of them; null if absent
    */
   public Graph {
     Objects.requireNonNull(name, "name");
@@ -45,5 +64,24 @@ public record Graph(
     edgeDefinitions = List.copyOf(edgeDefinitions);
     orphanCollections = List.copyOf(orphanCollections);
     Objects.requireNonNull(createdAt, "created_at");
+    violating = violating == null ? null : List.copyOf(violating);
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param name its name
+   * @param namespace the namespace it is in
+   * @param edgeDefinitions its collections of edges
+   * @param orphanCollections collections of entities that need not have edges
+   * @param createdAt when it was created
+   */
+  public Graph(
+      String name,
+      String namespace,
+      List<GraphEdges> edgeDefinitions,
+      List<String> orphanCollections,
+      Instant createdAt) {
+    this(name, namespace, edgeDefinitions, orphanCollections, createdAt, null, null, null, null);
   }
 }

@@ -35,6 +35,12 @@ import org.jspecify.annotations.Nullable;
  * @param values with unique_violation, the duplicate value of each field; null if absent
  * @param existingKey with unique_violation, the key of the document that has the value; null if
  *     absent
+ * @param constraint with foreign_key_violation, the name of the foreign key or of the graph; null
+ *     if absent
+ * @param child with foreign_key_violation, the {@code _id} of the referring document; null if
+ *     absent
+ * @param parent with foreign_key_violation, the {@code _id} that it refers to; missing if its value
+ *     is no key; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -58,7 +64,10 @@ public record ItemError(
     @Nullable String index,
     @Nullable List<String> fields,
     @Nullable List<JsonNode> values,
-    @JsonProperty("existing_key") @Nullable String existingKey) {
+    @JsonProperty("existing_key") @Nullable String existingKey,
+    @Nullable String constraint,
+    @Nullable String child,
+    @Nullable String parent) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -84,6 +93,12 @@ public record ItemError(
    * @param values with unique_violation, the duplicate value of each field; null if absent
    * @param existingKey with unique_violation, the key of the document that has the value; null if
    *     absent
+   * @param constraint with foreign_key_violation, the name of the foreign key or of the graph; null
+   *     if absent
+   * @param child with foreign_key_violation, the {@code _id} of the referring document; null if
+   *     absent
+   * @param parent with foreign_key_violation, the {@code _id} that it refers to; missing if its
+   *     value is no key; null if absent
    */
   public ItemError {
     Objects.requireNonNull(code, "code");
@@ -148,6 +163,9 @@ public record ItemError(
         null,
         null,
         null,
+        null,
+        null,
+        null,
         null);
   }
 
@@ -206,6 +224,9 @@ public record ItemError(
         lagMs,
         revision,
         violations,
+        null,
+        null,
+        null,
         null,
         null,
         null,

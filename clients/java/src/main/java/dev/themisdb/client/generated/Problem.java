@@ -40,6 +40,12 @@ import org.jspecify.annotations.Nullable;
  * @param key with schema_violation, if only the key is wrong: the key that the document's primary
  *     key gives; null if absent
  * @param urn for a transaction, the entity whose operation failed; null if absent
+ * @param constraint with foreign_key_violation, the name of the foreign key or of the graph; null
+ *     if absent
+ * @param child with foreign_key_violation, the {@code _id} of the referring document; null if
+ *     absent
+ * @param parent with foreign_key_violation, the {@code _id} that it refers to; missing if its value
+ *     is no key; null if absent
  * @param errorNum for a query, the AQL error number; null if absent
  * @param line the line in the query, from 1; null if absent
  * @param column the column in that line, in characters, from 1; null if absent
@@ -76,6 +82,9 @@ public record Problem(
     @Nullable List<Violation> violations,
     @Nullable String key,
     @Nullable String urn,
+    @Nullable String constraint,
+    @Nullable String child,
+    @Nullable String parent,
     @JsonProperty("error_num") @Nullable Integer errorNum,
     @Nullable Integer line,
     @Nullable Integer column,
@@ -114,6 +123,12 @@ public record Problem(
    * @param key with schema_violation, if only the key is wrong: the key that the document's primary
    *     key gives; null if absent
    * @param urn for a transaction, the entity whose operation failed; null if absent
+   * @param constraint with foreign_key_violation, the name of the foreign key or of the graph; null
+   *     if absent
+   * @param child with foreign_key_violation, the {@code _id} of the referring document; null if
+   *     absent
+   * @param parent with foreign_key_violation, the {@code _id} that it refers to; missing if its
+   *     value is no key; null if absent
    * @param errorNum for a query, the AQL error number; null if absent
    * @param line the line in the query, from 1; null if absent
    * @param column the column in that line, in characters, from 1; null if absent
@@ -214,6 +229,9 @@ public record Problem(
         null,
         null,
         null,
+        null,
+        null,
+        null,
         null);
   }
 
@@ -301,6 +319,9 @@ public record Problem(
         revision,
         violations,
         key,
+        null,
+        null,
+        null,
         null,
         errorNum,
         line,

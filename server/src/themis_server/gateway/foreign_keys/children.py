@@ -1,0 +1,93 @@
+"""Finds the children of parents through the index of a foreign key, in all shards and in bounded steps."""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import AsyncIterator, Container, Mapping
+from itertools import product
+from typing import Final, NamedTuple
+
+from themis_server.gateway.routing import Placement
+from themis_server.gateway.shards import Shards
+from themis_server.gateway.transactions.transaction import RowChange
+from themis_server.indexes.secondary.entries import Span
+from themis_server.indexes.secondary.key_encoding import encode_sortable
+from themis_server.metadata.foreign_keys import ForeignKey
+from themis_server.shard.read_guard import STRONG
+from themis_server.shard.wire import LookupPart
+from themis_server.storage.keys import after_prefix
+
+_SPANS_MAX: Final = 512
+"""In one request to a shard."""
+_ENTRIES_MAX: Final = 2048
+"""In one response of a shard."""
+_FIRST_COUNT: Final = 4
+"""Steps begin small and double, because one child is enough to restrict a delete."""
+_CANDIDATES_MAX: Final = 512
+_UUID_BYTES: Final = 16
+
+
+class IndexNotReady(Exception):
+    """Some shard has not finished building the index of a foreign key, or has dropped it."""
+
+    def __init__(self, key: ForeignKey) -> None:
+        super().__init__()
+        self.key = key
+
+
+class _Cursor(NamedTuple):
+    """The index entries of one spelling of a parent, from a uuid on."""
+
+    parent: bytes
+    entry: bytes
+    after: bytes = b""
+
+
+async def candidates(
+    shards: Shards, key: ForeignKey, parents: Mapping[bytes, RowChange], skipped: Container[bytes]
+) -> AsyncIterator[list[bytes]]:
+    """Yield entity keys among which are all committed children of some deleted parents, which must be locked.
+
+    Index entries are lossy, so the caller must check each document. It may add parents to `skipped` meanwhile.
+
+    Raises:
+        IndexNotReady, ThemisServerError: some shards cannot tell.
+    """
+    cursors = [
+        _Cursor(parent, b"".join(map(encode_sortable, values)))
+        for parent, change in parents.items()
+        for values in product(*key.spellings(parent, change.name, change.before or b""))
+    ]
+    pending = [(place, deque(cursors)) for place in shards.routing.placements()]
+    prefix, count, size = key.child.to_bytes(4), _FIRST_COUNT, _FIRST_COUNT
+    while requests := [(place, queue, taken) for place, queue in pending if (taken := _take(queue, skipped))]:
+        count = min(count, _ENTRIES_MAX // max([len(taken) for *_, taken in requests]))
+        parts = [(place, _part(place, key, taken, count)) for place, _, taken in requests]
+        found: deque[tuple[bytes, bytes]] = deque()
+        for (_, queue, taken), (result, _) in zip(requests, await shards.index_lookup(parts, STRONG), strict=True):
+            if result.by_span is None:
+                raise IndexNotReady(key)
+            for cursor, uuids in zip(taken, result.by_span, strict=True):
+                starts = range(0, len(uuids), _UUID_BYTES)
+                found += [(cursor.parent, prefix + uuids[at : at + _UUID_BYTES]) for at in starts]
+                if len(starts) == count:
+                    queue.append(cursor._replace(after=uuids[-_UUID_BYTES:] + b"\0"))
+        count *= 2
+        while found:
+            step = [found.popleft() for _ in range(min(size, len(found)))]
+            if children := [child for parent, child in step if parent not in skipped]:
+                yield children
+                size = min(2 * size, _CANDIDATES_MAX)
+
+
+def _take(queue: deque[_Cursor], skipped: Container[bytes]) -> list[_Cursor]:
+    taken: list[_Cursor] = []
+    while queue and len(taken) < _SPANS_MAX:
+        if (cursor := queue.popleft()).parent not in skipped:
+            taken.append(cursor)
+    return taken
+
+
+def _part(place: Placement, key: ForeignKey, cursors: list[_Cursor], count: int) -> LookupPart:
+    spans = tuple([Span(cursor.entry + cursor.after, after_prefix(cursor.entry)) for cursor in cursors])
+    return LookupPart(place.group, 0, key.child, key.index, spans, count, by_span=True)

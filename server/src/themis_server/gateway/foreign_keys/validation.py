@@ -1,0 +1,243 @@
+"""Activates foreign keys, and validates the documents that were there before them.
+
+The leader of each shard validates its children, once the fences keep out gateways that do not know the foreign key.
+From then on no write adds a violation. As for schemas, the results are only in memory, so a new leader scans again.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import AsyncIterator, Iterable, Sequence
+from dataclasses import dataclass, field
+from typing import Final, NamedTuple
+
+import orjson
+
+from themis_server._generated.urn import uuid_from_bytes
+from themis_server.clock import Clock
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.index_progress import build_progress
+from themis_server.gateway.router import Router
+from themis_server.gateway.shards import PageRequest, Shards
+from themis_server.gateway.transactions.service import TransactionService
+from themis_server.metadata.catalog import Catalog, Collection
+from themis_server.metadata.foreign_keys import ForeignKey, InvalidReference, Reference
+from themis_server.observability.log import get_logger
+from themis_server.shard.read_guard import STRONG
+from themis_server.shard.replica import Replica
+from themis_server.shard.schema_validation import FIRST_MAX
+from themis_server.shard.wire import ReferenceReport
+from themis_server.storage import values
+
+_ENTITIES: Final = 200
+"""Children validated per step."""
+_PAGE_BYTES: Final = 256 << 10
+_READ_BYTES_MAX: Final = 64 << 20
+_EVERY_S: Final = 0.2
+_PAUSE_S: Final = 0.015
+_RESCAN_S: Final = 5.0
+"""Children with violations are scanned again after this long, if they or their parents have been written to."""
+_INDEX_POLLS: Final = 40
+_POLL_INTERVAL_S: Final = 0.05
+
+_log: Final = get_logger(__name__).limited(burst=3, interval_s=60.0)
+
+_Definition = tuple[int, int]
+"""A child collection, and the catalog revision of a schema or graph that gives it foreign keys."""
+
+
+class ReferenceStatus(NamedTuple):
+    """How far the existing documents are known to satisfy some foreign keys."""
+
+    is_checked: bool = True
+    violations: int = 0
+    first: Sequence[str] = ()
+    """URNs of the first violations."""
+    violated: frozenset[str] = frozenset()
+    """The names of the violated foreign keys."""
+
+
+@dataclass
+class _Scan:
+    """One pass over a child collection in one shard."""
+
+    versions: list[list[int] | None]
+    """Of the child and parent collections in each shard, when it began."""
+    after: bytes | None = None
+    violations: int = 0
+    first: list[bytes] = field(default_factory=list)
+    violated: set[str] = field(default_factory=set)
+    ended_s: float | None = None
+
+
+class ReferenceValidator:
+    """Fences collections with foreign keys, scans them in the background, and reports the results. Event loop only."""
+
+    def __init__(
+        self, catalog: Catalog, router: Router, shards: Shards, transactions: TransactionService, clock: Clock
+    ) -> None:
+        self._catalog = catalog
+        self._router = router
+        self._shards = shards
+        self._transactions = transactions
+        self._now_s = clock.monotonic_s
+        self._fenced: set[_Definition] = set()
+        self._scans: dict[tuple[int, _Definition], _Scan] = {}
+
+    # For catalog changes
+
+    async def activate(self, children: Sequence[Collection], revision: int) -> None:
+        """Make all writers obey the foreign keys that some collections have gained or lost at a catalog revision.
+
+        Then wait briefly for their indexes, so that in small collections a parent can be deleted at once.
+
+        Raises:
+            ThemisServerError: not every shard has confirmed it.
+        """
+        await self._fence([child.id for child in children], revision)
+        for child in children:
+            needed = [key.index for key in self._catalog.foreign_keys.defined_at(revision, [child.id])]
+            for _ in range(_INDEX_POLLS if needed else 0):
+                progress = await build_progress(self._shards, child)
+                if all([progress.get(number) == 1 for number in needed]):
+                    break
+                await asyncio.sleep(_POLL_INTERVAL_S)
+
+    async def _fence(self, children: Sequence[int], revision: int) -> None:
+        keys = self._catalog.foreign_keys.defined_at(revision, children)
+        for number in sorted({*children, *_parents(keys)}):
+            if (collection := self._catalog.by_id.get(number)) is not None:
+                await self._transactions.fence(collection, revision)
+
+    async def status(self, children: Sequence[Collection], revision: int) -> ReferenceStatus:
+        """Return the status of the foreign keys that the schema or graph of a catalog revision gives some collections.
+
+        Raises:
+            ThemisServerError: some shards are unreachable; it names them.
+        """
+        jobs = await self._shards.count([child.id for child in children], STRONG, with_schemas=True)
+        is_checked, violations, first, violated = True, 0, list[str](), set[str]()
+        for _, counted in self._shards.responses(jobs):
+            reports = {report.collection: report for report in counted.references if report.revision == revision}
+            for child in children:
+                if (report := reports.get(child.id)) is None:
+                    is_checked = False
+                    continue
+                violations += report.violations
+                first += [child.prefix.text + uuid_from_bytes(uuid) for uuid in report.first]
+                violated.update(report.violated)
+        return ReferenceStatus(is_checked, violations, sorted(first)[:FIRST_MAX], frozenset(violated))
+
+    # The background job
+
+    async def run(self) -> None:
+        """Validate until canceled."""
+        while True:
+            await asyncio.sleep(_PAUSE_S if await self.run_once() else _EVERY_S)
+
+    async def run_once(self) -> bool:
+        """Run one step of each unfinished scan in the shards led here; return whether work remains."""
+        definitions = {
+            (key.child, key.revision) for keys in self._catalog.foreign_keys.by_child.values() for key in keys
+        }
+        replicas = self._shards.routing.replicas.by_shard
+        led = [replica for replica in replicas.values() if replica.view.is_leader]
+        wanted = [(replica, definition) for definition in sorted(definitions) for replica in led]
+        self._fenced &= definitions
+        active = {(replica.group, definition) for replica, definition in wanted}
+        self._scans = {scan_key: scan for scan_key, scan in self._scans.items() if scan_key in active}
+        for replica in replicas.values():
+            for obsolete in replica.reference_reports.keys() - definitions:
+                del replica.reference_reports[obsolete]
+        has_more = False
+        for replica, definition in wanted:
+            try:
+                has_more |= await self._step(replica, definition)
+            except ThemisServerError as error:  # the next run tries again
+                _log.warning("foreign_keys.validation.failed", why=str(error))
+        return has_more
+
+    async def _step(self, replica: Replica, definition: _Definition) -> bool:
+        (number, revision), scan = definition, self._scans.get((replica.group, definition))
+        if scan is not None and scan.ended_s is not None:
+            if not scan.violated or self._now_s() < scan.ended_s + _RESCAN_S:
+                return False
+            scan.ended_s = self._now_s()
+        keys, child = self._catalog.foreign_keys.defined_at(revision, [number]), self._catalog.by_id.get(number)
+        if child is None or not keys:
+            return False
+        if definition not in self._fenced:
+            await self._fence([number], revision)
+            self._fenced.add(definition)
+        if scan is None or scan.ended_s is not None:
+            counts = self._shards.responses(await self._shards.count([number, *_parents(keys)], STRONG))
+            versions = [counted.versions for _, counted in counts]
+            if scan is not None and scan.versions == versions:
+                return False
+            scan = self._scans[replica.group, definition] = _Scan(versions)
+        request = PageRequest(
+            self._shards.routing.placement(replica.shard_id), number, scan.after, _ENTITIES, _PAGE_BYTES
+        )
+        ((page, _),) = await self._shards.pages([request], STRONG)
+        for (uuid, stored), violated in (await self._violations(keys, page.pairs)).items():
+            scan.violated |= violated
+            if keys[0].graph or _conforms(child, uuid, stored):  # else the schema's own scan counts it
+                scan.violations += 1
+                scan.first += [uuid][: FIRST_MAX - len(scan.first)]
+        if page.more:
+            scan.after = page.pairs[-1][0]
+            return True
+        scan.ended_s = self._now_s()
+        replica.reference_reports[definition] = ReferenceReport(
+            number, revision, scan.violations, scan.first, sorted(scan.violated)
+        )
+        return False
+
+    async def _violations(
+        self, keys: Sequence[ForeignKey], pairs: Sequence[tuple[bytes, bytes]]
+    ) -> dict[tuple[bytes, bytes], set[str]]:
+        """Return the children, as (uuid, stored form), that violate foreign keys, with the names of those."""
+        suspects: dict[tuple[bytes, bytes], set[str]] = {}
+        references: dict[bytes, list[tuple[tuple[bytes, bytes], ForeignKey, Reference]]] = {}
+        for pair in pairs:
+            document = orjson.loads(values.document_of(pair[1]))
+            for key in keys:
+                try:
+                    if (reference := key.reference(document)) is not None:
+                        references.setdefault(reference.parent, []).append((pair, key, reference))
+                except InvalidReference:
+                    suspects.setdefault(pair, set()).add(key.name)
+        async for parent_key, parent in self._read(references):
+            for pair, key, reference in references[parent_key]:
+                if parent is None or not key.matches(reference, values.name_of(parent), values.document_of(parent)):
+                    suspects.setdefault(pair, set()).add(key.name)
+        # A child may have been deleted or moved, together with its parent, since the page was read.
+        prefix = keys[0].child.to_bytes(4)
+        current = {key[4:]: stored async for key, stored in self._read([prefix + uuid for uuid, _ in suspects])}
+        violations = {pair: suspects[pair] for pair in sorted(suspects) if current[pair[0]] == pair[1]}
+        changed = [(uuid, now) for uuid, before in suspects if (now := current[uuid]) not in (None, before)]
+        return violations | await self._violations(keys, changed) if changed else violations
+
+    async def _read(self, entity_keys: Iterable[bytes]) -> AsyncIterator[tuple[bytes, bytes | None]]:
+        """Yield entities with their stored forms, holding a bounded number of bytes."""
+        wanted: dict[str, list[bytes]] = {}
+        for key in entity_keys:
+            wanted.setdefault(self._router.shard_of(uuid_from_bytes(key[4:])), []).append(key)
+        while wanted:
+            places = {shard_id: b"".join(keys) for shard_id, keys in wanted.items()}
+            for shard_id, found in (await self._shards.read_many(places, STRONG, _READ_BYTES_MAX)).items():
+                if found.error is not None and found.error.code != ErrorCode.BATCH_RESPONSE_LIMIT:
+                    raise found.error
+                for pair in zip(wanted[shard_id], found.values, strict=False):
+                    yield pair
+                del wanted[shard_id][: len(found.values)]
+            wanted = {shard_id: keys for shard_id, keys in wanted.items() if keys}
+
+
+def _parents(keys: Iterable[ForeignKey]) -> list[int]:
+    return sorted({parent for key in keys for parent in key.parents.values()})
+
+
+def _conforms(collection: Collection, uuid: bytes, stored: bytes) -> bool:
+    schema = collection.schema
+    return schema is None or not schema.violations(orjson.loads(values.document_of(stored)), uuid_from_bytes(uuid))
