@@ -20,6 +20,9 @@ or hash order. It uses no sockets, threads, real event loop or HTTP.
     clients.py     who writes and reads, retries and remembers what was promised
     faults.py      what goes wrong, and when
     moving.py      keys that go to another shard, and gateways that do not know it yet
+    gateway.py     the real gateway, and the faults of coordinators
+    bank.py, ledger.py
+                   clients that run transactions; what their history must satisfy
     operators.py   nodes that join, replicas that move, and how it must all be in the end
     model.py       what the state machine should do, written a second time and simply
     invariants.py  what must hold after every step, and at the end

@@ -42,7 +42,8 @@ def main(argv: Sequence[str] | None = None) -> int:
     print(
         f"{tally.seeds} seeds in {duration_s:.1f} s ({tally.seeds / duration_s:.1f} a second): {tally.faults} faults, "
         f"{tally.changes} changes of the topology, {tally.installs} snapshots installed, "
-        f"{tally.acknowledged} acknowledged writes, {tally.reads} reads, {tally.events} events; {len(failed)} failed"
+        f"{tally.acknowledged} acknowledged writes, {tally.transactions} committed transactions, {tally.reads} reads, "
+        f"{tally.events} events; {len(failed)} failed"
     )
     for outcome in failed:
         print(f"  seed {outcome.seed}: {outcome.broken}")

@@ -73,10 +73,10 @@ class Agent:
         first = self._fence.seen
         assert first is not None
         self.view = process.loop.inside(lambda: TopologyView(first))
-        self._store = process.loop.inside(
+        self.store = process.loop.inside(
             lambda: EmbeddedStore(node.state, self._change, self._linearize, catch_up_s=2.0)
         )
-        self.keeper = TopologyManager(self._store, self.view, self._fence, self.me)
+        self.keeper = TopologyManager(self.store, self.view, self._fence, self.me)
         self._told: Topology | None = None
         self._known_of: Topology | None = None
         self._known: frozenset[int] = frozenset()
@@ -115,11 +115,11 @@ class Agent:
 
     def publish(self, changes: list[MetadataChange]) -> None:
         """Take what group 0 applied."""
-        self._store.publish(changes)
+        self.store.publish(changes)
 
     def replaced(self) -> None:
         """Take note that a snapshot took the place of the metadata."""
-        self._store.on_snapshot_installed()
+        self.store.on_snapshot_installed()
 
     def knows(self, raft_id: int) -> bool:
         """Whether a node is one of the cluster, as far as this one knows: else it has no address to send to."""
@@ -169,7 +169,7 @@ class Agent:
             view = self._process.driver.views.get(METADATA_GROUP)
             if view is not None and view.is_leader:
                 with suppress(ThemisServerError):
-                    await self._store.transaction({KEY: 0}, [Put(KEY, first)])
+                    await self.store.transaction({KEY: 0}, [Put(KEY, first)])
             await asyncio.sleep(_TRY_AGAIN_S)
 
     async def _keep_up(self) -> None:
@@ -196,7 +196,7 @@ class Agent:
             )
             if report != self._reported:
                 try:
-                    await self._store.put(NODES + report.node_id, topologies.encode_report(report))
+                    await self.store.put(NODES + report.node_id, topologies.encode_report(report))
                     self._reported = report
                 except ThemisServerError:
                     self._reported = None

@@ -13,7 +13,7 @@ from random import Random
 from themis_server.storage.engine import Overlay
 from themis_server.storage.memory import MemoryEngine, MemoryLoad
 
-_REPLICATED = frozenset(b"ECDFIJKR")
+_REPLICATED = frozenset(b"ECDFIJKQR")
 _METADATA = frozenset(b"KR")
 
 

@@ -16,11 +16,22 @@ from typing import TYPE_CHECKING
 
 from robustness.simulation.indexing import wrong_entries
 from robustness.simulation.model import ShardModel
-from robustness.simulation.serving import COLLECTION, ReadResponse
+from robustness.simulation.serving import ACCOUNTS, COLLECTION, ReadResponse
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.shard.errors import Rejected
 from themis_server.statemachine.collection_stats import CollectionStats
-from themis_server.statemachine.command import KeyReused, Mutate, MutateResult, Result, Status, WrongShard, decode_entry
+from themis_server.statemachine.command import (
+    Command,
+    KeyReused,
+    Mutate,
+    MutateResult,
+    Result,
+    Status,
+    StepResult,
+    TransactionCommand,
+    WrongShard,
+    decode_entry,
+)
 
 if TYPE_CHECKING:
     from robustness.simulation.clients import Attempt, Operation
@@ -140,16 +151,18 @@ class Checks:
 
     def _entry_of_shard(self, chronicle: CommitHistory, index: int, payload: bytes, results: list[Result]) -> None:
         entry = decode_entry(payload)
-        assert chronicle.model is not None
-        expected = chronicle.model.apply(index, entry)
-        require(
-            expected == results,
-            "commands do what they say",
-            lambda: f"g{chronicle.group} entry {index}: {results}, and the model says {expected}",
-        )
-        chronicle.first_with.setdefault(chronicle.model.last_version, index)
+        model = chronicle.model
+        assert model is not None
         for command, result in zip(entry.commands, results, strict=True):
-            if not isinstance(command, Mutate):
+            if _is_for_bank(command):
+                if isinstance(result, MutateResult | StepResult):
+                    model.last_version = max(model.last_version, result.version)
+            elif (expected := model.execute(index, entry.proposed, command)) != result:
+                where = f"g{chronicle.group} entry {index}: {result}, and the model says {expected}"
+                raise Violation("commands do what they say", where)
+        chronicle.first_with.setdefault(model.last_version, index)
+        for command, result in zip(entry.commands, results, strict=True):
+            if not isinstance(command, Mutate) or _is_for_bank(command):
                 continue
             places = chronicle.places.setdefault(command.fingerprint, [])
             if isinstance(result, WrongShard) or _lacks_rules(result):
@@ -375,6 +388,13 @@ def _compare_logs(
                 f"g{group} entry {index} differs on n{one} and n{other}, and a later one is of one term"
             ),
         )
+
+
+def _is_for_bank(command: Command) -> bool:
+    """Whether `ledger.py` judges a command by its effects. The model only follows the versions that it takes."""
+    if isinstance(command, Mutate):
+        return command.writes[0].collection == ACCOUNTS
+    return isinstance(command, TransactionCommand)
 
 
 def _lacks_rules(result: Result) -> bool:

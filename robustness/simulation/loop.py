@@ -160,12 +160,12 @@ class SimulatedLoop(asyncio.AbstractEventLoop):
         self._dead = True
         asyncio._set_running_loop(self)
         try:
-            for task in list(self._tasks):
-                coroutine = task.get_coro()
+            while self._tasks:  # a `finally` may start another task
+                task = next(iter(self._tasks))
+                del self._tasks[task]
                 try:
-                    coroutine.close()
+                    task.get_coro().close()
                 except BaseException as error:
                     del error  # the machine has no power any more: whatever fails now fails unseen
         finally:
             asyncio._set_running_loop(None)
-        self._tasks.clear()

@@ -15,6 +15,7 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.statemachine.command import (
     ActivateRules,
     BackfillIndex,
+    Command,
     DropCollection,
     Entry,
     KeyReused,
@@ -71,23 +72,23 @@ class ShardModel:
 
     def apply(self, index: int, entry: Entry) -> list[Result]:
         """Apply an entry and return what each of its commands must be answered."""
-        results: list[Result] = []
-        for command in entry.commands:
-            if isinstance(command, Mutate):
-                results.append(self._mutate(index, entry.proposed, command))
-            elif isinstance(command, SetOwnership):
-                follows = command.ownership.revision == self.ownership.revision + 1
-                self.ownership = command.ownership if follows else self.ownership
-                results.append(TransactionResult(follows, 0))
-            elif isinstance(command, TrimEvents | SetInitialSize | SetIndexes | BackfillIndex):
-                results.append(MutateResult(()))
-            elif isinstance(command, ActivateRules):
-                self.rules = max(self.rules, command.rules)
-                results.append(MutateResult(()))
-            else:
-                assert isinstance(command, DropCollection), "no other command is sent to a shard"
-                results.append(self._drop(index, entry.proposed, command.collection))
-        return results
+        return [self.execute(index, entry.proposed, command) for command in entry.commands]
+
+    def execute(self, index: int, proposed: int, command: Command) -> Result:
+        """Apply one command of an entry and return its result."""
+        if isinstance(command, Mutate):
+            return self._mutate(index, proposed, command)
+        if isinstance(command, SetOwnership):
+            follows = command.ownership.revision == self.ownership.revision + 1
+            self.ownership = command.ownership if follows else self.ownership
+            return TransactionResult(follows, 0)
+        if isinstance(command, DropCollection):
+            return self._drop(index, proposed, command.collection)
+        if isinstance(command, ActivateRules):
+            self.rules = max(self.rules, command.rules)
+        else:
+            assert isinstance(command, TrimEvents | SetInitialSize | SetIndexes | BackfillIndex), "no other is modeled"
+        return MutateResult(())
 
     def _mutate(self, index: int, proposed: int, command: Mutate) -> Result:
         needs_rules = command.atomic or any(write.name or write.op == WriteOp.CHECK for write in command.writes)

@@ -6,7 +6,7 @@ goes wrong at once find less than runs in which a few things go wrong a lot.
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from random import Random
 
 TICK_MS = 50
@@ -55,6 +55,13 @@ _MOVES_SHARE = 0.7
 """Of the runs with several shards."""
 
 _INDEXES_SHARE = 0.3
+
+TRANSACTION_FAULTS = ("dying", "stalling", "lost_answers", "late_commands", "early_expiry", "skew")
+"""Drawn in the runs with several shards, which have transactions; `gateway.py` says what each does."""
+_TRANSACTION_FAULT_SHARE = 0.55
+_THIRD_SHARD_SHARE = 0.3
+_TRANSACTIONS_BY_US = 1_500_000
+"""Transactions are refused until all nodes are upgraded, so that happens early."""
 
 _PROVEN_EVERY_S = (0.03, 0.1, 0.3, 0.3)
 """A server's, and longer: clients here ask less often than proofs are made, which else are half of what happens."""
@@ -118,6 +125,16 @@ class Plan:
     upgrade_us: int
     """When the last node has come back with the release that all of them run; 0: the cluster began with it."""
     faults: tuple[str, ...] = field(default=())
+    accounts: int = 0
+    """How many accounts of the bank each shard has; 0: there are no transactions."""
+    lease_ms: int = 1000
+    """Of a transaction. Recovery and the delays of faults scale with it, so a short one gives more races per second."""
+    transaction_faults: tuple[str, ...] = ()
+
+    @property
+    def traits(self) -> set[str]:
+        """The kinds of faults, and "transactions" if the run has any."""
+        return {*self.faults, *self.transaction_faults, *(["transactions"] if self.accounts else [])}
 
 
 def draw(seed: int) -> Plan:
@@ -134,7 +151,7 @@ def draw(seed: int) -> Plan:
     if "reshape" in faults and Random(f"ambush {seed}").random() < _AMBUSH_SHARE:
         faults = (*faults, AMBUSH, AMBUSH)
     upgrade = Random(f"upgrade {seed}")
-    return Plan(
+    plan = Plan(
         seed=seed,
         nodes=nodes,
         voters=voters,
@@ -161,6 +178,20 @@ def draw(seed: int) -> Plan:
         indexes=Random(f"indexes {seed}").random() < _INDEXES_SHARE,
         upgrade_us=upgrade.choice((0, upgrade.randint(1_000_000, 4_000_000))),
         faults=faults or ("crash", "isolate"),
+    )
+    return _with_transactions(plan) if plan.shards > 1 else plan
+
+
+def _with_transactions(plan: Plan) -> Plan:
+    random = Random(f"transactions {plan.seed}")
+    return replace(
+        plan,
+        shards=plan.shards + (random.random() < _THIRD_SHARD_SHARE),
+        fault_gap_us=max(plan.fault_gap_us, random.choice((0, 900_000))),  # else few transactions get far
+        accounts=random.choice((1, 1, 2)),
+        lease_ms=random.choice((60, 60, 100, 100, 300, 1000)),
+        upgrade_us=min(plan.upgrade_us, _TRANSACTIONS_BY_US),
+        transaction_faults=tuple(kind for kind in TRANSACTION_FAULTS if random.random() < _TRANSACTION_FAULT_SHARE),
     )
 
 

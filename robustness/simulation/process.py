@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 
 from robustness.simulation.agent import Agent
 from robustness.simulation.disk import PowerLoss
+from robustness.simulation.gateway import SimulatedGateway
 from robustness.simulation.loop import SimulatedLoop
 from robustness.simulation.plan import TICK_MS
 from robustness.simulation.rpc import Call, Response, SimulatedCalls
@@ -30,6 +31,7 @@ from themis_server.replication.work import DriverLimits, Work
 from themis_server.shard.pending import PendingRequests
 from themis_server.shard.read_guard import Level
 from themis_server.shard.replica import Replica
+from themis_server.shard.replicas import Replicas
 from themis_server.statemachine.command import Result
 from themis_server.statemachine.data import DataMachine
 from themis_server.statemachine.intents import Intent
@@ -61,7 +63,7 @@ _LEVELS = {"strong": Level.STRONG, "bounded": Level.BOUNDED, "eventual": Level.E
 class CheckedMachine:
     """A machine whose every step is shown to the checks."""
 
-    def __init__(self, machine: Machine, show: Callable[[int, int, bytes, list[Result]], None]) -> None:
+    def __init__(self, machine: Machine, show: Callable[[int, int, bytes, list[Result], Overlay], None]) -> None:
         self.machine = machine
         self._show = show
 
@@ -87,7 +89,7 @@ class CheckedMachine:
     def apply(self, index: int, term: int, payload: bytes, overlay: Overlay) -> list[Result]:
         """Apply an entry, and show what came of it."""
         results = self.machine.apply(index, term, payload, overlay)
-        self._show(index, term, payload, results)
+        self._show(index, term, payload, results, overlay)
         return results
 
 
@@ -108,13 +110,16 @@ class Process:
         self._ticks = node.random.randrange(_MAINTENANCE_TICKS)
         self.loop: SimulatedLoop = SimulatedLoop(world, node.clock, self._stepped)  # type: ignore[abstract]
         self.calls: SimulatedCalls = SimulatedCalls(self.loop, self._identity, self._send_call, node.lives)
-        self.replicas: dict[int, Replica] = {}
+        self.hosted = Replicas()
+        self.replicas = self.hosted.by_group
         self._log = Log(node.log)
         self.pending = self.loop.inside(self._make_pending)
         self.transfers = self.loop.inside(lambda: make_transfers(self))
         self.calls.handlers.update(self.transfers.handlers())
         self.driver: Driver
         self.agent: Agent
+        self.gateway: SimulatedGateway | None = None
+        """Only in runs with transactions."""
         self.serving = RequestHandler(self)
 
     def start(self) -> None:
@@ -155,6 +160,8 @@ class Process:
         node.has_begun = self._has_begun = True
         self.loop.inside(self.agent.start)
         self.loop.inside(self.transfers.start)
+        if world.plan.accounts:
+            self.gateway = self.loop.inside(lambda: SimulatedGateway(self))
         world.after(self._random.randrange(TICK_MS * 1000), self._tick)
 
     def _make_pending(self) -> PendingRequests:
@@ -176,9 +183,12 @@ class Process:
         if group == METADATA_GROUP and self._has_begun:
             self.loop.call_soon(self.agent.replaced)
 
-        def show(index: int, term: int, payload: bytes, results: list[Result]) -> None:
+        def show(index: int, term: int, payload: bytes, results: list[Result], overlay: Overlay) -> None:
             self.world.note(self.id, "apply", f"g{group} entry {index} term {term}", results)
+            is_new = index > self.world.checks.chronicles[group].last
             self.world.checks.entry_applied(self.id, group, index, term, payload, results)
+            if is_new:
+                self.world.bank.entry_applied(group, overlay)
 
         return CheckedMachine(machine, show)
 
@@ -197,7 +207,7 @@ class Process:
         )
 
     def _serve_group(self, group: int) -> None:
-        self.replicas[group] = Replica(
+        replica = Replica(
             f"shard_{group:03}",
             group,
             self.node.state,
@@ -207,6 +217,7 @@ class Process:
             self.id,
             lambda: sys.maxsize,  # simulated reads are checked against the log of the shard that served them
         )
+        self.hosted.add(replica)
 
     def add_group(self, group: int) -> None:
         """Begin to replicate a group: it waits for a snapshot."""
@@ -225,7 +236,7 @@ class Process:
             self.world.note(self.id, "keeps group", f"g{group}", busy)
             return
         self.world.note(self.id, "remove group", f"g{group}")
-        self.replicas.pop(group, None)
+        self.hosted.remove(group)
         self.world.checks.group_removed(self.id, group)
         self.wake()
 
@@ -321,8 +332,8 @@ class Process:
         self.world.checks.turned(self.node, self.driver)
         if self.world.ambush.laid:
             self.world.ambush.turned(self.node, self.driver)
-        if completions:
-            self.world.after(clock.inside_us, self._deliver, completions)
+        if completions or self.pending.applied.has_waiters:
+            self.world.after(clock.inside_us, self._deliver, completions or [])
         changes = self._metadata_changes()
         if changes:
             self.world.after(clock.inside_us, self._publish, changes)

@@ -43,6 +43,8 @@ class Outcome:
     """Snapshots that were installed."""
     misplaced: int
     """Writes that came to a shard which the key had left."""
+    transactions: int
+    """Those whose commit was acknowledged."""
 
 
 @dataclass
@@ -57,6 +59,7 @@ class RunStatistics:
     changes: int = 0
     installs: int = 0
     misplaced: int = 0
+    transactions: int = 0
 
     def add(self, outcome: Outcome) -> None:
         """Count a run."""
@@ -68,6 +71,7 @@ class RunStatistics:
         self.changes += outcome.changes
         self.installs += outcome.installs
         self.misplaced += outcome.misplaced
+        self.transactions += outcome.transactions
 
 
 def run(seed: int, *, whole_trace: bool = False, last_lines: int = 60) -> Outcome:
@@ -107,6 +111,7 @@ def run(seed: int, *, whole_trace: bool = False, last_lines: int = 60) -> Outcom
         world.operator.changes,
         world.checks.installs,
         world.moving.refused,
+        world.bank.commits,
     )
 
 

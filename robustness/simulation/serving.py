@@ -23,7 +23,9 @@ if TYPE_CHECKING:
     from robustness.simulation.process import Process
 
 COLLECTION: Final = 1
-"""The collection that all entities are in."""
+"""The collection of the entities that `clients.py` writes."""
+ACCOUNTS: Final = 2
+"""The collection of `bank.py`."""
 _READ_TIMEOUT_S = 2.0
 _LEVELS = {"strong": Level.STRONG, "bounded": Level.BOUNDED, "eventual": Level.EVENTUAL}
 
@@ -86,7 +88,7 @@ class RequestHandler:
             raise LookupError("no replica here")
         if operation.command:
             return await replica.propose(operation.command)
-        need = ReadRequirement(_LEVELS[operation.kind], operation.max_lag_ms, operation.session_version)
+        need = ReadRequirement(_LEVELS[operation.kind], operation.max_lag_ms, operation.session_version, (COLLECTION,))
         (index, stored), serve = await replica.read(
             lambda: self._take(operation.group, operation.key), need, _READ_TIMEOUT_S
         )
@@ -115,7 +117,7 @@ class RequestHandler:
             world = self._process.world
             key = world.keys[group][self._process.node.random.randrange(world.plan.keys)]
             kind = "strong" if replica.view.is_leader else self._process.node.random.choice(("bounded", "eventual"))
-            need = ReadRequirement(_LEVELS[kind], self._process.node.random.choice(MAX_LAG_MS))
+            need = ReadRequirement(_LEVELS[kind], self._process.node.random.choice(MAX_LAG_MS), 0, (COLLECTION,))
             try:
                 done = self._process.loop.inside(lambda: replica.read_now(lambda: self._take(group, key), need))  # noqa: B023
             except ThemisServerError:

@@ -15,6 +15,7 @@ from typing import Any
 from msgspec import structs
 
 from robustness.simulation.ambush import Ambush
+from robustness.simulation.bank import Bank
 from robustness.simulation.clients import Client
 from robustness.simulation.faults import Faults
 from robustness.simulation.indexing import IndexWorkload
@@ -32,6 +33,8 @@ from themis_server.statemachine.meta import GROUP as METADATA_GROUP
 _START_UNIX_MS = 1_767_225_600_000
 _LOOK_US = 100_000
 _WARM_UP_US = 1_000_000
+_RECOVERY_US = 20_000_000
+"""Longer than the longest lease of a transaction."""
 _METADATA_VOTERS = 5
 _GENESIS_EPOCH = 1
 _RELEASE_BEFORE = "0.1"
@@ -60,6 +63,7 @@ class World:
         """The keys that clients write to, by the shard that has them at first."""
         self.indexing = IndexWorkload(self, self._random("indexing"))
         self.moving = KeyMigration(self, self._random("moving"), table)
+        self.bank = Bank(self, self._random("bank"), table)
         self.upgraded = not plan.upgrade_us
         """Whether clients were told that all nodes know the newest release."""
         if plan.upgrade_us:
@@ -155,6 +159,8 @@ class World:
             self.after(_WARM_UP_US, self.moving.begin)
         if self.plan.indexes:
             self.after(_WARM_UP_US, self.indexing.look)
+        if self.plan.accounts:
+            self.after(max(_WARM_UP_US, self.plan.upgrade_us + _LOOK_US), self.bank.begin)
         if self.plan.upgrade_us:
             self.after(self.plan.upgrade_us, self.operator.upgrade)
         self._run_until(self.plan.fault_us)
@@ -166,6 +172,9 @@ class World:
         missing = self.operator.not_whole()
         if missing:
             raise Violation("the cluster becomes whole again", missing)
+        if self.plan.accounts:
+            self._run_until(self.now_us + _RECOVERY_US, lambda: self.bank.is_at_rest() and self._whole())
+            self.bank.check()
         self._look_back()
 
     def close(self) -> None:

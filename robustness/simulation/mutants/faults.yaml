@@ -1,4 +1,4 @@
-# Faults planted in the server's replication and reads; `planting.py` says what the fields mean.
+# Faults planted in the server's replication, reads and transactions; `planting.py` says what the fields mean.
 # When the code of a fault changes the mutant follows it: a rule that is worth a mutant does not go away.
 
 - name: fsync skipped
@@ -270,3 +270,149 @@
       new: affected = indexes
   caught_by: [indexes have what documents have]
   seeds: 60
+
+# Transactions
+
+- name: prepare takes no shared lock
+  about: What a transaction only read may change before it commits, which allows write skew.
+  changes:
+    - function: themis_server.statemachine.transactions:Participant.prepare
+      old: "*intents.locks_of(command),"
+      new: intents.locks_of(command).exclusive, frozenset(),
+  caught_by: [the history is strictly serializable, the bank keeps its total]
+  needs: [transactions]
+
+- name: plain write ignores locks
+  about: A write outside a transaction changes an entity that has an intent.
+  changes:
+    - function: themis_server.statemachine.data:DataMachine._mutate
+      old: conflicting(self._transactions.intents, locks_of(command))
+      new: "False"
+  caught_by: [no update is lost, the history is strictly serializable]
+  needs: [transactions]
+
+- name: transaction ignores locks
+  about: A transaction prepares or commits on an entity that another has locked.
+  changes:
+    - function: themis_server.statemachine.transactions:Participant._rejection
+      old: return Locked()
+      new: pass
+  caught_by: [no update is lost, the history is strictly serializable]
+  needs: [transactions]
+
+- name: strong reads ignore intents
+  about: A read misses an acknowledged transaction whose intent is not resolved yet.
+  changes:
+    - function: themis_server.shard.read_guard:blocking_intents
+      old: need.level != Level.EVENTUAL or
+      new: not need.entity_keys or need.level == Level.EVENTUAL and
+  caught_by: [the history is strictly serializable]
+  needs: [transactions]
+
+- name: sessions ignore intents
+  about: An eventual read misses a transaction of its own session.
+  changes:
+    - function: themis_server.shard.read_guard:blocking_intents
+      old: one.version <= need.version
+      new: "False"
+  caught_by: [a session sees its transaction]
+  needs: [transactions]
+
+- name: push aborts without a record
+  about: Recovery discards the intents of a slow coordinator, which then commits.
+  changes:
+    - function: themis_server.statemachine.transactions:Participant.push
+      old: self._record(command.transaction, TransactionRecord(False), overlay)
+      new: pass
+  caught_by: &partial [a transaction is all or nothing, a transaction is applied once, a reported failure has no effect, an acknowledged commit is applied]
+  needs: [stalling, late_commands]
+
+- name: commit ignores an abort record
+  about: A slow coordinator commits after recovery has aborted its transaction.
+  changes:
+    - function: themis_server.statemachine.transactions:Participant.commit
+      old: "overlay)) is not None:"
+      new: "overlay)) is not None and decided.status != StepStatus.ABORTED:"
+  caught_by: *partial
+  needs: [stalling, late_commands]
+
+- name: commit in doubt released
+  about: A coordinator that does not know its outcome discards the intents.
+  changes:
+    - function: themis_server.gateway.transactions.coordinator:Coordinator.release
+      old: participants and self.phase is not Phase.IN_DOUBT
+      new: participants
+  caught_by: *partial
+  needs: [lost_answers]
+
+- name: expired record taken for an abort
+  about: A coordinator that lost the answer to its commit finds no record, and runs the transaction again.
+  changes:
+    - function: themis_server.gateway.transactions.coordinator:Coordinator._abort_unless_committed
+      old: StepStatus.ABORTED)
+      new: StepStatus.ABORTED, StepStatus.EXPIRED)
+  caught_by: *partial
+  needs: [early_expiry]
+
+- name: records deleted before intents are resolved
+  about: Recovery finds no record of a committed transaction, and discards its intents.
+  changes:
+    - function: themis_server.gateway.transactions.recovery:TransactionRecovery.expire_once
+      old: await self._shards.await_intents()
+      new: pass
+  caught_by: [a transaction is all or nothing, a session sees its transaction]
+  needs: [early_expiry]
+
+- name: no horizon
+  about: Once its record is deleted, a transaction can commit although it was aborted, or commit again.
+  changes:
+    - function: themis_server.statemachine.transactions:Participant._decision
+      old: started_us(transaction) <= self._horizon.expired_us
+      new: "False"
+  caught_by: *partial
+  needs: [early_expiry]
+
+- name: late duplicate intent applied
+  about: A prepare that arrives again after the commit is applied a second time.
+  changes:
+    - function: themis_server.statemachine.transactions:Participant.resolve
+      old: intent.version in command.committed
+      new: command.committed
+  caught_by: [a transaction is applied once]
+  needs: [late_commands]
+
+- name: failure reported without a record
+  about: A retry reports the conflict that its own first request has caused.
+  changes:
+    - function: themis_server.gateway.transactions.service:TransactionService._attempt
+      old: identity = _identity(request)
+      new: identity = None if is_failed else _identity(request)
+  caught_by: [a reported failure has no effect, a repeated request gets the same answer]
+  needs: [transactions]
+
+- name: commit ignores its idempotency key
+  about: A retry of a committed transaction commits again.
+  changes:
+    - function: themis_server.statemachine.transactions:Participant._try_commit
+      old: if receipt is not None and (earlier
+      new: if False and (earlier
+  caught_by: [a transaction is applied once, a reported failure has no effect, a repeated request gets the same answer]
+  needs: [transactions]
+
+- name: intents not reloaded
+  about: A replica forgets its locks when it restarts or installs a snapshot.
+  changes:
+    - function: themis_server.statemachine.transactions:Participant.__init__
+      old: intents.load_intents(reader, shard)
+      new: ()
+  caught_by: [equal states at equal indexes, the same entries give the same results, no intent is left]
+  needs: [transactions]
+
+- name: abandoned transaction never aborted
+  about: The intents of a dead coordinator stay forever.
+  changes:
+    - function: themis_server.gateway.transactions.recovery:TransactionRecovery._recover
+      old: age_s * _MS_PER_S >= intent.lease_ms
+      new: "False"
+  caught_by: [no intent is left]
+  needs: [dying]

@@ -34,7 +34,7 @@ def hunt(mutant: Mutant, first_seed: int = 1) -> Detection:
     seed, outcome = first_seed - 1, None
     for count in range(1, mutant.seeds + 1):
         seed += 1
-        while mutant.needs and not set(mutant.needs) & set(draw(seed).faults):
+        while mutant.needs and not set(mutant.needs) & draw(seed).traits:
             seed += 1
         with planted(mutant):
             outcome = run(seed)

@@ -41,7 +41,7 @@ class Mutant(msgspec.Struct, frozen=True):
     seeds: int = 100
     """How many seeds may pass before it is caught."""
     needs: tuple[str, ...] = ()
-    """Kinds of faults one of which has to be in a seed's plan, or it is passed over; none: every seed is run."""
+    """A seed is skipped unless its plan has one of these (`Plan.traits`); empty: every seed is run."""
 
 
 class PlantingError(Exception):

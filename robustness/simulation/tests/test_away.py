@@ -31,7 +31,15 @@ def everybody_votes(topology: Topology) -> Topology:
 
 def test_it_is_told_where_the_leader_is_and_follows_the_topology_again() -> None:
     plan = replace(
-        draw(1), nodes=4, voters=3, shards=1, drift=0.0, fault_us=12 * _S, fault_gap_us=1000 * _S, faults=("crash",)
+        draw(1),
+        nodes=4,
+        voters=3,
+        shards=1,
+        accounts=0,
+        drift=0.0,
+        fault_us=12 * _S,
+        fault_gap_us=1000 * _S,
+        faults=("crash",),
     )
     world = World(plan)
 

@@ -41,9 +41,10 @@ def test_the_seeds_are_worth_running(tally: RunStatistics) -> None:
     assert tally.changes > SEEDS // 3
     assert tally.installs > SEEDS // 10
     assert tally.misplaced > SEEDS // 2
+    assert tally.transactions > 2 * SEEDS
 
 
-@pytest.mark.parametrize("seed", [3, 8, 29])
+@pytest.mark.parametrize("seed", [3, 8, 28])
 def test_a_seed_runs_the_same_again(seed: int) -> None:
     first, second = run(seed, whole_trace=True), run(seed, whole_trace=True)
 
@@ -52,7 +53,8 @@ def test_a_seed_runs_the_same_again(seed: int) -> None:
 
 
 def test_a_seed_runs_the_same_in_another_process_with_other_hashes() -> None:
-    program = "from robustness.simulation.run import run; print(run(8, whole_trace=True).digest)"
+    seed = 31  # it has transactions
+    program = f"from robustness.simulation.run import run; print(run({seed}, whole_trace=True).digest)"
     digests = {
         subprocess.run(
             [sys.executable, "-c", program],
@@ -66,7 +68,7 @@ def test_a_seed_runs_the_same_in_another_process_with_other_hashes() -> None:
         for hashes in ("1", "2")
     }
 
-    assert digests == {run(8, whole_trace=True).digest}
+    assert digests == {run(seed, whole_trace=True).digest}
 
 
 def test_two_seeds_are_two_runs() -> None:

@@ -1,0 +1,308 @@
+"""The workload for transactions: clients of a bank whose accounts are in all shards, in a collection of their own.
+
+    transfer    reads some accounts and writes them, on condition that none has changed
+    guarded     reads the first and the last account and writes one, on the same condition: this invites write skew
+    blind       patches some accounts without reading them, so that no precondition hides a second commit
+    audit       reads and checks every account
+    plain       a write outside any transaction
+
+Requests go to any node's gateway. One with an idempotency key is sent again when its outcome is unknown, often while
+the first is still running, and sometimes after it was answered. `ledger.py` judges the history.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable, Generator
+from functools import partial
+from random import Random
+from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeVar
+
+import orjson
+
+from robustness.simulation.gateway import SimulatedGateway, running_gateways
+from robustness.simulation.invariants import require
+from robustness.simulation.ledger import AccountState, BankOperation, Ledger, Report
+from robustness.simulation.moving import keys_of_shards
+from robustness.simulation.serving import ACCOUNTS
+from themis_server._generated.placement import TokenTable
+from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
+from themis_server.gateway.provenance import Provenance
+from themis_server.gateway.resolve import Action, CollectionHandle
+from themis_server.gateway.transactions.service import Options
+from themis_server.gateway.transactions.transaction import Item, Retry
+from themis_server.gateway.write import Applied, EntityWrite
+from themis_server.metadata.catalog import Collection
+from themis_server.metadata.catalog_records import CollectionOptions, CollectionRecord
+from themis_server.metadata.topology import shard_id
+from themis_server.shard.read_guard import STRONG, Consistency, Level
+from themis_server.statemachine.command import SUCCEEDED, MutateResult, Outcome, Write, WriteOp
+from themis_server.storage import keys
+from themis_server.storage.engine import Overlay
+
+if TYPE_CHECKING:
+    from robustness.simulation.world import World
+
+T = TypeVar("T")
+_Work = Callable[[SimulatedGateway], Awaitable[Any]]
+_Script = Generator[_Work | None, Any, T]
+"""Yields a request and receives its result or error; yields None to think."""
+
+_CLIENTS: Final = 3
+_KINDS: Final = (*["transfer"] * 2, "guarded", *["blind"] * 5, *["plain"] * 3, "audit")
+_OPERATIONS_MAX: Final = 16
+"""Per client. It bounds the cost of runs in which little goes wrong."""
+_ROUND_US: Final = 100_000
+"""Clients start their operations together, so that they meet."""
+_SKEW_ROUNDS: Final = 0.25
+"""The share of rounds in which all clients start a guarded write."""
+_ATTEMPTS_MAX: Final = 4
+_HOUR_US: Final = 3_600_000_000
+_COLLECTION: Final = Collection(
+    "bank", "accounts", CollectionRecord(ACCOUNTS, "document", CollectionOptions(), 0), 0, ACCOUNTS, ""
+)
+
+
+class Account(NamedTuple):
+    """Where an account is stored."""
+
+    group: int
+    uuid: bytes
+
+
+class _Answer(NamedTuple):
+    outcomes: list[Outcome]
+    session: dict[str, int]
+
+
+class Bank:
+    """The accounts, their clients and their history."""
+
+    def __init__(self, world: World, random: Random, table: TokenTable) -> None:
+        self._world = world
+        self._random = random
+        plan = world.plan
+        found = keys_of_shards(table, plan.shards, plan.keys + plan.accounts)
+        # The keys of the other clients are skipped, because those move between shards.
+        self.accounts = [Account(group, uuid) for group, uuids in found.items() for uuid in uuids[plan.keys :]]
+        self.ledger = Ledger(range(len(self.accounts)))
+        self.commits = 0
+        """How many transactions were acknowledged."""
+        self._clients: list[BankClient] = []
+
+    def begin(self) -> None:
+        """Start the clients."""
+        if "skew" in self._world.plan.transaction_faults:
+            for node in self._world.nodes.values():
+                node.clock.set_wall(self._random.choice((-_HOUR_US, 0, _HOUR_US)))
+        self._clients = [BankClient(self._world, number, Random(self._random.random())) for number in range(_CLIENTS)]
+        for client in self._clients:
+            client.resume(None)
+
+    def entry_applied(self, group: int, overlay: Overlay) -> None:
+        """Record the accounts of a shard, after the first replica has applied an entry."""
+        for number, account in enumerate(self.accounts):
+            if account.group == group:
+                stored = overlay.get(keys.entity_prefix(group, ACCOUNTS) + account.uuid)
+                self.ledger.applied(number, AccountState.of(stored))
+
+    def is_at_rest(self) -> bool:
+        """Whether the clients have finished and no intent is left."""
+        return all(client.has_finished for client in self._clients) and not self._intents()
+
+    def check(self) -> None:
+        """Check the end of a run."""
+        require(not self._intents(), "no intent is left", self._intents)
+        require(self.is_at_rest(), "transactions commit again", "the last audit does not commit")
+        self.ledger.check()
+
+    def _intents(self) -> list[str]:
+        return [
+            f"n{node.id} g{group} version {int.from_bytes(key[-8:])}"
+            for node in self._world.nodes.values()
+            if node.process is not None
+            for group in node.process.driver.groups
+            for key, _ in node.state.scan(*keys.intents_range(group))
+        ]
+
+
+class BankClient:
+    """Runs one operation at a time. The first client also audits the bank once the faults are over."""
+
+    def __init__(self, world: World, number: int, random: Random) -> None:
+        self._world = world
+        self._bank = world.bank
+        self._number = number
+        self._random = random
+        self._count = 0
+        self._requests = 0
+        """Identifies the request that is waited for; answers to earlier ones are dropped."""
+        self._script = self._run()
+        self.has_finished = False
+
+    def resume(self, result: object) -> None:
+        """Continue the script with the result of its last step."""
+        world = self._world
+        self._requests += 1
+        try:
+            work = self._script.send(result)
+        except StopIteration:
+            self.has_finished = True
+            return
+        if work is None:
+            pause_us = _ROUND_US - world.now_us % _ROUND_US + self._random.randrange(4) * world.network.latency_us()
+            world.after(pause_us, self.resume, None)
+            return
+        world.after(world.network.latency_us(), self._arrive, self._requests, work)
+        timeout_us = _ROUND_US + self._random.choice((1000, 4000)) * world.plan.lease_ms
+        world.after(timeout_us, self._answered, self._requests, outcome_unknown("no answer"))
+
+    def _arrive(self, request: int, work: _Work) -> None:
+        def answer(result: object) -> None:
+            self._world.after(self._world.network.latency_us(), self._answered, request, result)
+
+        gateways = running_gateways(self._world)
+        if gateways:
+            self._random.choice(gateways).serve(work, answer)
+        else:
+            answer(ThemisServerError(ErrorCode.NODE_UNREACHABLE, "the connection was refused"))
+
+    def _answered(self, request: int, result: object) -> None:
+        if request == self._requests:
+            self._world.note(0, "bank answer", f"client {self._number}", result)
+            self.resume(result)
+
+    def _run(self) -> _Script[None]:
+        for _ in range(_OPERATIONS_MAX):
+            if self._world.faults.over:
+                break
+            shared = Random(f"{self._world.plan.seed} round {self._world.now_us // _ROUND_US}")
+            yield from self._operate("guarded" if shared.random() < _SKEW_ROUNDS else self._random.choice(_KINDS))
+            yield None
+        while self._number == 0 and not (self._world.faults.over and (yield from self._operate("audit"))):
+            yield None
+
+    def _operate(self, kind: str) -> _Script[bool]:
+        """Run one operation; return whether it succeeded."""
+        random, count = self._random, len(self._bank.accounts)
+        size = {"audit": count, "plain": 1, "guarded": 2}.get(kind) or random.randint(2, min(3, count))
+        accounts = random.sample((0, count - 1) if kind == "guarded" else range(count), size)
+        is_missing = not all(self._bank.ledger.current[account].version for account in accounts)
+        if kind in ("blind", "plain") and is_missing and random.random() < 0.8:
+            kind = "transfer"  # it creates the accounts, whereas a patch would fail
+        reads: dict[int, AccountState] = {}
+        for account in accounts if kind in ("transfer", "guarded", "audit") else ():
+            if (state := (yield from self._read_strongly(account))) is None:
+                return False
+            reads[account] = state
+        if kind == "guarded":
+            yield None  # commit at the same time as the others of this round
+        written = accounts[: {"audit": 0, "guarded": 1}.get(kind, size)]
+        amounts = [random.randint(1, 9) for _ in written[1:]]
+        operation = self._begin(kind)
+        operation.reads, operation.amounts = reads, dict(zip(written, [-sum(amounts), *amounts], strict=False))
+        answer = yield from self._submit(operation, accounts, is_plain=kind == "plain")
+        if answer is not None and written:
+            yield from self._read_back(operation, random.choice(written), answer.session)
+        return answer is not None
+
+    def _begin(self, kind: str) -> BankOperation:
+        self._count += 1
+        operation = BankOperation(f"{kind}-{self._number}.{self._count}", self._world.now_us)
+        self._bank.ledger.operations.append(operation)
+        self._world.note(0, "bank", operation.id)
+        return operation
+
+    def _read(self, account: int, consistency: Consistency) -> _Script[AccountState | None]:
+        group, uuid = self._bank.accounts[account]
+        found = yield lambda gateway: gateway.shards.read_one(shard_id(group), ACCOUNTS.to_bytes(4) + uuid, consistency)
+        if isinstance(found, ThemisServerError):
+            return None
+        state = AccountState.of(found.stored)
+        self._bank.ledger.read(account, state)
+        return state
+
+    def _read_strongly(self, account: int) -> _Script[AccountState | None]:
+        operation = self._begin("read")
+        if (state := (yield from self._read(account, STRONG))) is not None:
+            operation.reads, operation.report, operation.end_us = {account: state}, Report.SUCCEEDED, self._world.now_us
+        return state
+
+    def _read_back(self, operation: BankOperation, account: int, session: dict[str, int]) -> _Script[None]:
+        """Read a write that was just acknowledged, which may still be an intent, and maybe another account."""
+        if self._random.random() < 0.6:
+            yield from self._read_strongly(account)
+            yield from self._read_strongly(self._random.randrange(len(self._bank.accounts)))
+        elif (state := (yield from self._read(account, Consistency(Level.EVENTUAL, session=session)))) is not None:
+            require(operation.id in state.writers, "a session sees its transaction", f"{operation.id}: {state}")
+
+    def _submit(self, operation: BankOperation, accounts: list[int], *, is_plain: bool) -> _Script[_Answer | None]:
+        """Send the writes of an operation and record what is reported; return the answer if it succeeded."""
+        random = self._random
+        key = operation.id if random.random() < 0.6 else None
+        writes = [self._write(operation, account) for account in accounts]
+        lease_ms, locks_first = self._world.plan.lease_ms, random.random() < 0.2
+        work: _Work = partial(_transact, writes=writes, key=key, lease_ms=lease_ms, locks_first=locks_first)
+        if is_plain:
+            work = partial(_write_plainly, group=self._bank.accounts[accounts[0]].group, write=writes[0], key=key)
+        answer, is_in_doubt = None, False
+        for _ in range(_ATTEMPTS_MAX):
+            result = yield work
+            if isinstance(result, ThemisServerError):
+                is_in_doubt |= result.code == ErrorCode.OUTCOME_UNKNOWN
+                if is_in_doubt and key is None:
+                    break
+                yield None
+                continue
+            if answer is None:
+                answer, operation.end_us = result, self._world.now_us
+            require(
+                result.outcomes == answer.outcomes,
+                "a repeated request gets the same answer",
+                f"{operation.id}: {answer.outcomes}, then {result.outcomes}",
+            )
+            if key is None or random.random() < 0.8:
+                break
+        if answer is None or not all(outcome.status in SUCCEEDED for outcome in answer.outcomes):
+            operation.report = Report.UNKNOWN if answer is None and is_in_doubt else Report.FAILED
+            return None
+        operation.report = Report.SUCCEEDED
+        operation.versions = {account: one.version for account, one in zip(accounts, answer.outcomes, strict=True)}
+        self._bank.commits += not is_plain
+        return answer
+
+    def _write(self, operation: BankOperation, account: int) -> EntityWrite:
+        uuid, read = self._bank.accounts[account].uuid, operation.reads.get(account)
+        if read is None:
+            return EntityWrite(WriteOp.PATCH, uuid, orjson.dumps({operation.id: operation.amounts[account]}))
+        if account not in operation.amounts:
+            return EntityWrite(WriteOp.CHECK, uuid, b"", (read.version,))
+        document = orjson.dumps({**dict(read.postings), operation.id: operation.amounts[account]})
+        return EntityWrite(WriteOp.PUT, uuid, document, (read.version,))
+
+
+async def _transact(
+    gateway: SimulatedGateway, *, writes: list[EntityWrite], key: str | None, lease_ms: int, locks_first: bool
+) -> _Answer:
+    service, context = gateway.server.transaction_service, gateway.server.context()
+    handle = CollectionHandle(context, _COLLECTION.prefix.text, Action.WRITE, _COLLECTION)
+    items, provenance = [Item(handle, write) for write in writes], Provenance(gateway.shards.routing.me)
+    _, anchor = min([(write.op == WriteOp.CHECK, write.uuid) for write in writes])
+    begun = service.begin(context, anchor, lease_ms)
+    if locks_first:
+        try:
+            await begun.lock([item.entity_key for item in items])
+        except (Retry, ThemisServerError):
+            await service.driver.release(begun.coordinator)
+            begun = service.begin(context, anchor, lease_ms)
+    outcomes = []
+    for result in (await service.run(context, items, Options(key), provenance, begun)).results:
+        assert isinstance(result, Applied), "the accounts have no schema and no constraint"
+        outcomes.append(result.outcome)
+    return _Answer(outcomes, provenance.session)
+
+
+async def _write_plainly(gateway: SimulatedGateway, *, group: int, write: EntityWrite, key: str | None) -> _Answer:
+    command = gateway.server.writes.commands.command((Write(write.op, ACCOUNTS, write.uuid, write.document),), key)
+    result, _ = await gateway.shards.mutate(shard_id(group), command)
+    assert isinstance(result, MutateResult), "no key is used for two requests"
+    return _Answer(list(result.outcomes), {shard_id(group): result.version})
