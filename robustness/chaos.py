@@ -14,7 +14,7 @@ import shutil
 import sys
 import tempfile
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 
 from robustness import report as reports
@@ -27,6 +27,9 @@ from robustness.history import Recorder, now
 from robustness.network import Network
 from robustness.proxy.control import LinkProxy
 from robustness.report import Report
+from robustness.suites import RoundSetup, Suite
+from robustness.suites.keys import KeySuite
+from robustness.suites.transactions import TransactionSuite
 from robustness.timeline import Timeline, watch
 from robustness.undo import Undo
 from tools import tree
@@ -38,6 +41,7 @@ RESULTS = tree.CACHE / "chaos"
 _ROUND_S = 20.0
 _PORT_SHIFT = 2000
 _BASE_PORT = 8180
+_SUITES: dict[str, Callable[[RoundSetup], Suite]] = {"keys": KeySuite, "transactions": TransactionSuite}
 
 
 def main(arguments: list[str] | None = None) -> int:
@@ -67,6 +71,12 @@ def main(arguments: list[str] | None = None) -> int:
 def parser() -> argparse.ArgumentParser:
     """Return the parser of the flags."""
     made = argparse.ArgumentParser(prog="python -m robustness.chaos", description=__doc__)
+    made.add_argument(
+        "--suite",
+        choices=_SUITES,
+        default="keys",
+        help="operations on single keys (default), or transactions, snapshots and the change feed",
+    )
     made.add_argument(
         "--minutes", metavar="N", type=float, default=0.0, help="for all faults together (default: 20 s each)"
     )
@@ -158,14 +168,14 @@ async def _chaos(options: argparse.Namespace, cluster: Cluster, undo: Undo) -> R
                     await _interpose(stage)
                 elif Requirement.PROXIES not in fault.needs and stage.proxies:
                     await _withdraw(stage)
-                done.append(await _round(number, len(chosen), fault, stage, recorder, timeline, each_s))
+                done.append(await _round(number, len(chosen), fault, stage, recorder, timeline, each_s, options.suite))
         finally:
             watcher.cancel()
             await asyncio.wait([watcher])
             await _withdraw(stage)
-        overall = [] if options.no_porcupine else [_second_opinion(history, recorder)]
+        overall = [] if options.no_porcupine or options.suite != "keys" else [_second_opinion(history, recorder)]
         found = Report(len(cluster.nodes), seed, time.monotonic() - begun_s, done, skipped, overall, reports.machine())
-        reports.write(found, timeline, recorder.operations, options.out)
+        reports.write(found, timeline, recorder.entries, options.out)
     return found
 
 
@@ -185,11 +195,25 @@ def choose(faults: dict[str, Fault], wanted: Sequence[str], cluster: Cluster) ->
 
 
 async def _round(
-    number: int, total: int, fault: Fault, stage: FaultContext, recorder: Recorder, timeline: Timeline, each_s: float
+    number: int,
+    total: int,
+    fault: Fault,
+    stage: FaultContext,
+    recorder: Recorder,
+    timeline: Timeline,
+    each_s: float,
+    suite: str,
 ) -> rounds.Round:
     step = Step(fault.name, number=number, total=total)
     done = await rounds.run(
-        fault, stage, recorder, timeline, rounds.RoundTiming.within(each_s), f"{number}-{fault.name}", step.tick
+        fault,
+        stage,
+        recorder,
+        timeline,
+        rounds.RoundTiming.within(each_s),
+        f"{number}-{fault.name}",
+        step.tick,
+        _SUITES[suite],
     )
     notes = "; ".join(done.notes)[:80]
     if done.result == "pass":

@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from html import escape
 from typing import Final
 
-from robustness.history import NEVER, Operation
+from robustness.history import NEVER, Entry
 from robustness.timeline import Timeline
 
 _WIDTH: Final = 1400
@@ -51,7 +51,7 @@ class _Canvas:
         self.elements.append(f'<text x="{x:.1f}" y="{y:.1f}" {more}>{escape(words)}</text>')
 
 
-def draw(timeline: Timeline, history: Sequence[Operation]) -> str:
+def draw(timeline: Timeline, history: Sequence[Entry]) -> str:
     """Return the picture as an SVG document."""
     ends = [each.completed for each in history if each.completed != NEVER]
     ends += [each.invoked for each in history] + [band.ended for band in timeline.bands]
@@ -82,7 +82,7 @@ def _bands(canvas: _Canvas, timeline: Timeline, bottom: float) -> None:
         canvas.text(canvas.x(band.begun), 16 + 13 * (number % 3), band.name, 'fill="#8c2d04"')
 
 
-def _columns(canvas: _Canvas, history: Sequence[Operation], bottom: float) -> None:
+def _columns(canvas: _Canvas, history: Sequence[Entry], bottom: float) -> None:
     part = _SECOND if canvas.span > 90 * _SECOND else _SECOND // 4
     parts = canvas.span // part + 1
     counts = {name: [0] * parts for name in _COLOURS}

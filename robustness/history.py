@@ -29,6 +29,7 @@ Standing: TypeAlias = Literal["ok", "conflict", "refused", "unknown"]
 Consistency: TypeAlias = Literal["strong", "bounded", "eventual"]
 
 FAILED_CONDITION: Final = "precondition_failed"
+CONFLICT: Final = "transaction_conflict"
 NEVER: Final = (1 << 63) - 1
 """The end of an operation that has none: it may happen at any time after it began."""
 
@@ -101,6 +102,70 @@ class Operation(msgspec.Struct, frozen=True, omit_defaults=True, forbid_unknown_
         return "conflict" if self.failed_condition else self.outcome
 
 
+class Append(msgspec.Struct, frozen=True, array_like=True, tag="append"):
+    """Adds an element, which is unique in the history, to the end of a list."""
+
+    key: str
+    element: int
+
+
+class ReadList(msgspec.Struct, frozen=True, array_like=True, tag="read"):
+    """Reads a whole list; an absent one is empty."""
+
+    key: str
+    elements: tuple[int, ...]
+
+
+class Transfer(msgspec.Struct, frozen=True, array_like=True, tag="transfer"):
+    """Moves money between two accounts, and stores a receipt under `name`, which is unique in the history."""
+
+    name: str
+    source: str
+    target: str
+    amount: int
+
+
+class Audit(msgspec.Struct, frozen=True, array_like=True, tag="audit"):
+    """Reads the balances of all accounts, or only their sum."""
+
+    balances: tuple[int, ...]
+
+
+Step: TypeAlias = Append | ReadList | Transfer | Audit
+
+
+class Transaction(msgspec.Struct, frozen=True, omit_defaults=True):
+    """Steps that must take effect at one instant, or not at all. The other attributes are those of `Operation`.
+
+    Attributes:
+        method: What was done through which interface, such as "transfer by AQL".
+        steps: In program order, as far as the client got.
+    """
+
+    client: int
+    method: str
+    invoked: int
+    completed: int
+    outcome: Outcome
+    steps: tuple[Step, ...] = ()
+    code: str = ""
+    round: str = ""
+
+    @property
+    def ok(self) -> bool:
+        """Whether it surely committed."""
+        return self.outcome == "ok"
+
+    @property
+    def standing(self) -> Standing:
+        """Its outcome, with conflicts told from refusals."""
+        return "conflict" if self.outcome == "refused" and self.code == CONFLICT else self.outcome
+
+
+Entry: TypeAlias = Operation | Transaction
+"""One line of a history."""
+
+
 def now() -> int:
     """Return the time that histories are written in: ns of the monotonic clock."""
     return time.monotonic_ns()
@@ -110,22 +175,22 @@ class Recorder:
     """Takes operations as they end, keeps them, and appends them to a file at once: a crash of ours loses none."""
 
     def __init__(self, file: Path | None = None) -> None:
-        self.operations: list[Operation] = []
+        self.entries: list[Entry] = []
         self.round = ""
         """Put into every operation that is added from now on."""
         self._stream = file.open("ab") if file is not None else None
 
-    def add(self, operation: Operation) -> None:
-        """Note an operation that has ended."""
-        if self.round and not operation.round:
-            operation = msgspec.structs.replace(operation, round=self.round)
-        self.operations.append(operation)
+    def add(self, entry: Entry) -> None:
+        """Note an operation or a transaction that has ended."""
+        if self.round and not entry.round:
+            entry = msgspec.structs.replace(entry, round=self.round)
+        self.entries.append(entry)
         if self._stream is not None:
-            self._stream.write(msgspec.json.encode(operation) + b"\n")
+            self._stream.write(msgspec.json.encode(entry) + b"\n")
 
     def of_round(self, name: str) -> list[Operation]:
         """Return the operations of one part of the run."""
-        return [operation for operation in self.operations if operation.round == name]
+        return [entry for entry in self.entries if entry.round == name and isinstance(entry, Operation)]
 
     def close(self) -> None:
         """Write what is buffered and close the file."""
@@ -147,7 +212,7 @@ def write(file: Path, operations: Iterable[Operation]) -> None:
 
 
 def read(file: Path) -> Iterator[Operation]:
-    """Read a history; raises `msgspec.DecodeError` on a line that is none, except for a torn last one."""
+    """Read a history of operations; raises `msgspec.DecodeError` on a line that is none, except for a torn last one."""
     decoder = msgspec.json.Decoder(Operation)
     with file.open("rb") as stream:
         for line in stream:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import http.client
 import json
+import re
 from typing import Any
 from urllib.parse import urlsplit
 
@@ -33,3 +34,9 @@ def ask_json(endpoint: str, path: str, timeout_s: float = _TIMEOUT_S) -> Any:
         return json.loads(body)
     except ValueError:
         return None
+
+
+def metric(endpoint: str, name: str) -> int | None:
+    """Return the value of a counter or gauge without labels; None if the node does not report it."""
+    found = re.search(rf"^{name} (\S+)$", ask(endpoint, "/metrics")[1].decode(), re.MULTILINE)
+    return None if found is None else int(float(found[1]))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import platform
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -72,6 +73,10 @@ def table(report: Report) -> str:
         for verdict in each.verdicts:
             if not verdict.passed:
                 lines.append(f"{each.fault}: {_first_problems(verdict)}")
+    totals = Counter[str]()
+    for each in report.rounds:
+        totals.update(each.counts)
+    lines += [f"{count:>10,} {name}" for name, count in sorted(totals.items())]
     tried = f"{sum(each.result == 'pass' for each in report.rounds)} of {len(report.rounds)} rounds passed"
     operations = sum(each.operations for each in report.rounds)
     lines.append(f"{tried}, {len(report.skipped)} not tried; {operations:,} operations in {report.took_s:,.0f} s")

@@ -41,14 +41,24 @@ def check(operations: Iterable[Operation], took_s: float, minimum: MinimumLoad |
     return Verdict(NAME, "void" if problems else "pass", tuple(problems), len(done))
 
 
+def check_kinds(counts: Mapping[str, int], kinds: Iterable[str], minimum: int) -> Verdict:
+    """Return void unless every kind of request succeeded at least `minimum` times. `checked` counts them all."""
+    found = {kind: counts.get(kind, 0) for kind in kinds}
+    problems = [
+        f"{kind}: {count} succeeded, at least {minimum} are needed" for kind, count in found.items() if count < minimum
+    ]
+    return Verdict(NAME, "void" if problems else "pass", tuple(problems), sum(found.values()))
+
+
+def longest_gap(times: Iterable[int], begun: int, ended: int) -> float:
+    """Return the most seconds that passed without one of `times`, from `begun` to `ended` (ns)."""
+    return max(after - before for before, after in pairwise([begun, *sorted(times), ended])) / 1e9
+
+
 def longest_gaps(operations: Sequence[Operation], begun: int, ended: int) -> Mapping[str, float]:
     """Return, by shard, the longest time in seconds between two acknowledged writes, from `begun` to `ended` (ns)."""
     times: dict[str, list[int]] = {}
     for each in operations:
         if each.ok and each.kind != "read" and each.shard and begun <= each.completed <= ended:
             times.setdefault(each.shard, []).append(each.completed)
-    gaps = {}
-    for shard, completed in sorted(times.items()):
-        ordered = [begun, *sorted(completed), ended]
-        gaps[shard] = max(after - before for before, after in pairwise(ordered)) / 1e9
-    return gaps
+    return {shard: longest_gap(completed, begun, ended) for shard, completed in sorted(times.items())}

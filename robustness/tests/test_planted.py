@@ -15,7 +15,7 @@ from typing import ClassVar
 
 import pytest
 
-from robustness import rounds
+from robustness import rounds, suites
 from robustness.checkers import second_opinion
 from robustness.cluster import Cluster
 from robustness.faults import FaultContext, Requirement
@@ -90,7 +90,7 @@ def _toy(plant: str, directory: Path, undo: Undo) -> Iterator[Cluster]:
 async def _judged(plant: str, directory: Path, undo: Undo, monkeypatch: pytest.MonkeyPatch) -> rounds.Round:
     # The toy leads under its own name; and replicas that differ shall not be waited for.
     monkeypatch.setattr(Cluster, "wait_settled", lambda self, timeout_s: None)
-    monkeypatch.setattr(rounds, "_QUIET_TIMEOUT_S", 0.1)
+    monkeypatch.setattr(suites, "_QUIET_TIMEOUT_S", 0.1)
     with _toy(plant, directory, undo) as cluster, Recorder(directory / "history.jsonl") as recorder:
         stage = FaultContext(cluster, undo, random.Random(5))
         pace = rounds.RoundTiming(warm_s=0.2, recover_s=0.1, pause_s=0.004, operations=2500)

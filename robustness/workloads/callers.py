@@ -231,21 +231,28 @@ def _read_answer(method: str, response: Response) -> CallResult:
     return CallResult("refused", None, None, code, node, role, lag_ms)
 
 
+def sdk_client(
+    endpoints: Sequence[str], timeout_s: float = 8.0, attempt_timeout_s: float = 2.0, retries_max: int = 20
+) -> AsyncThemisClient:
+    """Return a client that gives up on a node soon, and on the cluster late."""
+    return AsyncThemisClient(
+        endpoints,
+        namespace=NAMESPACE,
+        timeout=timeout_s,
+        retry=RetryPolicy(retries_max, backoff_max_s=0.3, attempt_timeout_s=attempt_timeout_s),
+        retry_budget=RetryBudget(ratio=10.0),  # The load shall go on while a shard has no leader.
+        connect_timeout=1.0,
+        refresh_interval=2.0,
+    )
+
+
 class SdkCaller:
     """themis-python, with its own routing and retries. It tells role and lag, and not which node answered."""
 
     def __init__(
         self, endpoints: Sequence[str], *, timeout_s: float = 8.0, attempt_timeout_s: float = 2.0, retries_max: int = 20
     ) -> None:
-        self._client = AsyncThemisClient(
-            endpoints,
-            namespace=NAMESPACE,
-            timeout=timeout_s,
-            retry=RetryPolicy(retries_max, backoff_max_s=0.3, attempt_timeout_s=attempt_timeout_s),
-            retry_budget=RetryBudget(ratio=10.0),  # The load shall go on while a shard has no leader.
-            connect_timeout=1.0,
-            refresh_interval=2.0,
-        )
+        self._client = sdk_client(endpoints, timeout_s, attempt_timeout_s, retries_max)
 
     async def get(self, urn: str, freshness: Freshness = STRONG) -> CallResult:
         """Read an entity."""
@@ -256,7 +263,7 @@ class SdkCaller:
                 max_lag_ms=freshness.max_lag_ms,
             )
         except ThemisError as error:
-            return _of_error(error)
+            return result_of(error)
         if found is None:
             return CallResult("ok")
         return CallResult("ok", found.version, found.doc, role=found.role or "", lag_ms=found.lag_ms)
@@ -269,7 +276,7 @@ class SdkCaller:
         try:
             done = await self._client.put_by_urn(urn, document, if_match=condition.version, if_none_match=absent)
         except ThemisError as error:
-            return _of_error(error)
+            return result_of(error)
         return CallResult("ok", done.version)
 
     async def close(self) -> None:
@@ -277,7 +284,8 @@ class SdkCaller:
         await self._client.aclose()
 
 
-def _of_error(error: ThemisError) -> CallResult:
+def result_of(error: ThemisError) -> CallResult:
+    """Return what an error of the SDK says about the call."""
     attempts = getattr(error, "attempts", 1) or 1
     if isinstance(error, PreconditionFailed) and "version" in error.problem:
         return CallResult("refused", error.problem["version"], code=FAILED_CONDITION, attempts=attempts)

@@ -1,0 +1,61 @@
+"""A workload client that runs transactions through the SDK, and records each with the outcome that it learned."""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Awaitable, Callable, Mapping
+from dataclasses import dataclass
+from typing import Any, Final, TypeAlias
+
+from robustness.history import NEVER, Step, Transaction, now
+from robustness.workloads.callers import CallResult, result_of
+from robustness.workloads.loads import WorkloadContext
+from themis import AsyncThemisClient
+from themis.errors import ThemisError
+
+_SENDS_MAX: Final = 3
+
+Method: TypeAlias = Callable[["TransactionClient", list[Step]], Awaitable[None]]
+"""Runs one transaction. It lists each write before sending it, and each read when it has the result."""
+
+
+@dataclass(frozen=True)
+class TransactionClient:
+    """One client: one number in the history, one transaction at a time."""
+
+    number: int
+    db: AsyncThemisClient
+    chance: random.Random
+    record: Callable[[Transaction], None]
+
+    async def repeat(self, methods: Mapping[str, Method], shared: WorkloadContext) -> None:
+        """Run methods drawn at random until told to stop."""
+        while not shared.stop.is_set():
+            await self.run(*self.chance.choice(list(methods.items())))
+            await shared.rest(self.chance)
+
+    async def run(self, name: str, method: Method) -> None:
+        """Run one transaction and record it."""
+        steps: list[Step] = []
+        result, invoked = CallResult("ok"), now()
+        try:
+            await method(self, steps)
+        except ThemisError as error:
+            result = result_of(error)
+        completed = NEVER if result.outcome == "unknown" else now()
+        self.record(Transaction(self.number, name, invoked, completed, result.outcome, tuple(steps), result.code))
+
+    async def write_by_query(self, text: str, params: Mapping[str, Any]) -> list[Any]:
+        """Run an AQL statement. Half of them have an idempotency key, and are resent after an unknown outcome."""
+        if self.chance.random() < 0.5:
+            return await self.db.query(text, params)
+        db = self.db.with_options(query_idempotency_key=f"chaos-{self.chance.getrandbits(96):024x}")
+        doubts: list[ThemisError] = []
+        for _ in range(_SENDS_MAX):
+            try:
+                return await db.query(text, params)
+            except ThemisError as error:
+                if not doubts and result_of(error).outcome == "refused":
+                    raise
+                doubts.append(error)
+        raise doubts[0]
