@@ -26,6 +26,7 @@ from benchmarks.scenarios import (
     cluster_put,
     cluster_shards,
     cluster_snapshot,
+    cluster_transactions,
     get,
     peers,
     points,
@@ -48,6 +49,7 @@ from benchmarks.scenarios import (
     sdk,
     sdks,
     start,
+    transfers,
 )
 from benchmarks.servers import ServerError
 from tools import tree
@@ -71,6 +73,7 @@ _CLUSTER: dict[str, Scenario] = {
     "cluster-failover": cluster_failover.run,
     "cluster-shards": cluster_shards.run,
     "cluster-snapshot": cluster_snapshot.run,
+    "cluster-transactions": cluster_transactions.run,
 }
 _QUERY: dict[str, Scenario] = {
     "query-scan": query_scan.run,
@@ -89,7 +92,7 @@ _QUERY: dict[str, Scenario] = {
     "query-beside": query_beside.run,
     "query-limits": query_limits.run,
 }
-_ALL: dict[str, Scenario] = {**_SCENARIOS, "peers": peers.run, **_QUERY, **_CLUSTER}
+_ALL: dict[str, Scenario] = {**_SCENARIOS, "peers": peers.run, "transfers": transfers.run, **_QUERY, **_CLUSTER}
 _GROUPS = {"query": tuple(_QUERY), "cluster": tuple(_CLUSTER)}
 _STORED = 100_000
 _STORED_QUICK = 20_000

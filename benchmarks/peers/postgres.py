@@ -26,7 +26,7 @@ from benchmarks.peers.database import END, Client, client
 from benchmarks.peers.peer import Contender, PeerContext, PeerMissingError, install
 from tools import ports
 
-_CONNECTIONS = 16
+CONNECTIONS = 16
 _GRACE_S = 60.0
 _WORKERS = 2
 """So many help a query by default."""
@@ -110,18 +110,26 @@ class Server:
 
     def asking(self, text: str, among: int) -> Contender:
         """Return what asks one question by pgbench, with a prepared statement and a number below `among` for `:i`."""
-        script = self.home.parent / "asked.sql"
-        script.write_text(f"\\set i random(0, {among - 1})\n{text};\n", encoding="utf-8")
-        bench = [_program("pgbench", self.programs), "-n", "-M", "prepared", "-c", str(_CONNECTIONS), "-j", "1"]
+        script = f"\\set i random(0, {among - 1})\n{text};\n"
 
         def measure(duration_s: float, number: int) -> float:
             before_s = process.cpu_s(self.pid)
-            seconds = ["-T", f"{duration_s:.0f}", f"--random-seed={number}"]
-            count = _transactions([*bench, *seconds, "-f", str(script), *self.connect], duration_s)
-            process.wait_until_quiet(self.pid)  # until the backends, too, have ended and been counted
+            count = parse_transactions(self.pgbench(script, duration_s, number))
             return count / (process.cpu_s(self.pid) - before_s)
 
         return measure
+
+    def pgbench(self, script: str, duration_s: float, seed: int, *flags: str) -> str:
+        """Run a script with prepared statements, and return pgbench's report; raises `ServerError`."""
+        file = self.home.parent / "asked.sql"
+        file.write_text(script, encoding="utf-8")
+        command = [_program("pgbench", self.programs), "-n", "-M", "prepared", "-c", str(CONNECTIONS), "-j", "1"]
+        command += ["-T", f"{duration_s:.0f}", f"--random-seed={seed}", *flags, "-f", str(file), *self.connect]
+        ended = subprocess.run(command, capture_output=True, text=True, timeout=duration_s + _GRACE_S, check=False)
+        if ended.returncode:
+            raise servers.ServerError(f"pgbench failed: {ended.stderr.strip()[-500:]}")
+        process.wait_until_quiet(self.pid)  # until the backends, too, have ended and been counted
+        return ended.stdout
 
 
 @contextlib.contextmanager
@@ -169,20 +177,21 @@ def _is_ready(programs: Path | None, port: int) -> bool:
     return subprocess.run(asked, check=False).returncode == 0
 
 
-def parse_transactions(output: str) -> int:
-    """Find how many transactions pgbench made; raises `ServerError` if it says none, or that some failed."""
+def parse_transactions(output: str, failures_max: int = 0) -> int:
+    """Find how many transactions pgbench made; raises `ServerError` if it says none, or that too many failed."""
     made = re.search(r"^number of transactions actually processed: (\d+)", output, re.MULTILINE)
     failed = re.search(r"^number of failed transactions: (\d+)", output, re.MULTILINE)
-    if made is None or not int(made[1]) or (failed is not None and int(failed[1])):
+    if made is None or not int(made[1]) or (failed is not None and int(failed[1]) > failures_max):
         raise servers.ServerError(f"pgbench did not end well:\n{output.strip()[-1000:]}")
     return int(made[1])
 
 
-def _transactions(command: list[str], duration_s: float) -> int:
-    ended = subprocess.run(command, capture_output=True, text=True, timeout=duration_s + _GRACE_S, check=False)
-    if ended.returncode:
-        raise servers.ServerError(f"pgbench failed: {ended.stderr.strip()[-500:]}")
-    return parse_transactions(ended.stdout)
+def parse_retries(output: str) -> int:
+    """Find how often pgbench retried after a serialization failure; raises `ServerError` if it does not say."""
+    retries = re.search(r"^total number of retries: (\d+)", output, re.MULTILINE)
+    if retries is None:
+        raise servers.ServerError(f"pgbench reports no retries:\n{output.strip()[-1000:]}")
+    return int(retries[1])
 
 
 def _fill(stored: int) -> str:
