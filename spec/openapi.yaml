@@ -2414,8 +2414,8 @@ paths:
       description: |
         Returns the first rows, and a cursor if there are more. Rows are computed lazily, so the first arrive at once; with
         `options.full_count` or writes, the whole query runs first. Collections of any model are resolved in `namespace`. A
-        query writes in batches of up to 1,000 documents, each atomic per shard; after a failure, the error's
-        `writes_executed` counts the documents written. A write is conditional on the document version that the query read,
+        query writes up to 10,000 documents and 8 MiB as one transaction. Beyond that it fails if `options.atomic` is set, and
+        otherwise writes in parts; after a failure, the error's `writes_executed` then counts the documents written. A write is conditional on the document version that the query read,
         and a conflict re-evaluates the query. With an `Idempotency-Key`, a writing query is executed once, whichever node
         receives a retry; the key is bound to the namespace, text and parameters, but not the options.
       x-themis-routing: any
@@ -5727,6 +5727,7 @@ components:
         cache: {type: boolean, description: 'Whether the result cache and the column cache may be used. A cached result is used only while its inputs are unchanged. Default: true.'}
         idle_ttl_s: {type: integer, format: int32, minimum: 1, maximum: 3600, description: "The cursor's idle timeout in seconds. Default: 60."}
         optimizer: {description: The optimizer settings., $ref: '#/components/schemas/QueryOptimizer'}
+        atomic: {type: boolean, description: 'Whether a query that cannot commit as one transaction fails with nothing written, instead of writing in parts. Default: false.'}
     QueryOptimizer:
       type: object
       description: The optimizer settings. No rule ever changes a result.
@@ -5769,7 +5770,7 @@ components:
         plan: {description: 'The plan with per-step measurements, if profiling was requested.', $ref: '#/components/schemas/QueryPlan'}
     QueryWarning:
       type: object
-      description: A warning about a value that could not be computed and is null in the rows.
+      description: A warning about a value that could not be computed and is null in the rows, or about a weaker guarantee.
       required: [code, message]
       properties:
         code: {type: integer, format: int32, description: 'Its number, as in the public table of AQL.', minimum: 1, maximum: 99999}
@@ -5787,6 +5788,7 @@ components:
         execution_time_s: {type: number, description: Its execution time in seconds., minimum: 0}
         memory_bytes_max: {description: 'Its peak memory in bytes, beyond that of an idle worker.', $ref: '#/components/schemas/Count'}
         from_cache: {type: boolean, description: Whether the rows came from the result cache.}
+        writes_in_parts: {type: boolean, description: 'Present and true if the query wrote in parts, not as one transaction. The first warning says why.'}
     QueryPlan:
       type: object
       description: A query's execution plan.

@@ -86,7 +86,11 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("array that a range or a function builds", "query.values.arrays:MEMBERS_MAX", "elements"),
         Limit("string that a function builds", "query.values.strings:CHARACTERS_MAX", "characters"),
         Limit("regular expression", "query.values.icu:SIZE_MAX", "characters"),
-        Limit("writes before a whole query is evaluated again", "query.execution.write_log:LOG_BYTES_MAX", "bytes"),
+        Limit(
+            "writes in parts before a whole query is evaluated again",
+            "query.execution.write_log:LOG_BYTES_MAX",
+            "bytes",
+        ),
         Limit("writes or rows kept under an idempotency key", "query.execution.journal:RECORD_BYTES_MAX", "bytes"),
         Limit("saved queries of a namespace", "api.handlers.saved_queries:_QUERIES_MAX"),
     ),

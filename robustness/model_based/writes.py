@@ -77,6 +77,7 @@ class Writes:
         kinds = (
             *(self.put, self.patch, self.delete, self.conditional, self.batch_put, self.batch_delete),
             *(self.aql_insert, self.aql_update, self.aql_replace, self.aql_remove, self.aql_upsert, self.aql_by_key),
+            self.aql_failing,
         )
         return {kind.__name__: kind for kind in kinds}
 
@@ -208,6 +209,14 @@ class Writes:
         given = self._build.parameter(keys).text
         change = "REMOVE k" if removes else f"UPDATE k WITH {self._build.parameter(patch).text}"
         return self._aql(f"FOR k IN {given} {change} IN {self._name} OPTIONS {{ignoreErrors: true}}")
+
+    def aql_failing(self) -> Write:
+        """UPSERT or REMOVE of some keys in a query that then fails, and so changes nothing."""
+        given = self._build.parameter([{"_key": key, **self._document(key)} for key in self._keys(8)]).text
+        change = self._random.choice(("UPSERT {_key: x._key} INSERT x REPLACE x", "REMOVE x"))
+        text = f"FOR x IN {given} {change} IN {self._name} OPTIONS {{ignoreErrors: true}} COLLECT WITH COUNT INTO n"
+        request = Request("POST", AQL, self._build.body(f"{text} RETURN FAIL(n)"))
+        return Write(self._collection, request, [], HTTPStatus.BAD_REQUEST)
 
     def _for_chosen(self, change: str, make: Callable[[Document], Document | None]) -> Write:
         build = self._build

@@ -12,15 +12,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from tools.codegen.ir import Alias, Anything, Api, Array, Field, FreeMap, Named, Pair, Scalar, Struct, Type
-from tools.codegen.java_text import (
-    check_type_names,
-    component_name,
-    constant_name,
-    file_head,
-    javadoc,
-    listed,
-    quoted,
-)
+from tools.codegen.java_text import check_type_names, component_name, constant_name, file_head, javadoc, listed, quoted
 from tools.codegen.source import SpecError
 
 __all__ = ["emit_java_models", "type_text"]
@@ -63,6 +55,14 @@ _RELEASED: Final = {
     "Health": ("status",),
     "Index": ("name", "type", "fields", "sparse", "expire_after_s", "stored", "state", "progress", "created_at"),
     "IndexVerified": ("sound", "nodes", "missing"),
+    "QueryOptions": (
+        *("full_count", "count", "profile", "stream", "max_runtime_ms", "memory_limit", "fail_on_warning"),
+        *("max_warning_count", "consistency", "max_lag_ms", "cache", "idle_ttl_s", "optimizer"),
+    ),
+    "QueryStats": (
+        *("writes_executed", "writes_ignored", "documents_scanned", "documents_looked_up", "full_count"),
+        *("execution_time_s", "memory_bytes_max", "from_cache"),
+    ),
     "SeriesFound": ("tags", "time", "values"),
     "SeriesToAppend": ("tags", "time", "values"),
     "ItemError": (

@@ -110,6 +110,26 @@ cases:
   - {query: FOR p IN people FILTER p.n == null REMOVE p IN people, rows: [], stats: {writes_executed: 3}}
   - {query: FOR p IN people RETURN p._key, rows: [dora]}
 
+- name: a-query-that-fails-writes-nothing
+  about: A query is one transaction over all its collections and shards.
+  steps:
+  - query: "FOR p IN people UPDATE p WITH {age: 0} IN people RETURN p._key == 'cem' ? FAIL('stop') : 1"
+    options: {atomic: true}
+    error: {type: Query, code: query_failed, error_num: 1569, writes_executed: 0}
+  - {query: FOR p IN people SORT p.age RETURN p.age, rows: [25, 31, 40]}
+
+- name: an-atomic-query-does-not-write-in-parts
+  about: A query that cannot be one transaction fails with the option atomic, and otherwise says that it wrote in parts.
+  steps:
+  - query: "FOR i IN 1..10001 INSERT {i} INTO people"
+    options: {atomic: true}
+    error: {type: Query, code: query_limit, error_num: 32}
+  - {query: RETURN LENGTH(people), rows: [3]}
+  - query: "UPDATE 'bob' WITH {} IN people RETURN LENGTH(MD5(NEW._rev))"
+    rows: [32]
+    stats: {writes_in_parts: true}
+    warnings: [{code: 9, message: {$$type: text}}]
+
 - name: what-a-query-wrote-an-entity-call-reads
   about: Queries and entity calls see the same documents, under the same names.
   requires: {features: [names]}

@@ -838,6 +838,12 @@ export interface QueryOptions extends WriteOptions {
 
   /** The optimizer settings. */
   readonly optimizer?: QueryOptimizer;
+
+  /**
+   * Whether a query that cannot commit as one transaction fails with nothing
+   * written, instead of writing in parts. Default: false.
+   */
+  readonly atomic?: boolean;
 }
 
 /**
@@ -861,6 +867,7 @@ export function queryAqlBody(options: QueryOptions): Record<string, unknown> {
       cache: options.cache,
       idle_ttl_s: options.idleTtlS,
       optimizer: options.optimizer,
+      atomic: options.atomic,
     },
   };
 }

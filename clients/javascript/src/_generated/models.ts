@@ -2000,6 +2000,12 @@ export interface QueryOptions {
 
   /** The optimizer settings. */
   readonly optimizer?: QueryOptimizer;
+
+  /**
+   * Whether a query that cannot commit as one transaction fails with nothing
+   * written, instead of writing in parts. Default: false.
+   */
+  readonly atomic?: boolean;
 }
 
 /** A query. */
@@ -2042,7 +2048,8 @@ export interface QueryNext {
 }
 
 /**
- * A warning about a value that could not be computed and is null in the rows.
+ * A warning about a value that could not be computed and is null in the rows,
+ * or about a weaker guarantee.
  */
 export interface QueryWarning {
   /** Its number, as in the public table of AQL. */
@@ -2079,6 +2086,12 @@ export interface QueryStats {
 
   /** Whether the rows came from the result cache. */
   readonly from_cache?: boolean;
+
+  /**
+   * Present and true if the query wrote in parts, not as one transaction. The
+   * first warning says why.
+   */
+  readonly writes_in_parts?: boolean;
 }
 
 /** A step of a plan. */

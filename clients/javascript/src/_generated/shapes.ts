@@ -444,6 +444,7 @@ export const isQueryStats: Shape<QueryStats> = record<QueryStats>({
   execution_time_s: number,
   memory_bytes_max: integer,
   from_cache: optional(flag),
+  writes_in_parts: optional(flag),
 });
 
 export const isQueryStep: Shape<QueryStep> = record<QueryStep>({

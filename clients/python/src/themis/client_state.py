@@ -61,6 +61,7 @@ class ClientState:
         stream: bool | None = None,
         max_runtime_ms: int | None = None,
         memory_limit: int | None = None,
+        atomic: bool | None = None,
         fail_on_warning: bool | None = None,
         max_warning_count: int | None = None,
         cache: bool | None = None,
@@ -88,6 +89,7 @@ class ClientState:
             stream: Whether rows are computed as they are fetched.
             max_runtime_ms: The query's execution time limit in milliseconds.
             memory_limit: The query's memory limit in bytes.
+            atomic: Whether a query too large for one transaction fails, instead of writing in parts.
             fail_on_warning: Whether a warning fails the query.
             max_warning_count: Maximum number of warnings reported.
             cache: Whether to use the result cache, which is valid until data that the query read changes.
@@ -108,6 +110,7 @@ class ClientState:
             "stream": stream,
             "max_runtime_ms": max_runtime_ms,
             "memory_limit": memory_limit,
+            "atomic": atomic,
             "fail_on_warning": fail_on_warning,
             "max_warning_count": max_warning_count,
             "cache": cache,

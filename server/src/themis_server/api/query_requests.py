@@ -121,6 +121,7 @@ class QueryRequestParser:
             count=_or(options.count, False),
             full_count=_or(options.full_count, False),
             profile=_or(options.profile, False),
+            atomic=_or(options.atomic, False),
             fail_on_warning=_or(options.fail_on_warning, False),
             max_warning_count=_or(options.max_warning_count, _WARNINGS),
             rules=tuple(_or(_or(options.optimizer, models.QueryOptimizer()).rules, [])),

@@ -12,6 +12,7 @@ import msgspec
 from themis_server.cache.entities import EntityCache
 from themis_server.coordinator.fragments import FragmentRunner, Fragments, shards_by_node
 from themis_server.coordinator.locks import HeldLocks, LockManager
+from themis_server.coordinator.query_transaction import QueryTransaction
 from themis_server.coordinator.query_writer import QueryWriter
 from themis_server.coordinator.request import QueryRequest
 from themis_server.derived.registry import DerivedFileRegistry, WatchMarks
@@ -25,10 +26,12 @@ from themis_server.gateway.series import executor
 from themis_server.gateway.snapshots.manager import Lease
 from themis_server.metadata import releases
 from themis_server.observability.log import get_logger
-from themis_server.query.store import Collection, FragmentRows, Graph
+from themis_server.query.store import Collection, CommitResult, CommitStatus, FragmentRows, Graph
 from themis_server.storage.engine import EngineError
 from themis_server.timeseries.json_output import as_json
 from themis_server.worker.messages import (
+    ApplySchema,
+    Commit,
     CountEntities,
     DerivedFileInfo,
     DerivedKind,
@@ -44,6 +47,7 @@ from themis_server.worker.messages import (
     Gather,
     ListCollections,
     Lock,
+    LockDocuments,
     OpenSnapshot,
     Page,
     ReadPage,
@@ -135,7 +139,8 @@ class QueryDataService:
         self.written = 0
         """How many documents the query has written."""
         self.wrote = False
-        """Whether it has tried to write any."""
+        """Whether it may have written any."""
+        self.transaction = QueryTransaction(services.gateway, services.writer, reads.context, request.idempotency_key)
         self._held: HeldLocks | None = None
         self._is_closed = False
         self._handlers: Mapping[type[Request], Callable[[Any], Awaitable[object]]] = {
@@ -162,6 +167,9 @@ class QueryDataService:
             SwapRecord: self._swap_record,
             Lock: self._lock,
             Unlock: self._unlock,
+            Commit: self._commit,
+            ApplySchema: self.transaction.apply_schema,
+            LockDocuments: self.transaction.lock,
             Gather: self._gather,
         }
 
@@ -173,6 +181,7 @@ class QueryDataService:
     def close(self) -> None:
         """Release the query's locks, snapshot, fragments and unfinished builds."""
         self._is_closed = True
+        self.transaction.close()
         if self.lease is not None:
             self.lease.release()
         if self._held is not None:
@@ -367,6 +376,15 @@ class QueryDataService:
     async def _unlock(self, _: Unlock) -> None:
         if self._held is not None:
             self._held.release()
+
+    async def _commit(self, request: Commit) -> CommitResult:
+        if self._held is not None:
+            await self._held.confirm()
+        result = await self.transaction.commit(request, self.reads.provenance)
+        if result.status is CommitStatus.COMMITTED:
+            self.written += sum([operation.kind != "check" for operation in request.operations])
+            self.wrote = bool(self.written)
+        return result
 
     async def _write(self, request: WriteChanges) -> object:
         if self._held is not None:

@@ -27,6 +27,7 @@ from themis_server.coordinator.slow_log import SlowQueryLog
 from themis_server.coordinator.statements import StatementCache
 from themis_server.errors import ThemisServerError, not_ready, shutting_down
 from themis_server.gateway import session
+from themis_server.gateway.features import Feature
 from themis_server.gateway.read_session import ReadSession
 from themis_server.ids import RequestIds
 from themis_server.lru import LruCache
@@ -173,6 +174,8 @@ class QueryManager:
         return FirstResponse((await query.first()).body, await self._session_of(query))
 
     def _start(self, request: QueryRequest, token: str, reads: ReadSession) -> RunningQuery:
+        if request.atomic:
+            self._data.gateway.require(Feature.TRANSACTIONS)
         query = RunningQuery(request, token, QueryDataService(self._data, request, reads, self.runner), self._services)
         self._active[query.token] = query
         if self._memory_monitor is None:

@@ -1,4 +1,4 @@
-"""Passes the writes of a query to the gateway's write path, and translates the outcomes for the query."""
+"""Passes the parts of a query that is not atomic to the gateway's write path, and translates the outcomes."""
 
 from __future__ import annotations
 
@@ -13,7 +13,8 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.write import Applied, EntityWrite, WriteOptions
-from themis_server.query.store import Collection, Mutation, WriteOutcome, WriteStatus
+from themis_server.query.errors import Number
+from themis_server.query.store import Collection, Mutation, Refusal, WriteOutcome, WriteStatus
 from themis_server.statemachine.command import Status, WriteOp
 
 _SLICE: Final = 100
@@ -24,6 +25,16 @@ _STATUSES: Final = {
     Status.DOCUMENT_TOO_LARGE: WriteStatus.TOO_LARGE,
     Status.ABORTED: WriteStatus.UNDONE,
 }
+_VIOLATIONS: Final[dict[str, dict[str, int]]] = {
+    ErrorCode.UNIQUE_VIOLATION: {"error_num": int(Number.UNIQUE_CONSTRAINT_VIOLATED)},
+    "foreign_key_violation": {},
+}
+
+
+def refusal_of(error: ThemisServerError) -> Refusal | None:
+    """Return the violation of a constraint that an error reports; None for any other error."""
+    extra = _VIOLATIONS.get(error.code)
+    return None if extra is None else Refusal(error.code, error.detail, error.fields | extra)
 
 
 class WriteSummary(NamedTuple):
@@ -40,7 +51,7 @@ class QueryWriter:
     def __init__(self, gateway: Gateway, validate: Callable[[bytes], None]) -> None:
         self._resolver = gateway.resolver
         self._writes = gateway.writes
-        self._validate = validate
+        self.validate = validate
 
     async def apply(
         self,
@@ -63,11 +74,14 @@ class QueryWriter:
             if change.document is None:
                 mutations[position] = EntityWrite(WriteOp.DELETE, change.uuid, b"", change.versions, change.name)
             elif len(change.document) <= self._writes.commands.limits.document_bytes_max:
-                self._validate(change.document)
+                self.validate(change.document)
                 mutations[position] = EntityWrite(
                     WriteOp.PUT, change.uuid, change.document, change.versions, change.name
                 )
-        handle = await self._resolve(context, collection)
+        handle = await self.resolve(context, collection)
+        if atomic and self._writes.constrained.covers(handle.collection):  # the limit is then for all shards together
+            size = sum([len(mutation.document) for mutation in mutations.values()])
+            atomic = size <= self._writes.commands.limits.atomic_bytes_max
         results = await self._writes.write(
             handle, list(mutations.values()), WriteOptions(key, atomic=atomic), provenance
         )
@@ -80,15 +94,20 @@ class QueryWriter:
                     status, outcome.version, b"" if stored == mutation.document else stored
                 )
                 written += outcome.status <= Status.DELETED
+            elif (refusal := refusal_of(result)) is not None:
+                outcomes[position] = WriteOutcome(WriteStatus.REFUSED, 0, refusal=refusal)
             elif failure is None or result.code == ErrorCode.OUTCOME_UNKNOWN:
                 failure = result
         if failure is not None and failure.code == ErrorCode.IDEMPOTENCY_KEY_REUSED:
             failure = outcome_unknown("an earlier request with this idempotency key split its writes differently")
         return WriteSummary(outcomes if failure is None else [], written, failure)
 
-    async def _resolve(self, context: RequestContext, collection: Collection) -> CollectionHandle:
-        if collection.id:
+    async def resolve(
+        self, context: RequestContext, collection: Collection, action: Action = Action.WRITE
+    ) -> CollectionHandle:
+        """Resolve a query's collection; one that did not exist is created."""
+        if collection.id > 0:
             name = QualifiedName(collection.namespace, collection.name)
-            return await self._resolver.resolve(context, name, Action.WRITE)
+            return await self._resolver.resolve(context, name, action)
         prefix = UrnPrefix(collection.model, collection.namespace, collection.name).text
         return await self._resolver.resolve(context, prefix, Action.CREATE_OR_WRITE)

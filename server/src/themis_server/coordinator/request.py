@@ -46,6 +46,8 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True):
     fragment_shards: tuple[int, ...] = ()
     """For a fragment of a distributed query, the numbers of the shards that it reads."""
     idempotency_key: str | None = None
+    atomic: bool = False
+    """Whether to fail rather than write in parts."""
 
     @property
     def is_snapshot(self) -> bool:

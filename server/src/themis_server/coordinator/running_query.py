@@ -26,7 +26,7 @@ from themis_server.coordinator.admission import AdmissionQueue
 from themis_server.coordinator.data_service import QueryDataService
 from themis_server.coordinator.request import QueryLimits, QueryRequest
 from themis_server.coordinator.response import ResultBatch, encode_response
-from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.worker.connection import WorkerConnection, WorkerLost
 from themis_server.worker.messages import Lookahead, Outcome, QueryFailure, RequestFailure, Rows, RunQuery
 from themis_server.worker.pool import WorkerPool
@@ -211,6 +211,8 @@ class RunningQuery:
             has_all_shards=self.data.has_all_shards,
             runtime_s=request.runtime_s,
             idempotency_key=None if request.fragment_shards else request.idempotency_key,
+            atomic=request.atomic,
+            transaction_limits=self.data.transaction.limits(limits.row_bytes_max),
         )
 
     async def _produce_batch(
@@ -268,8 +270,11 @@ class RunningQuery:
 
     async def _run_on_worker(self, work: Work) -> Outcome:
         self._executing_since_s = self._services.clock.monotonic_s()
+        transaction = self.data.transaction
+        # The rows of a committed query are computed already, and a timeout would only hide its success.
+        left_s = None if transaction.is_committed else max(self.request.runtime_s - self.execution_s, 0)
         try:
-            async with asyncio.timeout(max(self.request.runtime_s - self.execution_s, 0)):
+            async with asyncio.timeout(left_s) as transaction.time_limit:
                 if self.worker is None:
                     self.worker = await self._services.workers.acquire()
                 return await work(self.worker)
@@ -279,6 +284,7 @@ class RunningQuery:
         except WorkerLost as lost:
             raise failures.worker_lost(lost, self.request, self.query_id, wrote=self.data.wrote) from None
         finally:
+            transaction.time_limit = None
             self._executed_s, self._executing_since_s = self.execution_s, None
 
     def _expect_rows(self, outcome: Outcome) -> Rows:
@@ -358,7 +364,9 @@ class RunningQuery:
             self._services.on_finished(self)
 
     def _with_writes(self, error: ThemisServerError) -> ThemisServerError:
-        """Add the number of writes made so far to an error."""
+        """Add the number of writes made so far to an error. A commit that is under way cannot be stopped."""
+        if self.data.transaction.is_in_doubt and error.code != ErrorCode.OUTCOME_UNKNOWN:
+            return outcome_unknown("the query was interrupted during its commit; it wrote everything or nothing")
         if self.data.written:
             error.fields.setdefault("writes_executed", self.data.written)
         return error

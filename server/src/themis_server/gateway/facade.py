@@ -68,6 +68,10 @@ class Gateway:
         """Return the context of a request that begins now."""
         return RequestContext(consistency, self._now_s() + self._request_timeout_s)
 
+    def deadline_in(self, seconds: float) -> float:
+        """Return a `RequestContext.deadline_s` that is this far in the future."""
+        return self._now_s() + seconds
+
     async def resolve(
         self, name: CollectionName, action: Action, consistency: Consistency = STRONG
     ) -> CollectionHandle:

@@ -299,4 +299,5 @@ def query_collection(found: catalog.Collection, *, finds_rows: bool = True) -> C
     """Return a collection as queries know it; `finds_rows`: by its primary key, where that leads to all rows."""
     schema = found.schema
     row = schema.primary_key if finds_rows and schema is not None and schema.all_conform else ()
-    return _collection(found.id, found.name, found.namespace, found.record.model, found.indexes, _key(found), row)
+    model, has_schema = found.record.model, schema is not None and schema.is_enforced
+    return _collection(found.id, found.name, found.namespace, model, found.indexes, _key(found), row, has_schema)

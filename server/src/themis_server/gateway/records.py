@@ -7,9 +7,16 @@ from themis_server.errors import ThemisServerError
 from themis_server.gateway.commands import digest, rules_too_old
 from themis_server.gateway.features import Feature
 from themis_server.gateway.router import Router
+from themis_server.gateway.transactions.service import Identity, unwrap_value, wrap_value
 from themis_server.gateway.write import WritePath
 from themis_server.statemachine.command import CompareAndSwap, Mutate, Status, Write, WriteOp
 from themis_server.statemachine.idempotency import checksum
+
+
+def identity_of(name: str, fingerprint: bytes) -> Identity:
+    """Return where a record is stored. A transaction with this identity creates it, or is replayed if it exists."""
+    place = digest(f"record\n{name}")
+    return Identity(place, fingerprint, place)
 
 
 class Records:
@@ -28,7 +35,7 @@ class Records:
         if expected is None and not self._router.has(Feature.RECORDS):
             return b""  # none can exist yet, and a read-only query needs none
         self._router.require(Feature.RECORDS)
-        place, limits = digest(f"record\n{name}"), self._writes.commands.limits
+        place, limits = identity_of(name, fingerprint).digest, self._writes.commands.limits
         command = Mutate(
             (Write(WriteOp.CHECK, 0, place, b""),),  # makes the shard check that it owns the hash
             limits.document_bytes_max,
@@ -37,7 +44,7 @@ class Records:
             self._writes.commands.now_ms() + limits.idempotency_retention_ms,
             limits.idempotency_records_max,
             table_epoch=self._router.table_epoch,
-            swap=CompareAndSwap(b"" if expected is None else checksum(expected), wanted),
+            swap=CompareAndSwap(b"" if expected is None else checksum(wrap_value(expected)), wrap_value(wanted)),
         )
         proposed = await self._writes.propose_one(self._router.shard_of(uuid_from_bytes(place)), command)
         if isinstance(proposed, ThemisServerError):
@@ -46,4 +53,4 @@ class Records:
         (outcome,) = result.outcomes
         if outcome.status == Status.RULES_TOO_OLD:
             raise rules_too_old()
-        return wanted if outcome.status == Status.CHECKED else result.value
+        return wanted if outcome.status == Status.CHECKED else unwrap_value(result.value)

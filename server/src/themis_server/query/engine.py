@@ -71,14 +71,14 @@ def execute_query(statement: Statement, store: Store, *, now_ms: int, random: Ra
     run = _new_run(statement, store, now_ms, random)
     journal = _open_journal(statement, run)
     if journal is not None and journal.record.result is not None:
-        return QueryExecution(replay_result(journal.record.result, run), run, run.stats, changes_data=True)
+        return QueryExecution(replay_result(journal, run), run, run.stats, changes_data=True)
     plan = plan_query(statement, run)
     profiler = Profiler(number_steps(plan.block)) if statement.profile else None
     program = partial(plan.program if profiler is None else plan.profiled_program(profiler), run, statement.params)
     changes_data = bool(plan.writes.collections)
     if changes_data:
         check_searches(run, plan.vector_searches, statement.params)
-        rows = _run_writes(plan, run, program, journal)
+        rows = _run_writes(plan, run, program, journal, atomic=statement.atomic)
     elif plan.vector_searches:
         rows = checked_rows(program, run, plan.vector_searches, statement.params)
     else:
@@ -106,9 +106,11 @@ def _open_journal(statement: Statement, run: Run) -> Journal | None:
     return Journal(run.store, statement.idempotency_key, request, seed=seed, now_ms=run.now_ms)
 
 
-def _run_writes(plan: Plan, run: Run, program: Callable[[], Iterator[Any]], journal: Journal | None) -> Iterator[Any]:
+def _run_writes(
+    plan: Plan, run: Run, program: Callable[[], Iterator[Any]], journal: Journal | None, *, atomic: bool
+) -> Iterator[Any]:
     assert isinstance(run.store, WritingStore)
-    yield from WriteExecutor(run, run.store, plan.writes, program, journal).rows()
+    yield from WriteExecutor(run, run.store, plan.writes, program, journal, must_be_atomic=atomic).rows()
 
 
 def explain(statement: Statement, store: Store, *, now_ms: int, random: Random) -> Explanation:

@@ -6,7 +6,10 @@ An error ends the query. A warning is returned with the result, and the offendin
 from __future__ import annotations
 
 from enum import IntEnum
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
+
+if TYPE_CHECKING:
+    from themis_server.query.store import Refusal
 
 
 class Number(IntEnum):
@@ -94,11 +97,22 @@ class UnsupportedError(QueryError):
         super().__init__(Number.NOT_IMPLEMENTED, detail, at)
 
 
+class RefusedWriteError(QueryError):
+    """A write violates a unique index or a foreign key. Clients get the error of the `refusal`."""
+
+    def __init__(self, refusal: Refusal) -> None:
+        super().__init__(Number.CONFLICT, refusal.detail)
+        self.refusal = refusal
+
+
 class ReplayedError(QueryError):
     """The recorded error of an earlier request with the same idempotency key, and its number of writes."""
 
-    def __init__(self, number: Number, detail: str, at: int | None, written: int) -> None:
+    def __init__(
+        self, number: Number, detail: str, at: int | None, written: int, refusal: Refusal | None = None
+    ) -> None:
         super().__init__(number, detail, at)
+        self.refusal = refusal
         self.written = written
 
 

@@ -57,6 +57,8 @@ class Statement(msgspec.Struct, frozen=True, array_like=True):
     idempotency_key: str | None = None
     is_snapshot: bool = False
     """Whether it reads a snapshot of all shards, which has no derived files and cannot be written."""
+    atomic: bool = False
+    """Whether to fail rather than write in parts."""
 
 
 class Plan(NamedTuple):

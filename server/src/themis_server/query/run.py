@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable
+from collections.abc import Callable, Hashable, Iterable, Sequence
 from random import Random
 from typing import Any, Final, TypeVar
 
 import msgspec
 
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.store import Store
+from themis_server.query.store import Collection, Store
 
 T = TypeVar("T")
 
@@ -25,6 +25,7 @@ class Stats(msgspec.Struct, array_like=True):
     documents_scanned: int = 0
     documents_looked_up: int = 0
     full_count: int | None = None
+    writes_in_parts: bool = False
 
 
 class Run:
@@ -36,6 +37,7 @@ class Run:
         "is_replay",
         "key_random",
         "now_ms",
+        "on_key_reads",
         "random",
         "stats",
         "store",
@@ -66,7 +68,9 @@ class Run:
         self.now_ms = now_ms
         self.random = random
         self.key_random = random
-        """Generates keys. Unlike `random`, it is not reseeded when the query is re-evaluated."""
+        """Generates keys. Unlike `random`, it is not reseeded when a query that writes in parts is re-evaluated."""
+        self.on_key_reads: Callable[[Collection, Sequence[bytes], Iterable[bytes | None]], None] | None = None
+        """Is told of lookups by key that were served without the store, with their uuids and stored values."""
         self.is_replay = False
         """Whether the result is replayed from an earlier request with the same idempotency key."""
         self.fails_on_warning = fails_on_warning
@@ -87,6 +91,11 @@ class Run:
     def clear_shared(self) -> None:
         """Drop the shared values, because the data they were derived from has changed."""
         self._shared.clear()
+
+    def notify(self, number: Number, detail: str) -> None:
+        """Record a warning about a weaker guarantee. It comes first, and does not fail the query."""
+        self.warning_count += 1
+        self.warnings = [(number, detail), *self.warnings][: self.warnings_max]
 
     def warn(self, number: Number, detail: str) -> Any:
         """Record a warning. Returns None, the value of the offending expression.

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from enum import IntEnum
-from typing import Any, NamedTuple, Protocol, TypeAlias, TypeVar, runtime_checkable
+from typing import Any, Literal, NamedTuple, Protocol, TypeAlias, TypeVar, runtime_checkable
 
 import msgspec
 import numpy as np
@@ -26,7 +26,7 @@ class Collection(msgspec.Struct, frozen=True):
     """The catalog entry of a collection, as the query engine needs it."""
 
     id: int
-    """0 if it does not exist yet; the first write creates it, where that is allowed."""
+    """0 if it does not exist yet, and -1 if it has only uncommitted writes. A write creates it, where allowed."""
     name: str
     namespace: str
     model: str
@@ -35,6 +35,8 @@ class Collection(msgspec.Struct, frozen=True):
     """The attributes from which the keys of new documents are derived."""
     row_key: tuple[str, ...] = ()
     """The attributes from which the keys of all documents, old and new, are derived."""
+    has_schema: bool = False
+    """Whether writes are validated, and may get defaults."""
 
 
 class Graph(msgspec.Struct, frozen=True):
@@ -69,6 +71,16 @@ class WriteStatus(IntEnum):
     TOO_LARGE = 3
     UNDONE = 4
     """Not applied, because another mutation in the same atomic shard batch failed."""
+    REFUSED = 5
+    """It violates a unique index or a foreign key."""
+
+
+class Refusal(msgspec.Struct, frozen=True, array_like=True):
+    """The violation of a constraint, as an error of spec/errors.yaml."""
+
+    code: str
+    detail: str
+    fields: dict[str, Any]
 
 
 class WriteOutcome(msgspec.Struct, frozen=True, array_like=True):
@@ -78,6 +90,60 @@ class WriteOutcome(msgspec.Struct, frozen=True, array_like=True):
     version: int
     document: bytes = b""
     """The stored document, if it differs from the submitted one: a schema may add defaults."""
+    refusal: Refusal | None = None
+
+
+class TransactionLimits(msgspec.Struct, frozen=True, array_like=True):
+    """What a query may write atomically. It may check `writes_max` more documents."""
+
+    writes_max: int
+    bytes_max: int
+    document_bytes_max: int
+    row_bytes_max: int
+    """The largest result row that can be sent."""
+
+
+class Operation(msgspec.Struct, frozen=True, array_like=True):
+    """A write or a check in a transaction. It requires the entity to have `version`; 0: not to exist."""
+
+    collection: int
+    """A position in the transaction's list of collections."""
+    kind: Literal["put", "delete", "check"]
+    uuid: bytes
+    version: int
+    document: bytes = b""
+    name: str = ""
+
+
+class Receipt(msgspec.Struct, frozen=True, array_like=True):
+    """The record that a commit creates under an idempotency key. If the key has one, nothing is committed."""
+
+    key: str
+    fingerprint: bytes
+    value: bytes
+
+
+class CommitStatus(IntEnum):
+    """How a commit ended. Only `COMMITTED` wrote anything."""
+
+    COMMITTED = 0
+    REPLAYED = 1
+    """The idempotency key has a record already."""
+    CONFLICT = 2
+    REFUSED = 3
+    SCHEMA_CHANGED = 4
+    TOO_LARGE = 5
+
+
+class CommitResult(msgspec.Struct, frozen=True, array_like=True):
+    """The result of a commit. Operations are given by their positions."""
+
+    status: CommitStatus
+    versions: list[int] = []
+    """The new version of each put, and 0 for other operations. After a replay, those of the recorded commit."""
+    changed: list[int] = []
+    """Some operations whose entities have another version."""
+    refusals: dict[int, Refusal] = {}
 
 
 class StepProfile(msgspec.Struct, frozen=True):
@@ -371,6 +437,36 @@ class Store(Protocol):
 @runtime_checkable
 class WritingStore(Store, Protocol):
     """A store that can be written."""
+
+    transaction_limits: TransactionLimits | None
+    """None if the store has no transactions, as during an upgrade."""
+
+    def commit(
+        self,
+        collections: Sequence[Collection],
+        operations: Sequence[Operation],
+        receipt: Receipt | None,
+        *,
+        is_observed: bool,
+    ) -> CommitResult:
+        """Apply all operations, which are on distinct entities, or none; then release the locks of documents.
+
+        With `is_observed` the documents must have come from `apply_schema`, if their collection has a schema.
+        """
+        ...
+
+    def apply_schema(self, collection: Collection, puts: Sequence[Mutation]) -> Sequence[bytes]:
+        """Validate documents without writing them. Return each with its defaults; empty if it gets none."""
+        ...
+
+    def lock_documents(
+        self, collections: Sequence[Collection], keys: Sequence[tuple[int, bytes]], evaluation_s: float
+    ) -> None:
+        """Try to lock these documents, and no others, for an evaluation of that length; then read the latest data.
+
+        A key is a position in `collections` and a uuid.
+        """
+        ...
 
     def write(
         self, collection: Collection, changes: Sequence[Mutation], *, atomic: bool, key: str | None = None

@@ -1,8 +1,9 @@
 """Executes write queries with optimistic concurrency control.
 
-Each write is conditional on the document version that the query read (`execution.tracking_store`). After a conflict the
-query is re-evaluated: for the unwritten documents only (`execution.remainder`), or else entirely, without repeating
-committed writes (`execution.write_log`). With an idempotency key, a retry resumes the earlier request in the same way
+Each write is conditional on the document version that the query read (`execution.tracking_store`). A query is one
+transaction if it can be (`atomic_executor`). Otherwise it starts again and writes in parts. After a conflict it is then
+re-evaluated: for the unwritten documents only (`execution.remainder`), or else entirely, without repeating committed
+writes (`execution.write_log`). With an idempotency key, a retry resumes the earlier request in the same way
 (`execution.journal`).
 """
 
@@ -16,10 +17,12 @@ from typing import Any, Final, NamedTuple
 
 import msgspec
 
-from themis_server.query.errors import Number, QueryError, ReplayedError
+from themis_server.query.atomic_executor import AtomicExecutor, decode_rows, encode_rows
+from themis_server.query.errors import Number, QueryError, RefusedWriteError, ReplayedError, UnsupportedError
 from themis_server.query.execution.journal import RECORD_BYTES_MAX, Journal, Result, SupersededError, compress_rows
 from themis_server.query.execution.remainder import Remainder
 from themis_server.query.execution.tracking_store import ContentionError, TrackingStore
+from themis_server.query.execution.write_buffer import NotAtomic, with_revisions
 from themis_server.query.execution.write_log import WriteLog
 from themis_server.query.execution.writer import Conflict
 from themis_server.query.planner.write_analysis import WriteSummary
@@ -27,8 +30,6 @@ from themis_server.query.run import Run, Stats
 from themis_server.query.store import WritingStore
 
 SEED_BITS: Final = 63
-_encode: Final = msgspec.json.Encoder(decimal_format="number").encode
-_decode_rows: Final = msgspec.json.Decoder(list[msgspec.Raw]).decode
 
 
 class _Checkpoint(NamedTuple):
@@ -40,21 +41,26 @@ class _Checkpoint(NamedTuple):
     warning_count: int
 
 
-def replay_result(result: Result, run: Run) -> Iterator[Any]:
+def replay_result(journal: Journal, run: Run) -> Iterator[Any]:
     """Return the recorded rows of an earlier request with the same idempotency key, or raise its error."""
+    result = journal.record.result
+    assert result is not None
     run.is_replay = True
     _copy_stats(run.stats, result.stats)
     run.warnings = [(Number(number), detail) for number, detail in result.warnings]
     if result.error is not None:
         number, detail, at = result.error
-        raise ReplayedError(Number(number), detail, at, result.stats.writes_executed)
+        raise ReplayedError(Number(number), detail, at, result.stats.writes_executed, result.refusal)
     if result.rows is None:
         detail = (
             "the query completed under this Idempotency-Key, but its rows were not stored: they exceed "
             f"{RECORD_BYTES_MAX >> 20} MiB compressed. Read the written documents with another query"
         )
         raise ReplayedError(Number.RESOURCE_LIMIT, detail, None, result.stats.writes_executed)
-    return iter(_decode_rows(zlib.decompress(result.rows)))
+    json = zlib.decompress(result.rows)
+    if result.placeholder_prefix:
+        json = with_revisions(json, result.placeholder_prefix, journal.recorded_versions())
+    return iter(decode_rows(json))
 
 
 class WriteExecutor:
@@ -67,8 +73,13 @@ class WriteExecutor:
         writes: WriteSummary,
         program: Callable[[], Iterator[Any]],
         journal: Journal | None,
+        *,
+        must_be_atomic: bool,
     ) -> None:
         """`program` evaluates the query once, in `run`."""
+        self._must_be_atomic = must_be_atomic
+        self._not_atomic: NotAtomic | None = None
+        """Why the query writes in parts, once that is known."""
         self._run = run
         self._store = store
         self._writes = writes
@@ -86,7 +97,12 @@ class WriteExecutor:
         if self._writes.exclusive:
             self._store.lock(self._writes.exclusive)
         journal = self._journal
-        rows = iter(self._evaluate()) if journal is None else self._run_with_journal(journal)
+        try:
+            rows = iter(self._execute()) if journal is None else self._run_with_journal(journal)
+        except NotAtomic as why:
+            detail = f"the query must be atomic, but {why.reason}; nothing was written, so {why.remedy}"
+            is_limit = why.number is Number.RESOURCE_LIMIT
+            raise (QueryError(why.number, detail) if is_limit else UnsupportedError(detail)) from None
         if self._writes.exclusive:
             self._store.unlock()
         yield from rows
@@ -98,10 +114,10 @@ class WriteExecutor:
                 continue
             self._seed, self._run.now_ms = journal.record.seed, journal.record.now_ms
             try:
-                return iter(self._evaluate_and_record(journal))
+                return iter(self._execute_and_record(journal))
             except SupersededError:
                 continue
-        return replay_result(journal.record.result, self._run)
+        return replay_result(journal, self._run)
 
     def _wait_for_owner(self, journal: Journal) -> None:
         if not self._store.back_off():
@@ -112,21 +128,56 @@ class WriteExecutor:
             )
         journal.reload()
 
-    def _evaluate_and_record(self, journal: Journal) -> list[Any]:
-        """Evaluate the query, and record the outcome in the journal before returning it."""
+    def _execute_and_record(self, journal: Journal) -> list[Any]:
+        """Execute the query, and record the outcome in the journal before returning it."""
         run = self._run
         try:
-            rows = self._evaluate()
+            rows = self._execute()
         except QueryError as error:
             if not isinstance(error, ContentionError):  # a retry may succeed
                 failure = int(error.number), error.detail, error.at
-                journal.finish(Result(Stats(writes_executed=self._log.written), [], error=failure))
+                refusal = error.refusal if isinstance(error, RefusedWriteError) else None
+                journal.finish(Result(Stats(writes_executed=self._log.written), [], error=failure, refusal=refusal))
             raise
-        warnings = [(int(number), detail) for number, detail in run.warnings]
-        journal.finish(Result(run.stats, warnings, compress_rows(_encode(rows))))
+        if run.stats.writes_in_parts:  # otherwise the commit has recorded it
+            warnings = [(int(number), detail) for number, detail in run.warnings]
+            journal.finish(Result(run.stats, warnings, compress_rows(encode_rows(rows))))
         return rows
 
-    def _evaluate(self) -> list[Any]:
+    def _execute(self) -> list[Any]:
+        """Write atomically if possible; raises `NotAtomic` only if that is required."""
+        run = self._run
+        if self._journal is not None and self._journal.is_begun:
+            resumed = NotAtomic(Number.RESOURCE_LIMIT, "resumed an earlier request that did so", "")
+            self._not_atomic = self._not_atomic or resumed
+        if self._not_atomic is None:
+            try:
+                return self._write_atomically()
+            except NotAtomic as why:
+                if self._must_be_atomic:
+                    raise
+                self._not_atomic = why.with_traceback(None)  # which would retain the evaluation's rows
+        rows = self._write_in_parts()
+        run.stats.writes_in_parts = True
+        run.notify(self._not_atomic.number, f"the query wrote in parts, not atomically: it {self._not_atomic.reason}")
+        return rows
+
+    def _write_atomically(self) -> list[Any]:
+        run, limits = self._run, self._store.transaction_limits
+        if limits is None:
+            raise NotAtomic(Number.NOT_IMPLEMENTED, "ran before all nodes had release 0.4", "finish the upgrade")
+
+        def evaluate() -> list[Any]:
+            self._restart()
+            run.clear_shared()
+            return list(self._program())
+
+        try:
+            return AtomicExecutor(run, self._store, self._writes, limits, self._journal).execute(evaluate)
+        finally:
+            run.store, run.on_key_reads = self._store, None
+
+    def _write_in_parts(self) -> list[Any]:
         run, independent = self._run, self._writes.independent
         remainder = None if independent is None else Remainder(*independent, self._pass_checkpoint)
         self._rewind()
@@ -147,9 +198,12 @@ class WriteExecutor:
             return rows
 
     def _rewind(self) -> None:
-        """Reset the run to its state before the first evaluation."""
         self._log.rewind()
         self._checkpoint = None
+        self._restart()
+
+    def _restart(self) -> None:
+        """Reset the run to its state before the first evaluation."""
         self._restore(_Checkpoint(self._seed, Stats(), self._planning_warnings, len(self._planning_warnings)))
 
     def _pass_checkpoint(self) -> None:

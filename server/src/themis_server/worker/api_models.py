@@ -23,6 +23,7 @@ def query_extra(execution: QueryExecution, execution_s: float, memory_bytes_max:
             documents_scanned=stats.documents_scanned,
             documents_looked_up=stats.documents_looked_up,
             full_count=stats.full_count,
+            writes_in_parts=stats.writes_in_parts or None,
             execution_time_s=round(execution_s, _DECIMALS),
             memory_bytes_max=memory_bytes_max,
         ),

@@ -12,7 +12,7 @@ import msgspec
 
 from themis_server.indexes.secondary.entries import Span
 from themis_server.query.run import WARNINGS_MAX
-from themis_server.query.store import Collection, Mutation, SeriesQuery
+from themis_server.query.store import Collection, Mutation, Operation, Receipt, SeriesQuery, TransactionLimits
 
 LENGTH_BYTES: Final = 4
 MESSAGE_BYTES_MAX: Final = 1 << 30
@@ -55,6 +55,8 @@ class RunQuery(msgspec.Struct, array_like=True, frozen=True, tag=1):
     idempotency_key: str | None = None
     is_snapshot: bool = False
     """Whether it reads a snapshot of all shards, which only the node can serve."""
+    atomic: bool = False
+    transaction_limits: TransactionLimits | None = None
 
 
 class NextBatch(msgspec.Struct, array_like=True, frozen=True, tag=2):
@@ -425,6 +427,33 @@ class Unlock(msgspec.Struct, array_like=True, frozen=True, tag=53):
     number: int
 
 
+class Commit(msgspec.Struct, array_like=True, frozen=True, tag=54):
+    """Commit a transaction: `query.store.CommitResult`."""
+
+    number: int
+    collections: tuple[Collection, ...]
+    operations: tuple[Operation, ...]
+    receipt: Receipt | None = None
+    is_observed: bool = False
+
+
+class ApplySchema(msgspec.Struct, array_like=True, frozen=True, tag=55):
+    """Validate documents: `list[bytes]`, each with its defaults, or empty."""
+
+    number: int
+    collection: Collection
+    changes: tuple[Mutation, ...]
+
+
+class LockDocuments(msgspec.Struct, array_like=True, frozen=True, tag=56):
+    """Replace the query's locks of documents: no value."""
+
+    number: int
+    collections: tuple[Collection, ...]
+    keys: tuple[tuple[int, bytes], ...]
+    evaluation_s: float
+
+
 class LogWarning(msgspec.Struct, array_like=True, frozen=True, tag=19):
     """A problem for the node's log, after which the query continues. Has no reply."""
 
@@ -465,6 +494,9 @@ Request = (
     | SwapRecord
     | Lock
     | Unlock
+    | Commit
+    | ApplySchema
+    | LockDocuments
 )
 FromWorker = Outcome | Request | LogWarning
 

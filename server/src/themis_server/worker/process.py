@@ -16,7 +16,14 @@ from themis_server.indexes.columnar.column_file import ColumnFile
 from themis_server.indexes.fulltext.inverted_index import Segment, open_segment
 from themis_server.indexes.vector.vector_file import VectorFile
 from themis_server.query.engine import Explanation, QueryExecution, Statement
-from themis_server.query.errors import Number, QueryError, ReplayedError, UnsupportedError, text_position
+from themis_server.query.errors import (
+    Number,
+    QueryError,
+    RefusedWriteError,
+    ReplayedError,
+    UnsupportedError,
+    text_position,
+)
 from themis_server.query.store import Store
 from themis_server.worker import memory
 from themis_server.worker.api_models import query_extra, query_plan
@@ -159,6 +166,7 @@ class _Execution:
             fragment_count=request.fragment_count,
             has_all_data=request.has_all_shards,
             runtime_s=request.runtime_s,
+            transaction_limits=request.transaction_limits,
         )
         statement, now_ms = _statement(request), time.time_ns() // _NS_PER_MS
         if request.explain:
@@ -208,6 +216,9 @@ class _Execution:
         if isinstance(error, QueryError):
             position = (0, 0) if error.at is None else text_position(self._command.text, error.at)
             written = error.written if isinstance(error, ReplayedError) else 0
+            if isinstance(error, RefusedWriteError | ReplayedError) and (refusal := error.refusal) is not None:
+                fields = refusal.fields | ({"writes_executed": written} if written else {})
+                return RequestFailure(refusal.code, refusal.detail, fields)
             at_runtime = self._is_planned or isinstance(error, ReplayedError)
             return QueryFailure(
                 int(error.number), error.detail, *position, at_runtime, isinstance(error, UnsupportedError), written
@@ -230,4 +241,5 @@ def _statement(command: RunQuery) -> Statement:
         is_fragment=command.is_fragment,
         warm_up=command.is_index_build,
         idempotency_key=command.idempotency_key,
+        atomic=command.atomic,
     )

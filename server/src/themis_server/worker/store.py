@@ -22,14 +22,18 @@ from themis_server.indexes.secondary.entries import Span
 from themis_server.query.store import (
     Collection,
     Columns,
+    CommitResult,
     FragmentRows,
     Graph,
     Mutation,
+    Operation,
+    Receipt,
     SeriesPoints,
     SeriesQuery,
     TermStatistics,
     TermWeight,
     TextQuery,
+    TransactionLimits,
     VectorQuery,
     WriteOutcome,
     WriteStatus,
@@ -40,6 +44,8 @@ from themis_server.worker.channel import Channel
 from themis_server.worker.columns import ColumnProvider
 from themis_server.worker.fulltext import FullTextProvider, MergedTextIndex, fields_of
 from themis_server.worker.messages import (
+    ApplySchema,
+    Commit,
     CountEntities,
     EndScan,
     Fetch,
@@ -49,6 +55,7 @@ from themis_server.worker.messages import (
     Gather,
     ListCollections,
     Lock,
+    LockDocuments,
     Page,
     ReadPage,
     ReadPoints,
@@ -80,6 +87,8 @@ _gathering = msgspec.msgpack.Decoder(FragmentRows | None)
 _entries = msgspec.msgpack.Decoder(bytes | None)
 _number = msgspec.msgpack.Decoder(int)
 _json = msgspec.msgpack.Decoder(bytes)
+_documents = msgspec.msgpack.Decoder(list[bytes])
+_commit_result = msgspec.msgpack.Decoder(CommitResult)
 _ends = msgspec.msgpack.Decoder(list[WriteOutcome])
 
 
@@ -139,6 +148,7 @@ class NodeStore:
         fragment_count: int = 1,
         has_all_data: bool = False,
         runtime_s: float = math.inf,
+        transaction_limits: TransactionLimits | None = None,
     ) -> None:
         """Create the store of one query.
 
@@ -153,7 +163,9 @@ class NodeStore:
             fragment_count: the number of nodes on which the query's fragments would run.
             has_all_data: whether this node has a replica of every shard.
             runtime_s: the remaining time limit of the query.
+            transaction_limits: what the query may write atomically; None: it must write in parts.
         """
+        self.transaction_limits = transaction_limits
         self._backoff = Backoff(runtime_s)
         self.namespace = namespace
         self.fragment_count = fragment_count
@@ -406,6 +418,30 @@ class NodeStore:
         if any(outcome.status is WriteStatus.WRITTEN for outcome in outcomes):
             self._backoff.reset()
         return outcomes
+
+    def commit(
+        self,
+        collections: Sequence[Collection],
+        operations: Sequence[Operation],
+        receipt: Receipt | None,
+        *,
+        is_observed: bool,
+    ) -> CommitResult:
+        """Commit a transaction."""
+        request = Commit(self._channel.next_number(), tuple(collections), tuple(operations), receipt, is_observed)
+        return _commit_result.decode(self._call(request))
+
+    def apply_schema(self, collection: Collection, puts: Sequence[Mutation]) -> Sequence[bytes]:
+        """Validate documents, and return them with their defaults."""
+        return _documents.decode(self._call(ApplySchema(self._channel.next_number(), collection, tuple(puts))))
+
+    def lock_documents(
+        self, collections: Sequence[Collection], keys: Sequence[tuple[int, bytes]], evaluation_s: float
+    ) -> None:
+        """Replace the query's locks of documents."""
+        self._call(LockDocuments(self._channel.next_number(), tuple(collections), tuple(keys), evaluation_s))
+        if keys:
+            self._refresh()
 
     def back_off(self) -> bool:
         """Sleep after a conflict; return False if the time limit is nearly reached."""

@@ -41,32 +41,11 @@ def test_a_key_that_exists_is_a_conflict(shop: Asking) -> None:
     assert problem["error_num"] == 1210
 
 
-def test_changes_of_a_shard_are_made_whole_or_not_at_all_a_thousand_at_a_time(fleet: Fleet) -> None:
-    one = Asking(fleet.start(settings={"shards.count": 1}))
-    for count, written in ((1000, 0), (2500, 2000)):
-        name = f"up_to_{count}"
-        one.fill(name, 1)
-        one.ask(f"INSERT {{_key: 'k{count}'}} INTO {name}")
-
-        query = f"FOR n IN 1..{count} INSERT {{_key: CONCAT('k', n)}} INTO {name}"
-        problem = one.ask(query, expect="query_conflict").json()
-
-        assert problem.get("writes_executed", 0) == written
-        assert one.rows(f"RETURN LENGTH({name})") == [2 + written]
-
-
 def test_documents_are_checked_as_those_of_clients_are(shop: Asking) -> None:
     shop.fill("checked", 1)
     deep = "[" * 70 + "]" * 70
     shop.ask(f"INSERT {{deep: {deep}}} INTO checked", expect="json_too_deep")
     assert shop.rows("RETURN LENGTH(checked)") == [1]
-
-
-def test_a_query_that_breaks_off_says_what_it_has_written(shop: Asking) -> None:
-    shop.fill("broken", 1)
-    query = "FOR i IN 1..3 INSERT {i} INTO broken LET late = SLEEP(i * 10) RETURN late"
-    problem = shop.ask(query, options={"max_runtime_ms": 1500}, expect="query_limit").json()
-    assert problem["writes_executed"] == 3
 
 
 def test_all_scans_of_a_query_see_one_state(shop: Asking) -> None:

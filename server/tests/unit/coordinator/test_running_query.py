@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable
+from types import SimpleNamespace
 from typing import Any
 
 import msgspec
@@ -99,6 +100,7 @@ class _Data:
         self.written = 0
         self.wrote = False
         self.serve = None
+        self.transaction = SimpleNamespace(is_in_doubt=False, is_committed=False, limits=lambda row_bytes_max: None)
         self.fragment_count = 1
         self.has_all_shards = True
         self.is_building = self.wants_build = False

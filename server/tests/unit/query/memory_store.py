@@ -22,14 +22,20 @@ from themis_server.query.execution.documents import decoder
 from themis_server.query.store import (
     Collection,
     Columns,
+    CommitResult,
+    CommitStatus,
     FragmentRows,
     Graph,
     Mutation,
+    Operation,
+    Receipt,
+    Refusal,
     SeriesPoints,
     SeriesQuery,
     TermStatistics,
     TermWeight,
     TextQuery,
+    TransactionLimits,
     VectorQuery,
     WriteOutcome,
     WriteStatus,
@@ -76,8 +82,14 @@ class MemoryStore:
         """An index scan of up to this many entities is always allowed."""
         self.shards = 1
         self.tries_left = 100
+        self.transaction_limits: TransactionLimits | None = TransactionLimits(10_000, 8 << 20, 1 << 20, 16 << 20)
+        self.unique: dict[str, str] = {}
+        """A unique attribute, by collection."""
+        self.locked: set[bytes] = set()
+        self.versions: dict[str, list[int]] = {}
+        """Of the commit under each idempotency key."""
         self.before_write: Callable[[], object] = lambda: None
-        """Called before each shard is written, so that a test can inject concurrent writes."""
+        """Called before each commit and before each shard is written, so that a test can inject concurrent writes."""
         self.records: dict[str, bytes] = {}
         self.outcomes: dict[tuple[str | None, int], Sequence[WriteOutcome]] = {}
         self.asked: list[str] = []
@@ -273,6 +285,65 @@ class MemoryStore:
         """Record the call."""
         self.asked.append("unlock")
 
+    def apply_schema(self, collection: Collection, puts: Sequence[Mutation]) -> Sequence[bytes]:
+        """Unsupported: there are no schemas."""
+        raise AssertionError("no collection has a schema")
+
+    def lock_documents(
+        self, collections: Sequence[Collection], keys: Sequence[tuple[int, bytes]], evaluation_s: float
+    ) -> None:
+        """Record the locks; a test's concurrent writers may respect them."""
+        self.locked = {uuid for _, uuid in keys}
+
+    def commit(
+        self,
+        collections: Sequence[Collection],
+        operations: Sequence[Operation],
+        receipt: Receipt | None,
+        *,
+        is_observed: bool,
+    ) -> CommitResult:
+        """Apply all operations or none."""
+        if operations:
+            self.before_write()
+        self.locked = set()
+        if receipt is not None and self.records.get(receipt.key):
+            return CommitResult(CommitStatus.REPLAYED, self.versions.get(receipt.key, []))
+        named = [(collections[one.collection].name, one) for one in operations]
+        found = [self.stored.get(name, {}).get(one.uuid) for name, one in named]
+        current = [0 if stored is None else values.version_of(stored) for stored in found]
+        if changed := [at for at, one in enumerate(operations) if one.version != current[at]]:
+            return CommitResult(CommitStatus.CONFLICT, changed=changed)
+        if refusals := self._violations([(name, one.uuid, one.document) for name, one in named]):
+            return CommitResult(CommitStatus.REFUSED, refusals=refusals)
+        versions = []
+        for name, one in named:
+            if one.kind == "put":
+                self.create(name, model=self.models.get(name, "document"))
+                self.version += 1
+                self.stored[name][one.uuid] = values.pack(self.version, one.document, one.name)
+            elif one.kind == "delete":
+                del self.stored[name][one.uuid]
+            versions.append(self.version if one.kind == "put" else 0)
+        if receipt is not None:
+            self.records[receipt.key], self.versions[receipt.key] = receipt.value, versions
+        return CommitResult(CommitStatus.COMMITTED, versions)
+
+    def _violations(self, writes: Sequence[tuple[str, bytes, bytes | None]]) -> dict[int, Refusal]:
+        """Return, by position, the writes (collection, uuid, JSON) of a unique value that another document has."""
+        holders = {
+            (name, msgspec.json.decode(values.document_of(stored)).get(attribute)): uuid
+            for name, attribute in self.unique.items()
+            for uuid, stored in self.stored[name].items()
+        }
+        refusals = {}
+        for at, (name, uuid, document) in enumerate(writes):
+            if document and name in self.unique:
+                holder = holders.setdefault((name, msgspec.json.decode(document).get(self.unique[name])), uuid)
+                if holder != uuid:
+                    refusals[at] = Refusal("unique_violation", f"{holder.hex()} has the value", {})
+        return refusals
+
     def write(
         self, collection: Collection, changes: Sequence[Mutation], *, atomic: bool, key: str | None = None
     ) -> Sequence[WriteOutcome]:
@@ -292,6 +363,8 @@ class MemoryStore:
     def _write(self, collection: Collection, changes: Sequence[Mutation], *, atomic: bool) -> Sequence[WriteOutcome]:
         stored = self.stored[collection.name]
         ends = [self._end(stored, change) for change in changes]
+        for at, refusal in self._violations([(collection.name, one.uuid, one.document) for one in changes]).items():
+            ends[at] = WriteOutcome(WriteStatus.REFUSED, 0, refusal=refusal)
         if atomic and any(ended.status is not WriteStatus.WRITTEN for ended in ends):
             return [
                 WriteOutcome(WriteStatus.UNDONE, 0) if ended.status is WriteStatus.WRITTEN else ended for ended in ends

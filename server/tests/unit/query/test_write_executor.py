@@ -1,4 +1,7 @@
-"""Write queries under contention: another client writes between their reads and their writes."""
+"""Write queries under contention: another client writes between their reads and their writes.
+
+Tests run without transactions, so that queries write in parts; those marked `BOTH_WAYS` also run with them.
+"""
 
 from __future__ import annotations
 
@@ -16,6 +19,7 @@ from themis_server.query.execution import journal, read_set, write_log
 from themis_server.query.store import Collection
 
 RULES = pytest.mark.parametrize("rules", [(), ("-all",)])
+BOTH_WAYS = pytest.mark.parametrize("atomic", [False, True])
 KEYS = [f"k{number}" for number in range(12)]
 
 
@@ -23,8 +27,9 @@ class Crash(Exception):
     """The node dies."""
 
 
-def counters(*keys: str, shards: int = 4) -> MemoryStore:
+def counters(*keys: str, shards: int = 4, atomic: bool = False) -> MemoryStore:
     store = MemoryStore()
+    store.transaction_limits = store.transaction_limits if atomic else None
     store.shards = shards
     store.create("c", [{"_key": key, "name": key, "n": 0} for key in keys])
     store.create("edges", [{"_key": "e", "_from": "c/start", "_to": "c/a"}], "graph")
@@ -81,8 +86,9 @@ INCREMENTS = [
 
 @pytest.mark.parametrize("path", ["plain", "scan", "index", "columns"])
 @pytest.mark.parametrize("text", INCREMENTS)
-def test_no_increment_is_lost(text: str, path: str) -> None:
-    store = counters("a", "start")
+@BOTH_WAYS
+def test_no_increment_is_lost(text: str, path: str, atomic: bool) -> None:
+    store = counters("a", "start", atomic=atomic)
     store.has_columns = path == "columns"
     if path == "index":
         store.index("c", "name", "n")
@@ -101,8 +107,9 @@ def test_no_increment_is_lost(text: str, path: str) -> None:
         "LET d = DOCUMENT('c/a') FILTER d.n == 0 UPDATE d WITH {n: 5} IN c RETURN 1",
     ],
 )
-def test_a_document_that_meets_the_filter_no_more_is_left_alone(text: str, other: str) -> None:
-    store = counters("a")
+@BOTH_WAYS
+def test_a_document_that_meets_the_filter_no_more_is_left_alone(text: str, other: str, atomic: bool) -> None:
+    store = counters("a", atomic=atomic)
     before_write(store, 0, other)
     assert rows(text, store) == []
     assert numbers(store) == ([] if "REMOVE" in other else [1])
@@ -290,8 +297,9 @@ def test_a_bulk_update_holds_no_third_copy_of_its_batch() -> None:
 
 
 @pytest.mark.parametrize("text", [INCREMENTS[0], INCREMENTS[8], INCREMENTS[-3], INCREMENTS[-1]])
-def test_conflicts_without_end_are_an_error_when_the_time_is_up(text: str) -> None:
-    store = counters("a")
+@BOTH_WAYS
+def test_conflicts_without_end_are_an_error_when_the_time_is_up(text: str, atomic: bool) -> None:
+    store = counters("a", atomic=atomic)
     store.tries_left = 25
     before_write(store, 0, ADD_TEN, times=1000)
     with pytest.raises(QueryError, match="time") as raised:
@@ -311,23 +319,29 @@ def test_conflicts_without_end_are_an_error_when_the_time_is_up(text: str) -> No
         "LET n = SUM(FOR d IN c RETURN d.n) INSERT {_key: 'new', n: n + 1} INTO c OPTIONS {overwrite: true}",
     ],
 )
-def test_of_two_that_create_one_key_the_second_counts_on(text: str) -> None:
-    store = counters()
+@BOTH_WAYS
+def test_of_two_that_create_one_key_the_second_counts_on(text: str, atomic: bool) -> None:
+    store = counters(atomic=atomic)
     before_write(store, 0, text)
     rows(text, store)
     assert numbers(store) == [2]
 
 
-def test_of_two_that_create_one_collection_the_second_counts_on() -> None:
-    store, text = counters(), "INSERT {_key: 'a', n: DOCUMENT('fresh/a').n + 1} INTO fresh OPTIONS {overwrite: true}"
+@BOTH_WAYS
+def test_of_two_that_create_one_collection_the_second_counts_on(atomic: bool) -> None:
+    store, text = (
+        counters(atomic=atomic),
+        "INSERT {_key: 'a', n: DOCUMENT('fresh/a').n + 1} INTO fresh OPTIONS {overwrite: true}",
+    )
     before_write(store, 0, text)
     assert rows(f"{text} RETURN NEW.n", store) == [2]
 
 
 @pytest.mark.parametrize("other", ["REMOVE 'a' IN c", "UPDATE 'a' WITH {name: 'b'} IN c"])
 @pytest.mark.parametrize("search", ["{name: 'a'}", "FILTER CURRENT.name == 'a'"])
-def test_an_upsert_whose_document_is_gone_inserts(search: str, other: str) -> None:
-    store = counters("a")
+@BOTH_WAYS
+def test_an_upsert_whose_document_is_gone_inserts(search: str, other: str, atomic: bool) -> None:
+    store = counters("a", atomic=atomic)
     before_write(store, 0, other)
     text = f"UPSERT {search} INSERT {{name: 'a', n: 1}} UPDATE {{n: 5}} IN c RETURN [OLD, NEW.n]"
     assert rows(text, store) == [[None, 1]]
@@ -368,8 +382,9 @@ def test_a_packed_read_set_retains_versions(monkeypatch: pytest.MonkeyPatch) -> 
         "FOR d IN c RETURN (WRITE)",
     ],
 )
-def test_a_subquery_writes_for_every_row_that_reaches_it(text: str, rules: tuple[str, ...]) -> None:
-    store = counters(*KEYS)
+@BOTH_WAYS
+def test_a_subquery_writes_for_every_row_that_reaches_it(text: str, rules: tuple[str, ...], atomic: bool) -> None:
+    store = counters(*KEYS, atomic=atomic)
     store.index("c", "name")
     store.has_words = True
     run_query(text.replace("WRITE", "INSERT {} INTO log"), store, rules=rules)
@@ -387,9 +402,12 @@ def test_a_subquery_writes_for_every_row_that_reaches_it(text: str, rules: tuple
         "FOR k IN @keys UPSERT FILTER CURRENT.name == k INSERT {} UPDATE {n: OLD.n + 1} IN c",
     ],
 )
-def test_a_row_sees_what_subqueries_have_written_for_earlier_rows(text: str, rules: tuple[str, ...]) -> None:
-    store = counters("a")
-    before_write(store, 70, ADD_TEN)
+@BOTH_WAYS
+def test_a_row_sees_what_subqueries_have_written_for_earlier_rows(
+    text: str, rules: tuple[str, ...], atomic: bool
+) -> None:
+    store = counters("a", atomic=atomic)
+    before_write(store, 0 if atomic else 70, ADD_TEN)
     run_query(text, store, {"keys": ["a"] * 80}, rules=rules)
     assert numbers(store) == [90]
 
@@ -401,14 +419,16 @@ def test_a_row_sees_what_subqueries_have_written_for_earlier_rows(text: str, rul
         "FOR i IN 1..3 LET x = (UPSERT {w: 1} INSERT {w: 1} UPDATE {} IN fresh) RETURN 1",
     ],
 )
-def test_an_upsert_finds_what_an_earlier_row_has_inserted(text: str) -> None:
-    store = counters()
+@BOTH_WAYS
+def test_an_upsert_finds_what_an_earlier_row_has_inserted(text: str, atomic: bool) -> None:
+    store = counters(atomic=atomic)
     rows(text, store)
     assert len(store.stored.get("fresh", store.stored["log"])) == 1
 
 
-def test_the_update_of_an_upsert_is_evaluated_once() -> None:
-    store = counters("a")
+@BOTH_WAYS
+def test_the_update_of_an_upsert_is_evaluated_once(atomic: bool) -> None:
+    store = counters("a", atomic=atomic)
     rows("UPSERT {name: 'a'} INSERT {} UPDATE {made: (INSERT {} INTO log)} IN c", store)
     assert len(store.stored["log"]) == 1
 
@@ -457,8 +477,9 @@ def test_a_resumed_limit_counts_what_was_written() -> None:
     assert len(run_query(text, store, idempotency_key="once").rows) == sum(numbers(store)) == 6
 
 
-def test_an_error_is_replayed() -> None:
-    store = counters()
+@BOTH_WAYS
+def test_an_error_is_replayed(atomic: bool) -> None:
+    store = counters(atomic=atomic)
     for _ in range(2):
         with pytest.raises(QueryError, match="no document"):
             run_query("REMOVE 'a' IN c", store, idempotency_key="once")

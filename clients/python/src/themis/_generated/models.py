@@ -1878,6 +1878,11 @@ class QueryOptions(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fie
     optimizer: QueryOptimizer | None = None
     """The optimizer settings."""
 
+    atomic: bool | None = None
+    """Whether a query that cannot commit as one transaction fails with nothing written, instead of writing in parts.
+    Default: false.
+    """
+
 
 class QueryRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
     """A query."""
@@ -1914,7 +1919,7 @@ class QueryNext(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields
 
 
 class QueryWarning(msgspec.Struct, kw_only=True, frozen=True, gc=False):
-    """A warning about a value that could not be computed and is null in the rows."""
+    """A warning about a value that could not be computed and is null in the rows, or about a weaker guarantee."""
 
     code: int
     """Its number, as in the public table of AQL."""
@@ -1949,6 +1954,9 @@ class QueryStats(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, 
 
     from_cache: bool | None = None
     """Whether the rows came from the result cache."""
+
+    writes_in_parts: bool | None = None
+    """Present and true if the query wrote in parts, not as one transaction. The first warning says why."""
 
 
 class QueryStep(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):

@@ -73,10 +73,15 @@ class Driver:
 
     async def release(self, coordinator: Coordinator) -> None:
         """Release a transaction's locks in the background. After an abort, wait briefly: a retry would meet them."""
+        task = self.start_release(coordinator)
+        if task is not None and coordinator.phase is not Phase.COMMITTED:
+            await asyncio.wait([task], timeout=_ABORT_WAIT_S)
+
+    def start_release(self, coordinator: Coordinator) -> asyncio.Task[None] | None:
+        """Start to release a transaction's locks; None if it has none."""
         if not coordinator.holds_locks:
-            return
+            return None
         task = asyncio.create_task(self.run(coordinator.release(), None, _RELEASE_TIMEOUT_S), name="resolve-intents")
         self._releases.add(task)
         task.add_done_callback(self._releases.discard)
-        if coordinator.phase is not Phase.COMMITTED:
-            await asyncio.wait([task], timeout=_ABORT_WAIT_S)
+        return task

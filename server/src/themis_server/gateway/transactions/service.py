@@ -73,9 +73,11 @@ class Options(NamedTuple):
     independent: bool = False
     """Leave out the items that fail, and commit the others."""
     identity: Identity | None = None
-    """Instead of a key, for a request whose items may differ when it is repeated."""
+    """Instead of a key, for a request whose items may differ when it is repeated. Only a commit is recorded."""
     value: bytes = b""
     """Recorded with the result, and returned by a replay."""
+    keeps_schemas: bool = False
+    """Fail with schema_changed instead of validating the items against a newer schema."""
 
 
 class Report(NamedTuple):
@@ -85,6 +87,8 @@ class Report(NamedTuple):
     """Empty for a replay under an `Identity`."""
     replayed: bool
     value: bytes
+    recorded: Sequence[Outcome] = ()
+    """For a replay under an `Identity`, the outcomes of the items that were committed."""
 
 
 class _Recorded(msgspec.Struct, array_like=True, frozen=True):
@@ -97,6 +101,16 @@ class _Recorded(msgspec.Struct, array_like=True, frozen=True):
 
 _encode = msgspec.msgpack.Encoder().encode
 _decode_recorded = msgspec.msgpack.Decoder(_Recorded).decode
+
+
+def wrap_value(value: bytes) -> bytes:
+    """Return a value as a transaction records it under an `Identity`. The empty value stands for no record."""
+    return _encode(_Recorded(value=value)) if value else b""
+
+
+def unwrap_value(recorded: bytes) -> bytes:
+    """Return the value in a record."""
+    return _decode_recorded(recorded).value if recorded else b""
 
 
 @dataclass
@@ -145,6 +159,27 @@ class TransactionService:
         self._router.require(Feature.TRANSACTIONS)
         return Transaction(self._environment, context, anchor, b"", lease_ms)
 
+    async def begin_locked(
+        self, context: RequestContext, anchor: bytes, entity_keys: Sequence[bytes], lease_ms: int
+    ) -> Transaction | None:
+        """Begin an attempt and lock entities, as its first step; None if they cannot be locked in time."""
+        lease_ms, backoff_s = min(lease_ms, _LEASE_MAX_MS), _BACKOFF_MIN_S
+        transaction = self.begin(context, anchor, lease_ms)
+        deadline_s = min(context.deadline_s, self._now_s() + _RETRY_S)
+        while True:
+            try:
+                await transaction.lock(entity_keys)
+            except (Retry, ThemisServerError) as problem:
+                await self.driver.release(transaction.coordinator)
+                is_busy = isinstance(problem, Retry) or problem.code == ErrorCode.LOCK_TIMEOUT
+                if not is_busy or self._now_s() > deadline_s:
+                    return None
+            else:
+                return transaction
+            await asyncio.sleep(backoff_s * self.driver.random.random())
+            backoff_s = min(2 * backoff_s, _BACKOFF_MAX_S)
+            transaction = Transaction(self._environment, context, anchor, transaction.coordinator.priority, lease_ms)
+
     async def run(
         self,
         context: RequestContext,
@@ -192,8 +227,12 @@ class TransactionService:
                 self.attempts["retried"] += 1
                 if is_stale:
                     await self._refresh(request, error, table_epoch, doubt)
+                    if options.keeps_schemas and error.code == ErrorCode.SCHEMA_CHANGED:
+                        raise doubt or error from None
                 await asyncio.sleep(backoff_s * self.driver.random.random())
                 backoff_s = min(2 * backoff_s, _BACKOFF_MAX_S)
+            if doubt is not None and request.failures and options.identity is not None:
+                raise doubt  # the failure will not be recorded, and may be the effect of the attempt in doubt
             priority = transaction.coordinator.priority
             transaction = Transaction(self._environment, context, request.anchor, priority, lease_ms)
 
@@ -209,7 +248,7 @@ class TransactionService:
             for constraint in self.constraints:
                 if transaction.changes and not transaction.failures:
                     await constraint.enforce(transaction)
-        identity = _identity(request)
+        identity = None if is_failed and options.identity is not None else _identity(request)
         errors = {at: Failure.of(one) for at, one in request.failures.items() if isinstance(one, ThemisServerError)}
         recorded = _Recorded(transaction.provenance.session, errors, b"" if is_failed else options.value)
 
@@ -238,7 +277,7 @@ class TransactionService:
         for shard_id, version in recorded.session.items():
             provenance.session[shard_id] = max(version, provenance.session.get(shard_id, 0))
         if replayed and options.identity is not None:
-            return Report([], True, recorded.value)
+            return Report([], True, recorded.value, outcomes)
         return Report(_results(items, outcomes, recorded, transaction, replayed=replayed), replayed, recorded.value)
 
     async def _record_failures(self, transaction: Transaction, request: _Request, provenance: Provenance) -> None:

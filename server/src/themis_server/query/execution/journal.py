@@ -1,8 +1,9 @@
 """The journal of a query with an idempotency key: a write-ahead log in one replicated record.
 
-Each batch of mutations is appended by compare-and-swap before it is sent, and shards apply it at most once under its
-number. A retry resends the batches to learn their outcomes, and resumes from there; so does a concurrent request that
-loses a swap. At the end the result replaces the batches.
+An atomic query only stores its result there, with its commit. Otherwise each batch of mutations is appended by compare-
+and-swap before it is sent, and shards apply it at most once under its number. A retry resends the batches to learn
+their outcomes, and resumes from there; so does a concurrent request that loses a swap. At the end the result replaces
+the batches.
 
 If the batches outgrow the record, the request becomes its owner instead, and no other request can resume it.
 """
@@ -17,7 +18,7 @@ from typing import Final
 import msgspec
 
 from themis_server.query.run import Stats
-from themis_server.query.store import Collection, Mutation, WritingStore
+from themis_server.query.store import Collection, Mutation, Receipt, Refusal, WritingStore
 
 RECORD_BYTES_MAX: Final = 1 << 20
 _BATCHES_MAX: Final = 64
@@ -41,6 +42,9 @@ class Result(msgspec.Struct, frozen=True, array_like=True):
     warnings: list[tuple[int, str]]
     rows: bytes | None = None
     error: tuple[int, str, int | None] | None = None
+    refusal: Refusal | None = None
+    placeholder_prefix: bytes = b""
+    """Set if the rows were recorded by a commit, with placeholders for its versions (see `write_buffer`)."""
 
 
 class _Record(msgspec.Struct, frozen=True, array_like=True):
@@ -84,6 +88,22 @@ class Journal:
     def is_owned_by_another(self) -> bool:
         """Whether another, unfinished request has outgrown the journal."""
         return self.record.owner not in (0, self._request_id)
+
+    @property
+    def is_begun(self) -> bool:
+        """Whether some request has recorded anything."""
+        return bool(self._stored)
+
+    def receipt(self, result: Result) -> Receipt:
+        """Return the record with which a commit finishes the journal."""
+        return Receipt(
+            self._key, self._fingerprint, _encode(_Record(self.record.seed, self.record.now_ms, result=result))
+        )
+
+    def recorded_versions(self) -> list[int]:
+        """Return the versions of the commit that finished the journal. They are stored beside the record."""
+        receipt = Receipt(self._key, self._fingerprint, self._stored)
+        return self._store.commit((), (), receipt, is_observed=False).versions
 
     def reload(self) -> None:
         """Read the record again."""

@@ -193,6 +193,8 @@ class KeyLookup:
         if self._all is None and self._lookups > self._lookups_max:
             self._read_all()
         if self._all is not None:
+            if self._run.on_key_reads is not None:
+                self._run.on_key_reads(self._collection, uuids, map(self._all.get, uuids))
             return [(uuid, self._all[uuid]) for uuid in uuids if uuid in self._all]
         self._run.stats.documents_looked_up += len(uuids)
         found = self._run.store.fetch(self._collection, uuids)

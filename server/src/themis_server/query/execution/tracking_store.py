@@ -1,23 +1,25 @@
 """The store of a write query. It records the version of every read from a collection that the query writes.
 
-Columns and covering indexes carry no versions, so such collections are read as entire entities. During a re-evaluation,
-reads return before-images (see `write_log`) or only the unwritten documents (see `remainder`).
+Columns and covering indexes carry no versions, so such collections are read as entire entities. An atomic query reads
+its own uncommitted writes (see `write_buffer`). When one that writes in parts is re-evaluated, reads return
+before-images (see `write_log`) or only the unwritten documents (see `remainder`).
 """
 
 from __future__ import annotations
 
-from bisect import bisect_left
 from collections.abc import Collection as Names
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from typing import Final
 
-import msgspec
+from msgspec.structs import replace
 
-from themis_server.indexes.secondary.entries import EntryExtractor, Span
+from themis_server.indexes.secondary.entries import Span
 from themis_server.query.errors import Number, QueryError
+from themis_server.query.execution.overlay import Overlay
 from themis_server.query.execution.read_set import ReadSet
 from themis_server.query.execution.remainder import Remainder
+from themis_server.query.execution.write_buffer import WriteBuffer
 from themis_server.query.execution.write_log import WriteLog
 from themis_server.query.store import (
     Collection,
@@ -40,6 +42,8 @@ from themis_server.storage import values
 from themis_server.storage.pages import Pair, paged
 
 _FETCHED_MAX: Final = 250
+_UNCOMMITTED: Final = -1
+"""The id of a collection that the commit will create."""
 
 
 class ContentionError(QueryError):
@@ -57,7 +61,18 @@ class TrackingStore:
 
     fragment_count = 1
 
-    def __init__(self, store: WritingStore, written: Names[str], log: WriteLog, remainder: Remainder | None) -> None:
+    def __init__(
+        self,
+        store: WritingStore,
+        written: Names[str],
+        log: WriteLog,
+        remainder: Remainder | None,
+        buffer: WriteBuffer | None = None,
+    ) -> None:
+        """Writes go to the `buffer`, if there is one; otherwise through the `log`."""
+        self.buffer = buffer
+        self.writes = 0
+        """How many writes this evaluation has made."""
         self.namespace = store.namespace
         self.has_all_data = store.has_all_data
         self.log = log
@@ -65,7 +80,8 @@ class TrackingStore:
         self._store = store
         self._read_sets = {name: ReadSet() for name in written}
         self._is_tracking = True
-        self._entries: dict[tuple[str, int], list[bytes]] = {}
+        self._rewound: dict[str, Overlay] = {}
+        """The before-images of the writes that the log has yet to replay."""
 
     # For writers
 
@@ -91,14 +107,18 @@ class TrackingStore:
         self, collection: Collection, changes: Sequence[Mutation], before: Sequence[bytes | None], *, atomic: bool
     ) -> Sequence[WriteOutcome]:
         """Apply mutations of distinct documents, given with their before-images."""
-        outcomes = self.log.write(collection, changes, before, atomic=atomic)
+        if self.buffer is None:
+            outcomes = self.log.write(collection, changes, before, atomic=atomic)
+        else:
+            outcomes = self.buffer.write(collection, changes)
         read_set = self._read_sets[collection.name]
         for change, stored, outcome in zip(changes, before, outcomes, strict=True):
             if outcome.status is WriteStatus.WRITTEN:
+                self.writes += 1
                 read_set.record_write(
                     change.uuid, 0 if change.document is None else outcome.version, is_new=stored is None
                 )
-        self._entries.clear()
+        self._rewound.clear()
         return outcomes
 
     def back_off(self) -> None:
@@ -115,8 +135,18 @@ class TrackingStore:
         """Whether this evaluation's view of a collection differs from the store and its indexes."""
         remainder = self.remainder_of(collection)
         return self._is_written(collection) and (
-            bool(self.log.unreplayed(collection.name)) or (remainder is not None and remainder.only is not None)
+            self._overlay(collection.name) is not None or (remainder is not None and remainder.only is not None)
         )
+
+    def _overlay(self, name: str) -> Overlay | None:
+        """Return the documents that this evaluation sees in place of the stored ones, if any."""
+        if self.buffer is not None:
+            return self.buffer.overlays.get(name)
+        ahead = self.log.unreplayed(name)
+        if ahead and name not in self._rewound:
+            overlay = self._rewound[name] = Overlay(self.namespace)
+            overlay.images.update({uuid: writes[0].before for uuid, writes in ahead.items()})
+        return self._rewound.get(name)
 
     def _track(self, collection: Collection, pages: Iterable[Iterable[Pair]]) -> Iterator[Sequence[Pair]]:
         read_set, remainder = self._read_sets[collection.name], self.remainder_of(collection)
@@ -132,11 +162,9 @@ class TrackingStore:
                 if page:
                     yield page
 
-    def _before_images(self, collection: Collection) -> dict[bytes, bytes | None]:
-        return {uuid: writes[0].before for uuid, writes in self.log.unreplayed(collection.name).items()}
-
     def _pages(self, collection: Collection) -> Iterator[Iterable[Pair]]:
-        remainder, images = self.remainder_of(collection), self._before_images(collection)
+        remainder, overlay = self.remainder_of(collection), self._overlay(collection.name)
+        images = {} if overlay is None else dict(overlay.images)
         if remainder is not None and remainder.only is not None:
             uuids = list(remainder.only)
             for start in range(0, len(uuids), _FETCHED_MAX):
@@ -145,10 +173,12 @@ class TrackingStore:
             return
         # A LIMIT must select the written documents again, and removed ones have no scan position: yield both first.
         has_limit, ahead = remainder is not None and remainder.has_limit, self.log.unreplayed(collection.name)
-        first = {uuid: image for uuid, image in images.items() if has_limit or ahead[uuid][-1].change.document is None}
+        first = {
+            uuid: images[uuid] for uuid, writes in ahead.items() if has_limit or writes[-1].change.document is None
+        }
         images.update(dict.fromkeys(first))
         yield _present(first.items())
-        for page in self._store.scan(collection):
+        for page in () if collection.id == _UNCOMMITTED else self._store.scan(collection):
             yield _present([(uuid, images.pop(uuid, stored)) for uuid, stored in page]) if images else page
         yield _present(images.items())
 
@@ -178,31 +208,23 @@ class TrackingStore:
         if not self._is_written(collection):
             return self._store.index_scan(collection, index, spans, part_max, covered=covered)
         if self._is_altered(collection):
-            return self._index_scan_before(collection, index, spans, part_max)
+            return self._overlaid_index_scan(collection, index, spans, part_max)
         pages = self._store.index_scan(collection, index, spans, part_max)
         return None if pages is None else self._track(collection, pages)
 
-    def _index_scan_before(
+    def _overlaid_index_scan(
         self, collection: Collection, number: int, spans: Sequence[Span], part_max: float
     ) -> Iterator[Sequence[Pair]] | None:
-        """Like `index_scan`, with before-images in place of the written documents."""
+        """Like `index_scan`, with the overlay in place of the written documents."""
         index = next(index for index in collection.indexes if index.number == number)
-        ahead = self.log.unreplayed(collection.name)
-        pages = None if index.is_geo or not ahead else self._store.index_scan(collection, number, spans, part_max)
+        overlay = self._overlay(collection.name)
+        if index.is_geo or overlay is None:
+            return None
+        pages = self._store.index_scan(collection, number, spans, part_max)
         if pages is None:
             return None
-        entries = self._entries.get((collection.name, number))
-        if entries is None:
-            reader = EntryExtractor(index, self.namespace)
-            entries = self._entries[collection.name, number] = sorted(
-                entry + uuid
-                for uuid, stored in _present(self._before_images(collection).items())
-                for entry in reader.entries(msgspec.json.decode(values.document_of(stored)))
-            )
-        in_spans = [entries[bisect_left(entries, span.start) : bisect_left(entries, span.end)] for span in spans]
-        images = {entry[-16:]: ahead[entry[-16:]][0].before for chunk in in_spans for entry in chunk}
-        others = [pair for page in pages for pair in page if pair[0] not in ahead]
-        return self._track(collection, [_present(images.items()), others])
+        others = [pair for page in pages for pair in page if pair[0] not in overlay.images]
+        return self._track(collection, [overlay.index_scan(index, spans), others])
 
     def index_lookup(self, collection: Collection, index: int, entry: Span) -> Iterator[Sequence[Pair]] | None:
         """Read the entities with one entry of an index."""
@@ -240,14 +262,19 @@ class TrackingStore:
         return (pair for page in self._track(collection, [batch]) for pair in page)
 
     def fetch(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
-        """Read entities by their uuids."""
-        found = self._store.fetch(collection, uuids)
-        if not self._is_written(collection):
-            return found
-        if ahead := self.log.unreplayed(collection.name):
-            found = [
-                ahead[uuid][0].before if uuid in ahead else stored for uuid, stored in zip(uuids, found, strict=True)
-            ]
+        """Read entities by their uuids. The commit of a buffer validates these reads."""
+        is_written = self._is_written(collection)
+        found = self._fetch_written(collection, uuids) if is_written else self._store.fetch(collection, uuids)
+        if self.buffer is not None:
+            self.buffer.record_reads(collection, uuids, found)
+        return found
+
+    def _fetch_written(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
+        overlay = self._overlay(collection.name)
+        images = {} if overlay is None else overlay.images
+        others = [] if collection.id == _UNCOMMITTED else [uuid for uuid in uuids if uuid not in images]
+        committed = dict(zip(others, self._store.fetch(collection, others), strict=True)) if others else {}
+        found = [images.get(uuid) or committed.get(uuid) for uuid in uuids]
         if (remainder := self.remainder_of(collection)) is not None:
             found = [stored if remainder.is_visible(uuid) else None for uuid, stored in zip(uuids, found, strict=True)]
         if self._is_tracking:
@@ -258,18 +285,25 @@ class TrackingStore:
     def fetch_as_scanned(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
         """Like `fetch`, but may read from the snapshot that scans use."""
         if self._is_written(collection):
-            return self.fetch(collection, uuids)
+            return self._fetch_written(collection, uuids)
         return self._store.fetch_as_scanned(collection, uuids)
 
     def collection(self, name: str, namespace: str | None = None) -> Collection | None:
         """Find a collection by name. A miss counts as a complete read of an empty collection."""
         found = self._store.collection(name, namespace)
-        if found is None and self._is_tracking and name in self._read_sets and namespace in (None, self.namespace):
+        if found is not None or name not in self._read_sets or namespace not in (None, self.namespace):
+            return found
+        if self.buffer is not None and (created := self.buffer.created(name)) is not None:
+            return replace(created, id=_UNCOMMITTED)
+        if self._is_tracking:
             self._read_sets[name].mark_complete()
-        return found
+        return None
 
     def count(self, collection: Collection) -> int:
         """Count the entities of a collection."""
+        if self.buffer is not None and self._is_written(collection):
+            committed = 0 if collection.id == _UNCOMMITTED else self._store.count(collection)
+            return max(committed + self.buffer.growth[collection.name], 0)
         ahead = self.log.unreplayed(collection.name).values() if self._is_written(collection) else ()
         added = sum([(writes[-1].change.document is not None) - (writes[0].before is not None) for writes in ahead])
         return max(self._store.count(collection) - added, 0)
@@ -290,6 +324,8 @@ class TrackingStore:
 
     def term_statistics(self, collection: Collection, attribute: str, analyzer: str) -> TermStatistics | None:
         """Return the term statistics of an attribute."""
+        if self.buffer is not None and self._is_altered(collection):
+            return None
         return self._store.term_statistics(collection, attribute, analyzer)
 
     def points(self, collection: Collection, query: SeriesQuery) -> Sequence[SeriesPoints]:

@@ -26,7 +26,7 @@ from themis_server.query.execution.write_log import BATCH_MAX
 from themis_server.query.execution.writer import Conflict, Document, PendingWrite, Writer
 from themis_server.query.planner.steps import ModifyOptions
 from themis_server.query.run import Run
-from themis_server.query.store import Collection
+from themis_server.query.store import Collection, Refusal
 from themis_server.query.values.arrays import key_of
 from themis_server.storage.pages import Pair
 from themis_server.storage.references import EDGE_ENDPOINTS
@@ -69,6 +69,8 @@ class Upserter(Writer):
         """The example values of buffered writes, which the secondary index does not have yet."""
         self._taken: dict[int, str] = {}
         """For UPSERT FILTER, by row number: the revision of the document that occupied the key to insert."""
+        self._refusals: dict[int, Refusal] = {}
+        """By row number, the last violation of a constraint."""
         self._done: dict[int, Row] = {}
 
     def upsert(self, rows: Iterable[Row]) -> Iterator[Row]:
@@ -216,9 +218,9 @@ class Upserter(Writer):
             if old["_rev"] not in changes:
                 if has_written:
                     raise Conflict
-                written = self.store.log.written
+                writes = self.store.writes
                 changes[old["_rev"]] = row.update(old)
-                has_written = self.store.log.written > written
+                has_written = self.store.writes > writes
             return self.apply_change(old, self.require_object(changes[old["_rev"]]), replaces=self._replaces)
 
         return make
@@ -226,7 +228,16 @@ class Upserter(Writer):
     def _buffer(self, pending: PendingWrite, row: _Upsert) -> None:
         if pending.key.uuid in self._batch or len(self._batch) >= BATCH_MAX:
             self._flush()
+        pending.number = row.number
         self._batch[pending.key.uuid] = pending, row
+
+    def _retries(self, pending: PendingWrite, refusal: Refusal) -> bool:
+        """Search again after a new violation, which a concurrent insert of a match may have caused."""
+        if self.store.buffer is not None or self._refusals.get(pending.number) == refusal:
+            return False
+        self._refusals[pending.number] = refusal
+        self._hash_index, self._values = None, {}
+        return True
 
     def _flush(self) -> None:
         """Send the buffered writes, and retry the rows whose documents have changed."""

@@ -1,8 +1,8 @@
 """Executes INSERT, UPDATE, REPLACE and REMOVE.
 
-All input rows are materialized before the first write, so a query does not read its own writes. Writes are sent in
-batches, each conditional on the version it was computed from. After a concurrent change the document is read and
-modified again; if the query itself had read it, the query is re-evaluated (`Conflict`).
+All input rows are materialized before the first write, so a query does not read its own writes. Writes go to the
+store in batches, each conditional on the version it was computed from. After a concurrent change the document is read
+and modified again; if the query itself had read it, the query is re-evaluated (`Conflict`).
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ import orjson
 
 from themis_server._generated.names import InvalidName, Key, key_of
 from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
-from themis_server.query.errors import Number, QueryError
+from themis_server.query.errors import Number, QueryError, RefusedWriteError
 from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES, DocumentReader
 from themis_server.query.execution.remainder import Remainder, Row
 from themis_server.query.execution.scan import uuid_of
@@ -25,7 +25,7 @@ from themis_server.query.execution.tracking_store import TrackingStore
 from themis_server.query.execution.write_log import BATCH_MAX, NOT_RETAINED
 from themis_server.query.planner.steps import ModifyOptions
 from themis_server.query.run import Run
-from themis_server.query.store import Collection, Mutation, WriteOutcome, WriteStatus
+from themis_server.query.store import Collection, Mutation, Refusal, WriteOutcome, WriteStatus
 from themis_server.schema.keys import InvalidPrimaryKey, row_key
 from themis_server.storage import values
 
@@ -264,17 +264,22 @@ class Writer:
         """
         remaining, tries = batch, 0
         earlier = 0 if remainder is None else _ATOMIC_TRIES if remainder.rows > BATCH_MAX else remainder.conflicts
+        buffer, reads_all = self.store.buffer, self._reads_before_insert()
         while remaining:
             if tries > 1:
                 self.store.back_off()
             # An insert is first tried without a read; the document is read only after a conflict.
-            read = [pending for pending in remaining if tries or pending.exists is not False]
+            read = [pending for pending in remaining if tries or reads_all or pending.exists is not False]
             self._read(read)
             changes = self._mutations(remaining)
             outdated = self.store.outdated(
                 self.collection, [item.uuid for item in read], [item.version for item in read]
             )
-            if outdated and remainder is None:
+            if outdated and buffer is not None:
+                # The evaluation cannot commit, but goes on to find all the documents that the next one should lock.
+                buffer.mark_stale(self.collection, outdated)
+                changes, outdated = [None if isinstance(one, QueryError) else one for one in changes], set()
+            elif outdated and remainder is None:
                 raise Conflict
             atomic = not self.options.ignore_errors and earlier + tries < _ATOMIC_TRIES
             remaining = self._send(remaining, changes, outdated, atomic=atomic)
@@ -287,6 +292,11 @@ class Writer:
             first.stored = None
             for pending in () if first.postponed else (first, *first.following):
                 self.run.stats.writes_ignored += not pending.changes
+
+    def _reads_before_insert(self) -> bool:
+        """Whether to look up the key of a buffered insert, instead of leaving it to the commit to find it taken."""
+        buffer, skips = self.store.buffer, self.options.ignore_errors or self.options.overwrite == "ignore"
+        return buffer is not None and (buffer.findings.has_conflicted or (skips and buffer.is_observed))
 
     def _read(self, batch: list[PendingWrite]) -> None:
         found: Sequence[bytes | None] = [None] * len(batch)
@@ -329,7 +339,8 @@ class Writer:
         plain = without_system(document)
         if first.old is not None and first.stored is not None:
             plain = preserve_raw_values(plain, first.old, values.document_of(first.stored))
-        return Mutation(first.uuid, first.key.name, _encode(plain), (first.version,))
+        name = first.key.name or ("" if document["_key"] == first.key.uuid else document["_key"])
+        return Mutation(first.uuid, name, _encode(plain), (first.version,))
 
     def _make(self, pending: PendingWrite) -> None:
         old, key = pending.old, pending.key
@@ -372,8 +383,12 @@ class Writer:
         for (pending, _), outcome in zip(writes, outcomes, strict=True):
             if outcome.status is WriteStatus.WRITTEN:
                 self._record_written(pending, outcome)
-            elif outcome.status is not WriteStatus.TOO_LARGE:
+            elif outcome.status not in (WriteStatus.TOO_LARGE, WriteStatus.REFUSED):
                 conflicted.append(pending)
+            elif outcome.refusal is not None and self._retries(pending, outcome.refusal):
+                pending.postponed = True
+            elif outcome.refusal is not None and not self.options.ignore_errors:
+                raise RefusedWriteError(outcome.refusal)
             elif not self.options.ignore_errors:
                 detail = f'"{pending.key.name or pending.key.uuid}" would be too large'
                 raise QueryError(Number.DOCUMENT_TOO_LARGE, detail)
@@ -381,6 +396,10 @@ class Writer:
                 for item in (pending, *pending.following):
                     item.changes, item.failed = False, True
         return conflicted
+
+    def _retries(self, pending: PendingWrite, refusal: Refusal) -> bool:
+        """Whether a write that violates a constraint is postponed instead of failing."""
+        return False
 
     def _record_written(self, first: PendingWrite, outcome: WriteOutcome) -> None:
         made = [pending for pending in (first, *first.following) if pending.changes]

@@ -8,6 +8,7 @@ from typing import Final, NamedTuple
 
 import msgspec
 
+from themis_server.query.planner.revisions import computes_with_revisions
 from themis_server.query.planner.steps import (
     Block,
     CollectionName,
@@ -43,11 +44,16 @@ class IndependentWrite(NamedTuple):
 
 
 class WriteSummary(NamedTuple):
-    """The collections that a plan writes and locks, by name."""
+    """The collections that a plan writes and locks, by name, and how it writes."""
 
     collections: frozenset[str]
     exclusive: tuple[str, ...]
     independent: IndependentWrite | None
+    is_observed: bool
+    """Whether the query may see the effect of one of its writes."""
+    has_upsert: bool
+    ignores_errors: bool
+    computes_with_revisions: bool
 
 
 def summarize_writes(block: Block) -> WriteSummary:
@@ -57,6 +63,10 @@ def summarize_writes(block: Block) -> WriteSummary:
         frozenset({change.collection.name for change in changes}),
         tuple(sorted({change.collection.name for change in changes if change.options.exclusive})),
         _independent(block, changes) if changes else None,
+        any([change is not block.steps[-1] or change.kind == "upsert" for change in changes]),
+        any([change.kind == "upsert" for change in changes]),
+        any([change.options.ignore_errors for change in changes]),
+        bool(changes) and computes_with_revisions(block),
     )
 
 

@@ -33,6 +33,7 @@ public final class QueryOptions {
   private final @Nullable Duration maxLag;
   private final @Nullable Boolean cache;
   private final @Nullable Duration idleTtl;
+  private final @Nullable Boolean atomic;
   private final @Nullable List<String> rules;
   private final @Nullable String idempotencyKey;
 
@@ -53,6 +54,7 @@ public final class QueryOptions {
     maxLag = builder.maxLag;
     cache = builder.cache;
     idleTtl = builder.idleTtl;
+    atomic = builder.atomic;
     rules = builder.rules;
     idempotencyKey = builder.idempotencyKey;
   }
@@ -214,6 +216,16 @@ public final class QueryOptions {
   }
 
   /**
+   * Whether a query that cannot commit as one transaction fails with nothing written, instead of
+   * writing in parts. Default: false.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable Boolean atomic() {
+    return atomic;
+  }
+
+  /**
    * {@code -name} disables a rule and {@code +name} enables it; {@code -all} and {@code +all} apply
    * to all. They take effect in order.
    *
@@ -251,6 +263,7 @@ public final class QueryOptions {
     private @Nullable Duration maxLag;
     private @Nullable Boolean cache;
     private @Nullable Duration idleTtl;
+    private @Nullable Boolean atomic;
     private @Nullable List<String> rules;
     private @Nullable String idempotencyKey;
 
@@ -432,6 +445,18 @@ public final class QueryOptions {
      */
     public Builder idleTtl(Duration idleTtl) {
       this.idleTtl = idleTtl;
+      return this;
+    }
+
+    /**
+     * Whether a query that cannot commit as one transaction fails with nothing written, instead of
+     * writing in parts. Default: false.
+     *
+     * @param atomic what to take
+     * @return this
+     */
+    public Builder atomic(boolean atomic) {
+      this.atomic = atomic;
       return this;
     }
 

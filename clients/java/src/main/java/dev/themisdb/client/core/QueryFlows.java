@@ -182,7 +182,8 @@ public final class QueryFlows {
             RequestBuilder.millis(maxLag),
             options.cache(),
             idleTtl == null ? null : Math.toIntExact(idleTtl.toSeconds()),
-            rules == null ? null : new QueryOptimizer(rules));
+            rules == null ? null : new QueryOptimizer(rules),
+            options.atomic());
     String namespace = options.namespace();
     return new QueryRequest(
         text,

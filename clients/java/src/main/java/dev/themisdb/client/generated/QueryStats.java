@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param executionTimeS its execution time in seconds
  * @param memoryBytesMax its peak memory in bytes, beyond that of an idle worker
  * @param fromCache whether the rows came from the result cache; null if absent
+ * @param writesInParts present and true if the query wrote in parts, not as one transaction. The
+ *     first warning says why; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -30,4 +32,39 @@ public record QueryStats(
     @JsonProperty("full_count") @Nullable Long fullCount,
     @JsonProperty(value = "execution_time_s", required = true) double executionTimeS,
     @JsonProperty(value = "memory_bytes_max", required = true) long memoryBytesMax,
-    @JsonProperty("from_cache") @Nullable Boolean fromCache) {}
+    @JsonProperty("from_cache") @Nullable Boolean fromCache,
+    @JsonProperty("writes_in_parts") @Nullable Boolean writesInParts) {
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param writesExecuted how many documents it wrote
+   * @param writesIgnored how many writes it skipped, as its options allow
+   * @param documentsScanned how many documents it read in scans
+   * @param documentsLookedUp how many documents it read by their keys
+   * @param fullCount the number of rows without the last LIMIT, if requested and there is one; null
+   *     if absent
+   * @param executionTimeS its execution time in seconds
+   * @param memoryBytesMax its peak memory in bytes, beyond that of an idle worker
+   * @param fromCache whether the rows came from the result cache; null if absent
+   */
+  public QueryStats(
+      long writesExecuted,
+      long writesIgnored,
+      long documentsScanned,
+      long documentsLookedUp,
+      @Nullable Long fullCount,
+      double executionTimeS,
+      long memoryBytesMax,
+      @Nullable Boolean fromCache) {
+    this(
+        writesExecuted,
+        writesIgnored,
+        documentsScanned,
+        documentsLookedUp,
+        fullCount,
+        executionTimeS,
+        memoryBytesMax,
+        fromCache,
+        null);
+  }
+}

@@ -7,7 +7,8 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Objects;
 
 /**
- * A warning about a value that could not be computed and is null in the rows.
+ * A warning about a value that could not be computed and is null in the rows, or about a weaker
+ * guarantee.
  *
  * @param code its number, as in the public table of AQL
  * @param message a human-readable message

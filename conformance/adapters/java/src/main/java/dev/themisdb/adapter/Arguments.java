@@ -209,6 +209,7 @@ final class Arguments {
     options.take("stream", value -> builder.stream(value.booleanValue()));
     options.take("max_runtime_ms", value -> builder.maxRuntime(millis(value)));
     options.take("memory_limit", value -> builder.memoryLimit(value.longValue()));
+    options.take("atomic", value -> builder.atomic(value.booleanValue()));
     options.take("fail_on_warning", value -> builder.failOnWarning(value.booleanValue()));
     options.take("max_warning_count", value -> builder.maxWarningCount(value.intValue()));
     options.take("consistency", value -> builder.consistency(level(value)));

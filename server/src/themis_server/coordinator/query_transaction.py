@@ -1,0 +1,213 @@
+"""Commits the buffered writes of one query through the gateway's transactions, and holds its document locks."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Sequence
+from typing import Final
+
+import msgspec
+
+from themis_server.coordinator.query_writer import QueryWriter, refusal_of
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.context import RequestContext
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.features import Feature
+from themis_server.gateway.provenance import Provenance
+from themis_server.gateway.records import identity_of
+from themis_server.gateway.resolve import Action, CollectionHandle
+from themis_server.gateway.transactions.service import LEASE_MS, Options, Report, is_conflict
+from themis_server.gateway.transactions.transaction import WRITES_MAX, Item, Transaction
+from themis_server.gateway.validation import revision_of, validate_put
+from themis_server.gateway.write import Applied, EntityWrite
+from themis_server.query.store import CommitResult, CommitStatus, TransactionLimits
+from themis_server.statemachine.command import SUCCEEDED, Outcome, Status, Write, WriteOp
+from themis_server.worker.messages import ApplySchema, Commit, LockDocuments
+
+_OPS: Final = {"put": WriteOp.PUT, "delete": WriteOp.DELETE, "check": WriteOp.CHECK}
+_RETRIED: Final = {
+    ErrorCode.LOCK_TIMEOUT: CommitStatus.CONFLICT,
+    ErrorCode.SCHEMA_CHANGED: CommitStatus.SCHEMA_CHANGED,
+    ErrorCode.TRANSACTION_TOO_LARGE: CommitStatus.TOO_LARGE,
+}
+"""Errors after which nothing is written, and the worker decides how to go on."""
+_SLICE: Final = 100
+"""Documents between yields to the event loop."""
+_LEASE_MS_PER_S: Final = 4000
+"""Locks last four times as long as the previous evaluation took."""
+
+
+class QueryTransaction:
+    """The node's side of `query.atomic_executor`. Event loop only."""
+
+    def __init__(self, gateway: Gateway, writer: QueryWriter, context: RequestContext, key: str | None) -> None:
+        """`key` is the query's idempotency key."""
+        self._gateway = gateway
+        self._service = gateway.transaction_service
+        self._writer = writer
+        self._context = context
+        self._key = key
+        self._locked: Transaction | None = None
+        self._schemas: dict[int, int] = {}
+        """The revision of the schema whose defaults the query has seen, by collection id."""
+        self._is_closed = False
+        self.time_limit: asyncio.Timeout | None = None
+        """The query's time limit. It is suspended during a commit, so that a query that times out wrote nothing."""
+        self.is_in_doubt = False
+        """Whether a commit is under way, or its outcome is unknown."""
+        self.is_committed = False
+
+    def limits(self, row_bytes_max: int) -> TransactionLimits | None:
+        """Return what one transaction may hold; None if some node's release has no transactions."""
+        if not self._gateway.router.has(Feature.TRANSACTIONS):
+            return None
+        limits = self._service.limits
+        return TransactionLimits(WRITES_MAX, limits.atomic_bytes_max, limits.document_bytes_max, row_bytes_max)
+
+    def close(self) -> None:
+        """Release the locks, and start no further commit."""
+        self._is_closed = True
+        self._unlock()
+
+    def _unlock(self) -> None:
+        locked, self._locked = self._locked, None
+        if locked is not None:
+            self._service.driver.start_release(locked.coordinator)
+
+    def _bounded_context(self) -> RequestContext:
+        """Return the context with the query's deadline."""
+        when = None if self.time_limit is None else self.time_limit.when()
+        if when is None:
+            return self._context
+        deadline_s = self._gateway.deadline_in(when - asyncio.get_running_loop().time())
+        return msgspec.structs.replace(self._context, deadline_s=deadline_s)
+
+    async def apply_schema(self, request: ApplySchema) -> list[bytes]:
+        """Validate documents, and return each with its defaults; empty if it has none."""
+        collection = (await self._writer.resolve(self._context, request.collection)).collection
+        self._schemas.setdefault(collection.id, revision_of(collection))
+        commands, documents = self._gateway.writes.commands, []
+        for count, change in enumerate(request.changes, 1):
+            if count % _SLICE == 0:
+                await asyncio.sleep(0)
+            assert change.document is not None
+            self._writer.validate(change.document)
+            write = Write(WriteOp.PUT, collection.id, change.uuid, change.document)
+            completed = validate_put(collection, write, commands.now_ms(), commands.limits.document_bytes_max).document
+            documents.append(b"" if completed == change.document else completed)
+        return documents
+
+    async def lock(self, request: LockDocuments) -> None:
+        """Replace the locks. They only avoid conflicts, so the query goes on without them if they cannot be had."""
+        self._unlock()
+        prefixes = [max(collection.id, 0).to_bytes(4) for collection in request.collections]
+        keys = [prefixes[number] + uuid for number, uuid in request.keys if request.collections[number].id > 0]
+        if not keys or self._is_closed:
+            return
+        anchor = min([key[4:] for key in keys]) if self._key is None else identity_of(self._key, b"").anchor
+        lease_ms = LEASE_MS + int(request.evaluation_s * _LEASE_MS_PER_S)
+        self._locked = await self._service.begin_locked(self._bounded_context(), anchor, keys, lease_ms)
+        if self._is_closed:
+            self._unlock()
+
+    async def commit(self, request: Commit, provenance: Provenance) -> CommitResult:
+        """Commit operations, and release the locks.
+
+        Raises:
+            ThemisServerError: nothing was written, unless it is outcome_unknown.
+        """
+        try:
+            items = await self._items(request)
+            if request.is_observed and self._misses_defaults(items):
+                return CommitResult(CommitStatus.SCHEMA_CHANGED)
+            return _result(await self._run(request, items, provenance))
+        except ThemisServerError as error:
+            if error.code not in _RETRIED:
+                raise
+            return CommitResult(_RETRIED[error.code])
+        finally:
+            self._unlock()
+
+    async def _items(self, request: Commit) -> list[Item]:
+        for count, operation in enumerate(request.operations, 1):
+            if count % _SLICE == 0:
+                await asyncio.sleep(0)
+            if operation.kind == "put":
+                self._writer.validate(operation.document)
+        written = {operation.collection for operation in request.operations if operation.kind != "check"}
+        handles: dict[int, CollectionHandle] = {}
+        # Existing collections first, so that none is created if one of them is gone.
+        for number in sorted(
+            {one.collection for one in request.operations}, key=lambda at: -request.collections[at].id
+        ):
+            action = Action.WRITE if number in written else Action.READ
+            handles[number] = await self._writer.resolve(self._context, request.collections[number], action)
+        return [
+            Item(handles[one.collection], EntityWrite(_OPS[one.kind], one.uuid, one.document, (one.version,), one.name))
+            for one in request.operations
+        ]
+
+    def _misses_defaults(self, items: Sequence[Item]) -> bool:
+        """Whether the query has seen its documents without the defaults of their current schema."""
+        written = {handle.collection.id: handle.collection for handle, write in items if write.op == WriteOp.PUT}
+        enforced = [one for one in written.values() if one.schema is not None and one.schema.is_enforced]
+        if all([self._schemas.get(collection.id) == revision_of(collection) for collection in enforced]):
+            return False
+        self._schemas.clear()
+        return True
+
+    async def _run(self, request: Commit, items: Sequence[Item], provenance: Provenance) -> Report:
+        time_limit, receipt = self.time_limit, request.receipt
+        if self._is_closed or (time_limit is not None and time_limit.expired()):
+            raise ThemisServerError(ErrorCode.QUERY_STOPPED, "the query ended before its commit")
+        options = Options(keeps_schemas=request.is_observed)
+        if receipt is not None:
+            options = options._replace(identity=identity_of(receipt.key, receipt.fingerprint), value=receipt.value)
+        context, when = self._bounded_context(), None if time_limit is None else time_limit.when()
+        locked, self._locked = self._locked, None
+        self._set_time_limit(None)
+        self.is_in_doubt = True
+        try:
+            report = await self._service.run(context, items, options, provenance, locked)
+        except ThemisServerError as error:
+            self.is_in_doubt = error.code == ErrorCode.OUTCOME_UNKNOWN
+            raise
+        else:
+            self.is_in_doubt = False
+            self.is_committed = not report.replayed and all(map(_has_succeeded, report.results))
+            return report
+        finally:
+            if not self.is_committed:
+                self._set_time_limit(when)
+
+    def _set_time_limit(self, when: float | None) -> None:
+        if self.time_limit is not None:
+            self.time_limit.reschedule(when)
+
+
+def _has_succeeded(result: Applied | ThemisServerError) -> bool:
+    return isinstance(result, Applied) and result.outcome.status in SUCCEEDED
+
+
+def _version(outcome: Outcome) -> int:
+    return outcome.version if outcome.status in (Status.CREATED, Status.REPLACED) else 0
+
+
+def _result(report: Report) -> CommitResult:
+    """Translate a report. A conflict comes first, since any other failure may be due to the outdated read."""
+    if report.replayed:
+        return CommitResult(CommitStatus.REPLAYED, [_version(outcome) for outcome in report.recorded])
+    outcomes = {at: result.outcome for at, result in enumerate(report.results) if isinstance(result, Applied)}
+    if changed := [at for at, outcome in outcomes.items() if is_conflict(outcome)]:
+        return CommitResult(CommitStatus.CONFLICT, changed=changed)
+    refusals = {}
+    for at, result in enumerate(report.results):
+        if isinstance(result, ThemisServerError):
+            if (refusal := refusal_of(result)) is None:
+                raise result
+            refusals[at] = refusal
+    if refusals:
+        return CommitResult(CommitStatus.REFUSED, refusals=refusals)
+    if not all(map(_has_succeeded, report.results)):  # only a cascade can fail otherwise
+        raise ThemisServerError(ErrorCode.DOCUMENT_TOO_LARGE, "a foreign key would make a document too large")
+    return CommitResult(CommitStatus.COMMITTED, [_version(outcome) for outcome in outcomes.values()])

@@ -1,0 +1,177 @@
+"""Executes a write query as one transaction: evaluate it against a write buffer, then commit the buffer.
+
+A conflict repeats the evaluation, with the same time and random numbers. If conflicts recur, the documents are locked
+first. A constraint is checked only by the commit, so `ignoreErrors` and UPSERT also take another evaluation, which
+knows the violating writes.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable
+from random import Random
+from typing import Any, Final
+
+import msgspec
+
+from themis_server.query.errors import Number, QueryError, RefusedWriteError
+from themis_server.query.execution.journal import Journal, Result, SupersededError, compress_rows
+from themis_server.query.execution.tracking_store import ContentionError, TrackingStore
+from themis_server.query.execution.write_buffer import (
+    PREFIXES,
+    DocumentId,
+    Findings,
+    WriteBuffer,
+    WriteId,
+    needs_revisions,
+    too_large,
+    with_revisions,
+)
+from themis_server.query.execution.write_log import BATCH_MAX, WriteLog
+from themis_server.query.execution.writer import Conflict
+from themis_server.query.planner.write_analysis import WriteSummary
+from themis_server.query.run import Run
+from themis_server.query.store import CommitStatus, Refusal, TransactionLimits, WritingStore
+
+_LOCK_WRITES_AFTER: Final = 2
+"""Conflicts, after which the written and the contended documents are locked. A large query locks after the first."""
+_LOCK_READS_AFTER: Final = 3
+_KEY_SEED_BITS: Final = 128
+encode_rows: Final = msgspec.json.Encoder(decimal_format="number").encode
+decode_rows: Final = msgspec.json.Decoder(list[msgspec.Raw]).decode
+
+
+class AtomicExecutor:
+    """Evaluates a query until one evaluation commits."""
+
+    def __init__(
+        self, run: Run, store: WritingStore, writes: WriteSummary, limits: TransactionLimits, journal: Journal | None
+    ) -> None:
+        self._run = run
+        self._store = store
+        self._writes = writes
+        self._limits = limits
+        self._journal = journal
+        self._key_seed = run.key_random.getrandbits(_KEY_SEED_BITS)
+        self._prefix = run.key_random.choice(PREFIXES)
+        self._findings = Findings()
+        self._suspected: dict[WriteId, Refusal] = {}
+        self._conflicts = 0
+        self._holds_locks = False
+
+    def execute(self, evaluate: Callable[[], list[Any]]) -> list[msgspec.Raw]:
+        """Commit the query and return its rows. `evaluate` runs it from the start, on `run.store`.
+
+        Raises:
+            QueryError: nothing was written.
+            NotAtomic: nothing was written, and the query can only write in parts.
+            SupersededError: another request with the same idempotency key came first.
+        """
+        if self._writes.computes_with_revisions:
+            raise needs_revisions()
+        try:
+            while True:
+                began_s, buffer = time.monotonic(), self._begin()
+                try:
+                    rows = self._attempt(evaluate, buffer)
+                    if rows is not None:
+                        return rows
+                except Conflict:
+                    self._conflicts += 1
+                    self._findings.has_conflicted = True
+                self._prepare_retry(buffer, time.monotonic() - began_s)
+        finally:
+            self._unlock()
+
+    def _begin(self) -> WriteBuffer:
+        run, store, writes = self._run, self._store, self._writes
+        buffer = WriteBuffer(store, self._limits, self._prefix, self._findings, is_observed=writes.is_observed)
+        log = WriteLog(store, None, retains=False, independent=None)
+        run.store = TrackingStore(store, writes.collections, log, None, buffer)
+        run.key_random, run.on_key_reads = Random(self._key_seed), buffer.record_reads
+        return buffer
+
+    def _attempt(self, evaluate: Callable[[], list[Any]], buffer: WriteBuffer) -> list[msgspec.Raw] | None:
+        """Evaluate and commit once; None if that has to be repeated, but not because of a conflict."""
+        try:
+            json = encode_rows(evaluate())
+        except QueryError:
+            if buffer.stale:  # the error may be an effect of the outdated reads
+                raise Conflict from None
+            raise
+        if buffer.stale:
+            raise Conflict
+        self._check_row_sizes(json)
+        written = buffer.written
+        if not written and self._journal is None:
+            return decode_rows(json)
+        if written and not buffer.validates_reads:
+            self._run.notify(
+                Number.RESOURCE_LIMIT,
+                f"the query read more than {self._limits.writes_max:,} other documents by key, so the commit did not "
+                "check that they are unchanged",
+            )
+        versions = self._commit(buffer, [*written, *buffer.checked] if written else [], json)
+        return None if versions is None else decode_rows(with_revisions(json, buffer.prefix, versions))
+
+    def _check_row_sizes(self, json: bytes) -> None:
+        """Fail before the commit if a row cannot be sent."""
+        limit = self._limits.row_bytes_max
+        if len(json) > limit and (size := max(map(len, decode_rows(json)))) > limit:
+            detail = f"a result row is too large: {size} bytes (limit {limit}, limits.batch_response_bytes_max)"
+            raise QueryError(Number.RESOURCE_LIMIT, detail)
+
+    def _commit(self, buffer: WriteBuffer, documents: list[DocumentId], json: bytes) -> list[int] | None:
+        run, journal, receipt = self._run, self._journal, None
+        if journal is not None:
+            warnings = [(int(number), detail) for number, detail in run.warnings]
+            prefix = buffer.prefix if buffer.prefix in json else b""
+            receipt = journal.receipt(Result(run.stats, warnings, compress_rows(json), placeholder_prefix=prefix))
+        self._holds_locks = False
+        result = self._store.commit(
+            buffer.collections(), buffer.operations(documents), receipt, is_observed=buffer.is_observed
+        )
+        match result.status:
+            case CommitStatus.COMMITTED:
+                return result.versions
+            case CommitStatus.REPLAYED:
+                assert journal is not None
+                journal.reload()
+                raise SupersededError
+            case CommitStatus.CONFLICT:
+                buffer.stale.update([documents[position] for position in result.changed])
+                raise Conflict
+            case CommitStatus.TOO_LARGE:
+                raise too_large("exceeds the limits of a transaction with its defaults, cascades and unique values")
+            case CommitStatus.SCHEMA_CHANGED:
+                self._findings.has_new_schema, self._findings.completed = True, {}
+            case CommitStatus.REFUSED:
+                self._record_refusals({buffer.last_write(documents[at]): one for at, one in result.refusals.items()})
+                self._findings.completed = buffer.completed
+        return None
+
+    def _record_refusals(self, refusals: dict[WriteId, Refusal]) -> None:
+        """An UPSERT may have missed a concurrent insert, so its violation counts only if it recurs on newer data."""
+        if self._writes.has_upsert:
+            suspected, self._suspected = self._suspected, refusals
+            refusals = {write: refusal for write, refusal in refusals.items() if suspected.get(write) == refusal}
+        if refusals and not self._writes.ignores_errors:
+            raise RefusedWriteError(next(iter(refusals.values())))
+        self._findings.refusals |= refusals
+
+    def _prepare_retry(self, buffer: WriteBuffer, took_s: float) -> None:
+        self._unlock()
+        if not self._store.back_off():
+            raise ContentionError
+        written = buffer.written
+        if self._conflicts >= (1 if len(written) > BATCH_MAX else _LOCK_WRITES_AFTER):
+            checked = buffer.checked if self._conflicts >= _LOCK_READS_AFTER else []
+            operations = buffer.operations(dict.fromkeys([*written, *buffer.stale, *checked]))
+            keys = [(operation.collection, operation.uuid) for operation in operations]
+            self._holds_locks = True
+            self._store.lock_documents(buffer.collections(), keys, took_s)
+
+    def _unlock(self) -> None:
+        if self._holds_locks:
+            self._holds_locks = False
+            self._store.lock_documents((), (), 0)
