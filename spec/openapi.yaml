@@ -117,7 +117,7 @@ x-themis-error-groups:
   $import: [import_not_found, node_unreachable]
   $topology_write: [topology_conflict, too_many_requests, not_ready, no_leader, metadata_unavailable, metadata_outdated, node_unreachable, stale_epoch, outcome_unknown, disk_full]
   $item_read: [invalid_urn, entity_not_found, namespace_not_found, collection_not_found, collection_model_mismatch, wrong_shard, no_leader, node_unreachable, lock_timeout, lag_exceeded, session_not_reached, batch_response_limit]
-  $item_write: [invalid_urn, invalid_name, foreign_key_violation, transaction_too_large, transaction_conflict, namespace_not_found, collection_not_found, collection_model_mismatch, precondition_failed, wrong_shard, too_many_requests, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
+  $item_write: [invalid_urn, invalid_name, foreign_key_violation, transaction_too_large, namespace_not_found, collection_not_found, collection_model_mismatch, precondition_failed, wrong_shard, too_many_requests, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
 
 paths:
   /entity/{urn}:

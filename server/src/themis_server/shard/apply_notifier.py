@@ -30,7 +30,12 @@ class ApplyNotifier:
             del self._conditions[future]
             future.set_result(True)
             return future
-        timer = self._loop.call_later(timeout_s, lambda: future.done() or future.set_result(condition()))
+
+        def time_out() -> None:
+            if not future.done():
+                future.set_result(condition())
+
+        timer = self._loop.call_later(timeout_s, time_out)
 
         def unregister(_: object) -> None:
             timer.cancel()
