@@ -14,6 +14,7 @@ again only if it is idempotent. Must not know: HTTP, query plans.
     read_session, local_state              the reads of one query; direct reads of this node's files
     transactions/                       two-phase commit, and the enforcement of constraints
     foreign_keys/                       references between documents: checks, cascades, validation
+    unique/                             unique indexes
     series/                             time series
     snapshots/                          one state of all shards, for snapshot reads and backups
     feed/                               the change feed

@@ -152,6 +152,31 @@ async def test_a_batch_acts_as_its_items_would_one_after_another_and_is_replayed
         assert await check(node) == {1: 9, 3: 2, 6: 1}
 
 
+class Interleaved:
+    """A constraint that lets something happen once, after a transaction has read its claims."""
+
+    def __init__(self, node, meanwhile):
+        self.constraints, self.meanwhile = node.gateway.transaction_service.constraints, meanwhile
+        self.constraints.append(self)
+
+    def covers(self, collection):
+        return False
+
+    async def enforce(self, transaction):
+        self.constraints.remove(self)
+        await self.meanwhile()
+
+
+async def test_an_item_that_lost_against_an_earlier_one_is_written_if_that_one_fails_after_all():
+    async with InProcess() as node:
+        await unique(node, "v", sparse=True)
+        Interleaved(node, lambda: write(node, 1, v=9))
+        items = [WriteItem(urn(1), b'{"v":1}', (0,)), WriteItem(urn(2), b'{"v":1}'), WriteItem(urn(3), b'{"v":1}')]
+        results, _, _ = await node.batches.write(BACKGROUND, PUT, items, None)
+        assert [one.error and one.error.code for one in results] == [ErrorCode.PRECONDITION_FAILED, None, VIOLATION]
+        assert await check(node) == {1: 9, 2: 1}
+
+
 @pytest.mark.parametrize(
     ("fields", "sparse", "first", "second", "collides"),
     [
@@ -395,16 +420,7 @@ async def race_with_builder(node):
     await write(node, 1, v=1)
     await declare(node, "v", sparse=True)
     await builder_of(node).run_once()
-
-    class Interleaved:
-        def covers(self, collection):
-            return False
-
-        async def enforce(self, transaction):
-            node.gateway.transaction_service.constraints.remove(self)
-            await build(node)
-
-    node.gateway.transaction_service.constraints.append(Interleaved())
+    Interleaved(node, lambda: build(node))
     await commit(node, (DELETE, 1, None))
     assert document(await get(node, 1)) is None
     await check(node)

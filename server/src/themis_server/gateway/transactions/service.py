@@ -121,6 +121,8 @@ class _Request:
     options: Options
     failures: dict[int, ItemFailure] = field(default_factory=dict)
     """The final failures of items, by position."""
+    displaced: set[int] = field(default_factory=set)
+    """See `Transaction.displaced`."""
     contended: set[bytes] = field(default_factory=set)
     """Entities that changed under earlier attempts. Later ones lock them before they read them."""
 
@@ -282,7 +284,11 @@ class TransactionService:
 
     async def _record_failures(self, transaction: Transaction, request: _Request, provenance: Provenance) -> None:
         """Make the failures of an attempt final. One that follows from stale reads is joined by the conflict."""
+        if transaction.failures.keys() - transaction.displaced:
+            while request.displaced:
+                del request.failures[request.displaced.pop()]
         request.failures |= transaction.failures
+        request.displaced |= transaction.displaced
         if not request.options.independent and not any(map(is_conflict, request.failures.values())):
             await self.driver.release(transaction.coordinator)  # the reads would wait for its own intents
             expected = {at: item for at, item in enumerate(request.items) if item.write.expect is not None}

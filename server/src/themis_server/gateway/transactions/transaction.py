@@ -152,6 +152,8 @@ class Transaction:
         """The changes in collections with constraints."""
         self.failures: dict[int, ItemFailure] = {}
         """By the position of the requested item."""
+        self.displaced: set[int] = set()
+        """The items among the failures that lost only against other items. They are tried again if one of those fails."""
         self.is_independent = False
         """Whether each requested item succeeds or fails on its own, as if they were written one after another."""
 

@@ -206,7 +206,7 @@ def _failure(claims: IndexClaims, cursor: _Cursor) -> ThemisServerError | None:
     if not cursor.duplicates:
         return claims.too_many_values(cursor.oversized_key) if cursor.oversized_key else None
     first, *others = cursor.duplicates
-    more = "; getIndex lists more duplicates" if others else ""
+    more = "; the index's description lists more duplicates" if others else ""
     detail = (
         f"the unique index {claims.index.name} cannot be built: the documents {', '.join(first.keys)} of "
         f"{claims.collection.name} have the same {claims.describe(first.values)}{more}; "

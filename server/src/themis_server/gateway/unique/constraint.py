@@ -45,8 +45,10 @@ class UniqueConstraint:
         committed = {key: holder_of(claim) for key, claim in stored.items()}
         ledger = _Ledger(committed)
         for unit in _units(deltas, independent=transaction.is_independent):
-            for origin, error in ledger.apply(unit):
+            for origin, key, error in ledger.apply(unit):
                 transaction.reject(origin, error)
+                if transaction.is_independent and ledger.holders[key] != committed[key]:
+                    transaction.displaced.add(origin)
         for key, holder in ledger.holders.items():
             # An unchanged claim is checked: the builder may be about to claim a value that is being removed.
             op = WriteOp.CHECK if holder == committed[key] else WriteOp.DELETE if holder is None else WriteOp.PUT
@@ -64,8 +66,8 @@ class _Ledger:
             if holder is not None:
                 self._held.setdefault((key[:4], holder.uuid), []).append(key)
 
-    def apply(self, unit: Sequence[_Delta]) -> list[tuple[int, ThemisServerError]]:
-        """Apply changes together, so that they may swap values; or apply none, and return the violations."""
+    def apply(self, unit: Sequence[_Delta]) -> list[tuple[int, bytes, ThemisServerError]]:
+        """Apply changes together, so that they may swap values; or none, and return each (origin, claim, error)."""
         changed: dict[bytes, Holder | None] = {
             key: None
             for delta in unit
@@ -78,7 +80,7 @@ class _Ledger:
             for key, value in delta.added.items():
                 holder = changed.get(key, self.holders[key])
                 if holder is not None and holder.uuid != delta.holder.uuid:
-                    violations.append((delta.origin, value.claims.violation(value.shown, holder.key)))
+                    violations.append((delta.origin, key, value.claims.violation(value.shown, holder.key)))
                     break
             else:
                 changed |= dict.fromkeys(delta.added, delta.holder)
@@ -115,7 +117,9 @@ async def _deltas(transaction: Transaction) -> list[_Delta]:
             continue
         claims += len(delta.added) + len(delta.removed)
         if claims > CLAIMS_MAX:
-            raise too_large("changes too many values of unique indexes", CLAIMS_MAX)
+            for one in transaction.changes.values():
+                transaction.reject(one.origin, too_large("changes too many values of unique indexes", CLAIMS_MAX))
+            return []
     return deltas
 
 
