@@ -153,6 +153,17 @@ def test_a_definition_goes_with_its_file(themis: Themis, db: ThemisClient) -> No
     assert not Path("x.csv.collection.json").exists()
 
 
+def test_a_unique_index_goes_with_its_file_and_rejects_rows(themis: Themis, db: ThemisClient) -> None:
+    db.put("document", "users", "ada", {"email": "a"})
+    db.create_index("users", ["email"], unique=True)
+    themis("export", "users.jsonl", "-c", "users")
+    themis("import", "users.jsonl", "-c", "copy")
+    assert [(index.unique, index.state) for index in db.list_indexes("copy")] == [(True, "ready")]
+    Path("more.csv").write_text("_key,email\nbob,b\neve,a\ncem,c\n")
+    assert 'copy/ada already has email = "a"' in themis("import", "more.csv", "-c", "copy", status=1)
+    assert db.query("FOR u IN copy SORT u._key RETURN u._key") == ["ada", "bob", "cem"]
+
+
 def test_rows_without_keys_are_named_by_the_primary_key(themis: Themis, db: ThemisClient) -> None:
     db.create_collection("t", "relational")
     db.set_schema("t", {}, primary_key=["a", "b"])

@@ -23,6 +23,7 @@ from themis import (
     TooManyRequests,
     TransportError,
     Unavailable,
+    UniqueViolation,
 )
 from themis._generated.models import Model
 from themis.files.reader import is_list, is_object
@@ -37,7 +38,7 @@ _RETRY_TIMEOUT_S: Final = 120.0
 _RETRY_DELAY_S: Final = 1.0
 _MUST_NOT_EXIST: Final = 0
 _TRANSIENT_ERRORS: Final = (TransportError, TimeoutError, Unavailable, OutcomeUnknown, TooManyRequests)
-_ROW_ERRORS: Final = (BadRequest, InvalidUrn, EncodingError)
+_ROW_ERRORS: Final = (BadRequest, InvalidUrn, EncodingError, UniqueViolation)
 
 Item: TypeAlias = tuple[str, dict[str, Any]]
 

@@ -27,6 +27,8 @@ SUFFIX: Final = ".collection.json"
 SAMPLE_ROWS: Final = 100
 """Number of leading rows used to infer the model."""
 
+_BUILD_TIMEOUT_S: Final = 86_400
+"""A unique index is waited for, so that duplicates in the file are reported."""
 _DEFAULT_OPTIONS: Final = {"description": "", "cache_max_age_s": 0, "change_feed": True}
 
 
@@ -90,7 +92,7 @@ class CollectionDefinition(msgspec.Struct, frozen=True, omit_defaults=True):
                 generated=table.generated or None,
             )
         for index in self.indexes:
-            client.create_index(name, **msgspec.to_builtins(index))
+            client.create_index(name, **msgspec.to_builtins(index), timeout=_BUILD_TIMEOUT_S if index.unique else None)
 
 
 def fetch_schema(client: ThemisClient, name: str) -> _Schema | None:
