@@ -97,6 +97,9 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
     "Indexes and schemas": (
         Limit("indexes of a collection", "metadata.indexes:INDEXES_MAX"),
         Limit("fields of an index", "IndexCreate/fields/maxItems"),
+        Limit("array elements of a document in a unique index", "gateway.unique.claims:VALUES_MAX"),
+        Limit("unique values that a transaction adds or removes", "gateway.unique.constraint:CLAIMS_MAX"),
+        Limit("duplicates that a failed build lists", "gateway.unique.builder:DUPLICATES_MAX"),
         Limit("stored fields of an index", "IndexCreate/stored/maxItems"),
         Limit("columns of a primary key", "CollectionSchemaChange/primary_key/maxItems"),
         Limit("checks of a schema", "api.handlers.schemas:_CHECKS_MAX"),

@@ -8,12 +8,16 @@ const client = new ThemisClient({ endpoints: [endpoint], namespace: "samples" })
 const item = `lamp-${crypto.randomUUID().slice(0, 8)}`;
 await client.put("document", "stock", item, { left: 3 });
 
+// No two orders can have the same number: a duplicate would reject with UniqueViolationError.
+await client.createCollection("orders", "document", { existOk: true });
+await client.createIndex("orders", ["item", "number"], { unique: true, sparse: true });
+
 // It runs again after a conflict, so it has no effects outside the transaction.
 async function order(tx) {
   const { left } = await tx.get("document", "stock", item);
   if (left === 0) return null;
   await tx.patch("document", "stock", item, { left: left - 1 });
-  return tx.insert("document", "orders", { item });
+  return tx.insert("document", "orders", { item, number: left });
 }
 
 const answers = await Promise.all(Array.from({ length: 5 }, () => client.runTransaction(order)));

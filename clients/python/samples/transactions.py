@@ -13,13 +13,17 @@ def main() -> None:
         item = f"lamp-{uuid4().hex[:8]}"
         db.put("document", "stock", item, {"left": 3})
 
+        # No two orders can have the same number: a duplicate would raise UniqueViolation.
+        db.create_collection("orders", "document", exist_ok=True)
+        db.create_index("orders", ["item", "number"], unique=True, sparse=True)
+
         # It runs again after a conflict, so it has no effects outside the transaction.
         def order(tx: Transaction) -> str | None:
             stock = tx.get("document", "stock", item)
             if stock is None or stock["left"] == 0:
                 return None
             tx.patch("document", "stock", item, {"left": stock["left"] - 1})
-            return tx.insert("document", "orders", {"item": item})
+            return tx.insert("document", "orders", {"item": item, "number": stock["left"]})
 
         with ThreadPoolExecutor(5) as customers:
             orders = [key for key in customers.map(db.run_transaction, [order] * 5) if key is not None]

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import replace
 
 from server.tests.integration.cases import Call, Case, Stage, call, name, reused, urn
+from server.tests.process import wait_for
 from themis_server.metadata.indexes import INDEXES_MAX
 
 _AT: Mapping[str, str] = {"namespace": "spec", "collection": "docs"}
@@ -74,6 +75,37 @@ _INDEXES = [
         for operation in ("getIndex", "dropIndex", "verifyIndex")
     ],
 ]
+
+_TAKEN = {"a": 1}
+_FREE = "00000000-0000-4000-8000-000000000001"
+
+
+def _unique(stage: Stage) -> dict[str, str]:
+    """Return the place of the document `_FREE`, beside one that holds `_TAKEN` in a unique index."""
+    at = {**_AT, "collection": stage.new_collection()}
+    stage.client.call("createIndex", {"fields": ["a"], "unique": True}, at=at, expect=202)
+    wait_for(lambda: stage.client.call("getIndex", at={**at, "index": "a"}).json()["state"] == "ready", "the index")
+    stage.client.call("putByKey", _TAKEN, at={**at, "key": "holder"}, expect=201)
+    stage.client.call("putByKey", {}, at={**at, "key": _FREE}, expect=201)
+    return at
+
+
+def _free_urn(stage: Stage) -> str:
+    return f"urn:themis:document:spec:{_unique(stage)['collection']}:{_FREE}"
+
+
+_VIOLATIONS: Mapping[str, Callable[[Stage], Call]] = {
+    "putEntity": lambda stage: call(_TAKEN, urn=_free_urn(stage)),
+    "patchEntity": lambda stage: call(_TAKEN, urn=_free_urn(stage)),
+    "putByKey": lambda stage: Call(_TAKEN, parameters={**_unique(stage), "key": _FREE}),
+    "patchByKey": lambda stage: Call(_TAKEN, parameters={**_unique(stage), "key": _FREE}),
+    "insertEntity": lambda stage: Call(_TAKEN, parameters=_unique(stage)),
+    "commitTransaction": lambda stage: call({"operations": [{"op": "put", "urn": _free_urn(stage), "doc": _TAKEN}]}),
+    "queryAql": lambda stage: call(
+        {"namespace": "spec", "query": f"INSERT {{a: 1}} IN {_unique(stage)['collection']}"}
+    ),
+}
+_INDEXES += [Case(operation, "unique_violation", make) for operation, make in _VIOLATIONS.items()]
 
 _NEAR = {"embedding": [1.0, 0.5], "namespace": "spec", "collection": "docs"}
 

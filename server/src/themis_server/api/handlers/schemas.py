@@ -37,7 +37,7 @@ _encode: Final = msgspec.json.Encoder().encode
 _change: Final = msgspec.json.Decoder(models.CollectionSchemaChange)
 _CHECKS_MAX: Final = 64
 _UNSUPPORTED: Final = {
-    "unique": "unique attributes need cross-shard transactions, which are not supported yet; a primary key is unique",
+    "unique": "a schema does not declare unique attributes; create an index with unique set to true",
     "references": "declare references to other collections in foreign_keys",
 }
 

@@ -153,7 +153,7 @@ class Transaction:
         self.failures: dict[int, ItemFailure] = {}
         """By the position of the requested item."""
         self.displaced: set[int] = set()
-        """The items among the failures that lost only against other items. They are tried again if one of those fails."""
+        """The failed items that lost only against other items. They are tried again if another item fails."""
         self.is_independent = False
         """Whether each requested item succeeds or fails on its own, as if they were written one after another."""
 

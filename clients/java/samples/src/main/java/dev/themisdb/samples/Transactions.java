@@ -1,5 +1,7 @@
 package dev.themisdb.samples;
 
+import dev.themisdb.client.CollectionSettings;
+import dev.themisdb.client.CreateIndexOptions;
 import dev.themisdb.client.ThemisClient;
 import dev.themisdb.client.Transaction;
 import java.util.List;
@@ -16,6 +18,11 @@ final class Transactions {
         ThemisClient.builder().endpoints(Sample.endpoint()).namespace("samples").build()) {
       String item = "lamp-" + UUID.randomUUID().toString().substring(0, 8);
       db.put("document", "stock", item, Map.of("left", 3));
+
+      // No two orders can have the same number: a duplicate would throw UniqueViolationException.
+      db.createCollection("orders", "document", CollectionSettings.builder().existOk(true).build());
+      CreateIndexOptions unique = CreateIndexOptions.builder().unique(true).sparse(true).build();
+      db.createIndex("orders", List.of("item", "number"), unique);
 
       List<String> orders =
           IntStream.range(0, 5)
@@ -42,6 +49,6 @@ final class Transactions {
       return Optional.empty();
     }
     tx.patch("document", "stock", item, Map.of("left", left - 1));
-    return Optional.of(tx.insert("document", "orders", Map.of("item", item)));
+    return Optional.of(tx.insert("document", "orders", Map.of("item", item, "number", left)));
   }
 }
