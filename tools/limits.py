@@ -102,6 +102,9 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("duplicates that a failed build lists", "gateway.unique.builder:DUPLICATES_MAX"),
         Limit("stored fields of an index", "IndexCreate/stored/maxItems"),
         Limit("columns of a primary key", "CollectionSchemaChange/primary_key/maxItems"),
+        Limit("foreign keys of a schema", "api.foreign_keys:FOREIGN_KEYS_MAX"),
+        Limit("fields of a foreign key", "api.foreign_keys:FOREIGN_KEY_FIELDS_MAX"),
+        Limit("levels of a cascading delete", "gateway.foreign_keys.constraint:CASCADE_DEPTH_MAX"),
         Limit("checks of a schema", "api.handlers.schemas:_CHECKS_MAX"),
         Limit("one check", "query.check_constraints:TEXT_MAX", "characters"),
         Limit(

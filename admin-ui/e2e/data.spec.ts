@@ -175,3 +175,22 @@ test("a file of several parts arrives whole, and its rejected rows come back", a
   expect(JSON.parse(await user.download("Download the rejected rows"))).toMatchObject([{ row: 8 }]);
   expect(await cluster.query(namespace, "RETURN SUM(FOR d IN lines RETURN LENGTH(d.text))")).toEqual([2999 * 300]);
 });
+
+test("foreign keys show on both sides, and survive a change of the schema", async ({ user, cluster, namespace }) => {
+  const edge_definitions = [{ collection: "knows", from: ["people"], to: ["people"] }];
+  await cluster.ask("PUT", entity(namespace, "pets", "rex"), {});
+  await cluster.ask("POST", `/namespaces/${namespace}/graphs`, { name: "social", edge_definitions, integrity: true });
+  await user.visit(`data/${namespace}`);
+  await expect(user.cells("Graphs")).toHaveText(["social", "knows: people → people", "enforced"]);
+
+  await user.visit(`data/${namespace}/pets/schema`);
+  await user.press("Set a schema");
+  await user.write("New schema", '{"schema": {}, "foreign_keys": [{"fields": ["owner"], "references": "people"}]}');
+  await user.confirm("Set");
+  await user.press("Change schema");
+  await user.confirm("Set");
+  await expect(user.cells("Foreign keys")).toHaveText(["fk_owner", "owner", "people", "_key", "restrict", "yes"]);
+  await user.press("people", "link");
+  await expect(user.cells("Referenced by")).toContainText(["knows", "graph social", "pets", "fk_owner"]);
+  expect(await user.barriers()).toEqual([]);
+});

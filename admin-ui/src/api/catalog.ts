@@ -26,6 +26,12 @@ export const collectionsQuery = (namespace: string) =>
     queryFn: () => all((query) => call("get", "/namespaces/{namespace}/collections", { path: { namespace }, query })),
   });
 
+export const graphsQuery = (namespace: string) =>
+  queryOptions({
+    queryKey: ["graphs", namespace],
+    queryFn: () => all((query) => call("get", "/namespaces/{namespace}/graphs", { path: { namespace }, query })),
+  });
+
 export const savedQuery = (namespace: string) =>
   queryOptions({
     queryKey: ["saved", namespace],

@@ -27,6 +27,7 @@
  *     │   └── CollectionNotFoundError
  *     ├── ConflictError          409
  *     │   ├── AlreadyExistsError       namespace_exists, collection_exists, graph_exists
+ *     │   ├── ForeignKeyViolationError the write would leave a `child` without its `parent`
  *     │   ├── ModelMismatchError       collection_model_mismatch
  *     │   ├── TransactionConflictError something that a transaction read has changed
  *     │   ├── UniqueViolationError     another document has that value of a unique index
@@ -299,6 +300,24 @@ export class AlreadyExistsError extends ConflictError {}
 /** The collection exists with another model. */
 export class ModelMismatchError extends ConflictError {}
 
+/** The write would leave a document that refers to a missing one. Nothing was written. */
+export class ForeignKeyViolationError extends ConflictError {
+  /** The name of the foreign key, or of the graph with integrity. */
+  get constraint(): string {
+    return text(this.problem["constraint"]);
+  }
+
+  /** The `_id` of the referring document. */
+  get child(): string {
+    return text(this.problem["child"]);
+  }
+
+  /** The `_id` that it refers to; null if its value cannot be a key. */
+  get parent(): string | null {
+    return text(this.problem["parent"]) || null;
+  }
+}
+
 /** The namespace has collections; `force: true` drops them with it. */
 export class NamespaceNotEmptyError extends ConflictError {}
 
@@ -493,6 +512,7 @@ for (const [name, kind] of Object.entries({
   CollectionNotFoundError,
   ConflictError,
   AlreadyExistsError,
+  ForeignKeyViolationError,
   ModelMismatchError,
   NamespaceNotEmptyError,
   TransactionConflictError,
@@ -541,6 +561,7 @@ const BY_CODE: ReadonlyMap<string, ApiErrorKind> = new Map<string, ApiErrorKind>
   ["collection_exists", AlreadyExistsError],
   ["graph_exists", AlreadyExistsError],
   ["collection_model_mismatch", ModelMismatchError],
+  ["foreign_key_violation", ForeignKeyViolationError],
   ["namespace_not_empty", NamespaceNotEmptyError],
   ["transaction_conflict", TransactionConflictError],
   ["position_expired", PositionExpiredError],

@@ -4,7 +4,7 @@ import os
 from concurrent.futures import ThreadPoolExecutor
 from uuid import uuid4
 
-from themis import ThemisClient, Transaction
+from themis import ForeignKeyDefinition, ThemisClient, Transaction
 
 
 def main() -> None:
@@ -12,6 +12,10 @@ def main() -> None:
     with ThemisClient([endpoint], namespace="samples") as db:
         item = f"lamp-{uuid4().hex[:8]}"
         db.put("document", "stock", item, {"left": 3})
+        db.put("document", "reviews", item, {"item": item, "stars": 5})
+        # A review needs its item, and is deleted with it.
+        of_item = ForeignKeyDefinition(fields=["item"], references="stock", on_delete="cascade")
+        db.set_schema("reviews", {}, foreign_keys=[of_item])
 
         # No two orders can have the same number: a duplicate would raise UniqueViolation.
         db.create_collection("orders", "document", exist_ok=True)
@@ -35,6 +39,7 @@ def main() -> None:
             tx.collection("stock").delete(item)
             for key in orders:
                 tx.collection("orders").delete(key)
+        assert db.get("document", "reviews", item) is None
 
 
 if __name__ == "__main__":

@@ -34,6 +34,7 @@ const FEATURES = [
   "indexes",
   "points",
   "schemas",
+  "graphs",
   "queries",
   "console",
   "files",
@@ -97,8 +98,9 @@ const OPS = {
   list_indexes: { first: ["collection"], options: ASK },
   set_schema: {
     first: ["collection", "schema"],
-    options: [...WRITE, "primary_key", "checks", "generated"],
+    options: [...WRITE, "primary_key", "checks", "generated", "foreign_keys"],
   },
+  create_graph: { first: ["name", "edge_definitions"], options: [...WRITE, "integrity"] },
   get_schema: { first: ["collection"], options: ASK },
   drop_schema: { first: ["collection"], options: WRITE },
   drop_index: { first: ["collection", "index"], options: WRITE },

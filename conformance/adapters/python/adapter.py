@@ -30,6 +30,7 @@ _Shape = Callable[[Any], Any]
 _FEATURES = (
     *("vectors", "entities", "batches", "iterate", "catalogue", "cluster", "cancel", "hooks", "tokens", "tls"),
     *("administration", "replicas", "sessions", "names", "queries", "indexes", "schemas", "points", "console"),
+    "graphs",
     "files",
     "transactions",
     "changes",

@@ -5,7 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from themis import Hooks, RetryBudget, RetryPolicy, TlsOptions
+import msgspec
+
+from themis import EdgeDefinition, ForeignKeyDefinition, Hooks, RetryBudget, RetryPolicy, TlsOptions
 
 JSON = dict[str, Any]
 _READ = {"namespace", "consistency", "max_lag_ms", "timeout"}
@@ -58,7 +60,8 @@ _OTHER_OPS: dict[str, tuple[tuple[str, ...], set[str]]] = {
         ("collection",),
         _ASK | {"tags", "start", "end", "fields", "every", "aggregates", "fill", "by", "zone"},
     ),
-    "set_schema": (("collection", "schema"), _WRITE | {"primary_key", "checks", "generated"}),
+    "set_schema": (("collection", "schema"), _WRITE | {"primary_key", "checks", "generated", "foreign_keys"}),
+    "create_graph": (("name", "edge_definitions"), _WRITE | {"integrity"}),
     "get_schema": (("collection",), _ASK),
     "drop_schema": (("collection",), _WRITE),
     "topology": ((), {"timeout"}),
@@ -89,6 +92,7 @@ _OTHER_OPS: dict[str, tuple[tuple[str, ...], set[str]]] = {
     "merge_session": (("token",), set()),
     "forget_session": ((), set()),
 }
+_RECORDS: dict[str, Any] = {"foreign_keys": list[ForeignKeyDefinition], "edge_definitions": list[EdgeDefinition]}
 _ITERATE = {"page_size", "include_docs", "cursor"} | _READ
 _AS_THEY_ARE = {
     *("endpoints", "namespace", "user_agent", "max_retries", "idempotency_keys", "parallel", "pool_size"),
@@ -147,6 +151,8 @@ def bind(op: str, args: JSON) -> tuple[str, list[Any], JSON]:
     given = _with_timeout(args)
     if op == "query_points":  # `from` is a word of Python's own
         given = {{"from": "start", "to": "end"}.get(name, name): value for name, value in given.items()}
+    for name in _RECORDS.keys() & given.keys():
+        given[name] = msgspec.convert(given[name], _RECORDS[name])
     if op in _ENTITY_OPS:
         names, allowed = _ENTITY_OPS[op]
         by_urn = "urn" in given

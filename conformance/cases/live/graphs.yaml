@@ -35,3 +35,16 @@ cases:
   steps:
   - query: 'FOR v IN ANY "cities/bonn" GRAPH "rails" RETURN v'
     error: {code: query_invalid, status: 400, error_num: 1924}
+
+- name: a-graph-with-integrity-has-no-dangling-edges
+  about: An edge needs both of its ends, and goes with either.
+  requires: {features: [graphs]}
+  steps:
+  - call: create_graph
+    args: {name: map, edge_definitions: [{collection: roads, from: [cities], to: [cities]}], integrity: true}
+    value: {$$subset: {integrity: true}}
+  - *roads
+  - query: 'INSERT {_from: "cities/bonn", _to: "cities/atlantis"} INTO roads'
+    error: {code: foreign_key_violation, status: 409}
+  - {query: 'REMOVE "bonn" IN cities', rows: []}
+  - {query: 'FOR r IN roads RETURN r.km', rows: [5]}

@@ -48,3 +48,34 @@ cases:
   - call: set_schema
     args: {collection: people, schema: "${with.schema}", checks: {a: "${with.check}"}}
     error: {kind: api, code: invalid_body, status: 400}
+
+- name: a-foreign-key-restricts
+  about: A child needs its parent, and the parent stays while it has children.
+  requires: {features: [schemas, catalogue]}
+  collections: {pets: document}
+  steps:
+  - call: set_schema
+    args: {collection: pets, schema: {}, foreign_keys: [{fields: [owner], references: people}]}
+    value: {$$subset: {foreign_keys: [{name: fk_owner, fields: [owner], references: people, referenced_fields: [], on_delete: restrict, validated: false}]}}
+  - call: put
+    args: {model: document, collection: pets, uuid: rex, data: {owner: bob}}
+    error: {type: ForeignKeyViolation, code: foreign_key_violation, status: 409, message: {$$contains: people/bob}}
+  - {query: 'INSERT {_key: "rex", owner: "alice"} INTO pets', rows: []}
+  - call: delete
+    args: {model: document, collection: people, uuid: alice}
+    error: {type: ForeignKeyViolation, code: foreign_key_violation, status: 409, message: {$$contains: pets/rex}}
+  - {call: drop_collection, args: {name: people}, error: {type: Conflict, code: required_by_constraint, status: 409}}
+
+- name: a-foreign-key-cascades-or-sets-null
+  about: The children change together with their parent.
+  collections: {pets: document}
+  each:
+  - {id: cascade, with: {on_delete: cascade, left: []}}
+  - {id: set-null, with: {on_delete: set_null, left: [null]}}
+  steps:
+  - call: set_schema
+    args: {collection: pets, schema: {}, foreign_keys: [{fields: [owner], references: people, on_delete: "${with.on_delete}"}]}
+    value: {$$subset: {primary_key: []}}
+  - {query: 'INSERT {owner: "alice"} INTO pets', rows: []}
+  - {query: 'REMOVE "alice" IN people', rows: []}
+  - {query: "FOR p IN pets RETURN p.owner", rows: "${with.left}"}

@@ -40,6 +40,7 @@ FEATURES: Final = (
     "indexes",
     "points",
     "schemas",
+    "graphs",
     "console",
     "files",
     "transactions",

@@ -244,6 +244,7 @@ CALL_FEATURES = {
     "set_schema": "schemas",
     "get_schema": "schemas",
     "drop_schema": "schemas",
+    "create_graph": "graphs",
     "topology": "cluster",
     "version": "cluster",
     "health": "cluster",

@@ -14,6 +14,7 @@ import { moment } from "@/values/format";
 import { NamespaceChoice } from "@/workspace/namespace";
 import { DropNamespace, NewCollection, NewNamespace } from "./catalogDialogs";
 import { Count } from "./Count";
+import { Graphs } from "./References";
 
 const COLUMNS: Column<Api["Collection"]>[] = [
     {
@@ -71,6 +72,7 @@ export function NamespaceView({ namespace }: { namespace: string }) {
                     )}
                 </RemoteData>
             </Panel>
+            <Graphs namespace={namespace} />
         </Stack>
     );
 }

@@ -14,6 +14,7 @@ import { href } from "@/ui/route";
 import { checked, indented, stringify } from "@/values/json";
 import { counted } from "@/values/format";
 import { keyOf } from "./documents/stored";
+import { ForeignKeys, Referrers } from "./References";
 
 type Rules = Api["CollectionSchema"];
 
@@ -22,7 +23,14 @@ const BLANK = { schema: { type: "object", properties: {}, required: [] }, primar
 
 function written(rules: Rules | null): string {
     const { schema, primary_key, checks, generated } = rules ?? BLANK;
-    return indented(stringify({ schema, ...(primary_key.length > 0 && { primary_key }), checks, generated }));
+    const foreign_keys = rules?.foreign_keys?.map(({ name, fields, references, on_delete }) => ({
+        name,
+        fields,
+        references,
+        on_delete,
+    }));
+    const keys = { ...(primary_key.length > 0 && { primary_key }), ...(foreign_keys && { foreign_keys }) };
+    return indented(stringify({ schema, ...keys, checks, generated }));
 }
 
 function EditSchema({ place, rules, onClose }: Closable & { place: Place; rules: Rules | null }) {
@@ -35,8 +43,9 @@ function EditSchema({ place, rules, onClose }: Closable & { place: Place; rules:
         <ActionDialog title={`Schema of ${place.collection}`} width="md" verb="Set" act={save} onClose={onClose}>
             <Hint>
                 <code>schema</code> is a JSON Schema, <code>primary_key</code> a list of fields, and <code>checks</code>{" "}
-                are conditions in AQL, as in <code>{'{"positive": "NEW.price > 0"}'}</code>. Documents that are there
-                stay, and are checked.
+                are conditions in AQL, as in <code>{'{"positive": "NEW.price > 0"}'}</code>. Each of{" "}
+                <code>foreign_keys</code> has <code>fields</code>, <code>references</code> and <code>on_delete</code>.
+                Documents that are there stay, and are checked.
             </Hint>
             <Editor label="New schema" value={text} onChange={setText} height="45vh" />
         </ActionDialog>
@@ -98,19 +107,23 @@ export function Schema({ place }: { place: Place }) {
         </>
     );
     return (
-        <Panel title="Schema" actions={actions}>
-            <RemoteData query={query}>
-                {(rules) =>
-                    rules ? (
-                        <>
-                            <Verdict place={place} rules={rules} />
-                            <Editor label="Schema" value={written(rules)} height="50vh" />
-                        </>
-                    ) : (
-                        <Hint>No schema: this collection takes any document.</Hint>
-                    )
-                }
-            </RemoteData>
-        </Panel>
+        <>
+            <Panel title="Schema" actions={actions}>
+                <RemoteData query={query}>
+                    {(rules) =>
+                        rules ? (
+                            <>
+                                <Verdict place={place} rules={rules} />
+                                {rules.foreign_keys && <ForeignKeys place={place} keys={rules.foreign_keys} />}
+                                <Editor label="Schema" value={written(rules)} height="50vh" />
+                            </>
+                        ) : (
+                            <Hint>No schema: this collection takes any document.</Hint>
+                        )
+                    }
+                </RemoteData>
+            </Panel>
+            <Referrers place={place} />
+        </>
     );
 }

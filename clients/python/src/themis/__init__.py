@@ -30,6 +30,8 @@ if TYPE_CHECKING:
     from themis._generated.models import Collection as Collection
     from themis._generated.models import CollectionCount as CollectionCount
     from themis._generated.models import EdgeDefinition as EdgeDefinition
+    from themis._generated.models import ForeignKey as ForeignKey
+    from themis._generated.models import ForeignKeyDefinition as ForeignKeyDefinition
     from themis._generated.models import Graph as Graph
     from themis._generated.models import GraphPath as GraphPath
     from themis._generated.models import JoinToken as JoinToken
@@ -76,6 +78,7 @@ if TYPE_CHECKING:
     from themis.errors import EncodingError as EncodingError
     from themis.errors import EntityNotFound as EntityNotFound
     from themis.errors import Forbidden as Forbidden
+    from themis.errors import ForeignKeyViolation as ForeignKeyViolation
     from themis.errors import IdempotencyKeyReused as IdempotencyKeyReused
     from themis.errors import LagExceeded as LagExceeded
     from themis.errors import ModelMismatch as ModelMismatch
@@ -173,6 +176,9 @@ __all__ = [
     "EntityNotFound",
     "ErrorCode",
     "Forbidden",
+    "ForeignKey",
+    "ForeignKeyDefinition",
+    "ForeignKeyViolation",
     "Graph",
     "GraphPath",
     "Hooks",
@@ -251,6 +257,7 @@ _MODULES = {
     "_generated.models": [
         "AdminMetrics", "AdminTopology", "ClusterNode", "ClusterNodeDetail", "ClusterNodeList", "ClusterShard",
         "ClusterShardList", "ClusterStatus", "Collection", "CollectionCount", "EdgeDefinition", "Graph", "GraphPath",
+        "ForeignKey", "ForeignKeyDefinition",
         "JoinToken", "JoinTokenCreated", "LeaderTransferred", "Namespace", "NodeChanged", "NodeRemoved",
         "QueryLanguage", "QueryList", "QueryStats", "QueryStopped", "ReplicaStatus", "ReplicasSet", "ShardChanged",
         "Topology", "UnreachableNode", "VersionInfo",
@@ -266,7 +273,7 @@ _MODULES = {
         "AlreadyExists", "ApiError", "BadRequest", "BatchError", "ClientClosed", "CollectionNotFound",
         "ConfigurationError", "Conflict", "DiskFull", "EncodingError", "EntityNotFound", "Forbidden",
         "IdempotencyKeyReused", "LagExceeded", "ModelMismatch", "NamespaceNotEmpty", "NamespaceNotFound",
-        "DuplicateKey", "PositionExpired",
+        "DuplicateKey", "ForeignKeyViolation", "PositionExpired",
         "NotFound", "OutcomeUnknown", "PreconditionFailed", "PutManyError", "QueryConflict", "QueryError",
         "SchemaViolation", "ServerError", "SessionNotReached", "ThemisError", "TimeoutError", "TooLarge",
         "TransactionConflict", "TransactionEnded", "UniqueViolation",

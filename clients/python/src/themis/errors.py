@@ -23,6 +23,7 @@
         │   └── CollectionNotFound
         ├── Conflict                409
         │   ├── AlreadyExists       namespace_exists, collection_exists, graph_exists
+        │   ├── ForeignKeyViolation the write would leave a `child` without its `parent`
         │   ├── ModelMismatch       collection_model_mismatch
         │   ├── TransactionConflict something that a transaction read has changed
         │   ├── UniqueViolation     another document has that value of a unique index
@@ -69,6 +70,7 @@ __all__ = [
     "EncodingError",
     "EntityNotFound",
     "Forbidden",
+    "ForeignKeyViolation",
     "IdempotencyKeyReused",
     "LagExceeded",
     "ModelMismatch",
@@ -318,6 +320,25 @@ class ModelMismatch(Conflict):
     """The collection exists with another model."""
 
 
+class ForeignKeyViolation(Conflict):
+    """The write would leave a document that refers to a missing one. Nothing was written."""
+
+    @property
+    def constraint(self) -> str:
+        """The name of the foreign key, or of the graph with integrity."""
+        return _text(self.problem.get("constraint"))
+
+    @property
+    def child(self) -> str:
+        """The `_id` of the referring document."""
+        return _text(self.problem.get("child"))
+
+    @property
+    def parent(self) -> str | None:
+        """The `_id` that it refers to; None if its value cannot be a key."""
+        return _text(self.problem.get("parent")) or None
+
+
 class NamespaceNotEmpty(Conflict):
     """The namespace has collections; `force=True` drops them with it."""
 
@@ -524,6 +545,7 @@ _BY_CODE: dict[str, type[ApiError]] = {
     "collection_exists": AlreadyExists,
     "graph_exists": AlreadyExists,
     "collection_model_mismatch": ModelMismatch,
+    "foreign_key_violation": ForeignKeyViolation,
     "namespace_not_empty": NamespaceNotEmpty,
     "outcome_unknown": OutcomeUnknown,
     "position_expired": PositionExpired,

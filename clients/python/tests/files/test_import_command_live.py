@@ -15,7 +15,7 @@ from typing import Any
 import pytest
 
 from clients.python.tests.terminal import Terminal
-from themis import SchemaViolation, ThemisClient
+from themis import ForeignKeyDefinition, ForeignKeyViolation, SchemaViolation, ThemisClient
 
 pytestmark = pytest.mark.skipif(
     importlib.util.find_spec("themis_server") is None, reason="themis-server is not installed"
@@ -218,3 +218,25 @@ def test_a_file_can_become_a_table(run: Run, db: ThemisClient, tmp_path: Path) -
     assert db.query("RETURN LENGTH(products)") == [2]
     db.put("document", "notes", "n1", {})
     assert "is not a table" in run("import", "products.csv", "-c", "notes", "--table", status=1).stderr
+
+
+def test_orphans_are_rejected_rows_and_an_export_keeps_its_foreign_keys(run: Run, db: Any, tmp_path: Path) -> None:
+    db.put("document", "users", "ann", {})
+    db.create_collection("posts", "document")
+    by = ForeignKeyDefinition(fields=["by"], references="users", on_delete="cascade")
+    db.set_schema("posts", {}, foreign_keys=[by, ForeignKeyDefinition(fields=["reply_to"], references="posts")])
+    (tmp_path / "posts.csv").write_text("id,by\np1,ann\np2,eve\n")
+    done = run("import", "posts.csv", "--collection", "posts", "--key", "id", status=1)
+    assert "posts/p2 refers to users/eve, which does not exist" in done.stdout + done.stderr
+    run("export", "--collection", "posts", "posts.jsonl")
+    db.drop_collection("posts")
+    db.drop_collection("users")
+
+    assert "'users'" in run("import", "posts.jsonl", "--collection", "copy", status=1).stderr
+    db.put("document", "users", "ann", {})
+    run("import", "posts.jsonl", "--collection", "copy")
+    keys = db.get_schema("copy").foreign_keys
+    assert [(key.references, key.on_delete) for key in keys] == [("users", "cascade"), ("copy", "restrict")]
+    with pytest.raises(ForeignKeyViolation) as raised:
+        db.put("document", "copy", "p3", {"by": "eve"})
+    assert (raised.value.constraint, raised.value.child, raised.value.parent) == ("fk_by", "copy/p3", "users/eve")

@@ -16,6 +16,7 @@ _BY_CODE: Final = {
     "collection_exists": "AlreadyExists",
     "graph_exists": "AlreadyExists",
     "collection_model_mismatch": "ModelMismatch",
+    "foreign_key_violation": "ForeignKeyViolation",
     "namespace_not_empty": "NamespaceNotEmpty",
     "outcome_unknown": "OutcomeUnknown",
     "position_expired": "PositionExpired",

@@ -14,6 +14,7 @@ from themis import (
     ApiError,
     BadRequest,
     EncodingError,
+    ForeignKeyViolation,
     InvalidUrn,
     OutcomeUnknown,
     PreconditionFailed,
@@ -38,7 +39,7 @@ _RETRY_TIMEOUT_S: Final = 120.0
 _RETRY_DELAY_S: Final = 1.0
 _MUST_NOT_EXIST: Final = 0
 _TRANSIENT_ERRORS: Final = (TransportError, TimeoutError, Unavailable, OutcomeUnknown, TooManyRequests)
-_ROW_ERRORS: Final = (BadRequest, InvalidUrn, EncodingError, UniqueViolation)
+_ROW_ERRORS: Final = (BadRequest, ForeignKeyViolation, InvalidUrn, EncodingError, UniqueViolation)
 
 Item: TypeAlias = tuple[str, dict[str, Any]]
 

@@ -7,9 +7,10 @@ from pathlib import Path
 from typing import Any, Final
 
 import msgspec
+from msgspec.structs import replace
 
-from themis import NotFound, ThemisClient
-from themis._generated.models import CollectionOptionsChange, IndexType, Model
+from themis import CollectionNotFound, ForeignKeyDefinition, NotFound, ThemisClient
+from themis._generated.models import CollectionOptionsChange, IndexType, Model, OnDelete
 from themis.files.errors import FileError
 from themis.files.series import is_point
 
@@ -32,11 +33,20 @@ _BUILD_TIMEOUT_S: Final = 86_400
 _DEFAULT_OPTIONS: Final = {"description": "", "cache_max_age_s": 0, "change_feed": True}
 
 
+class _ForeignKey(msgspec.Struct, frozen=True, omit_defaults=True):
+    name: str
+    fields: list[str]
+    references: str | None = None
+    """None for the collection itself, which may be imported under another name."""
+    on_delete: OnDelete = "restrict"
+
+
 class _Schema(msgspec.Struct, frozen=True, omit_defaults=True):
     schema: dict[str, Any]
     primary_key: list[str] = []
     checks: dict[str, Any] = {}
     generated: dict[str, Any] = {}
+    foreign_keys: list[_ForeignKey] | None = None
 
 
 class _Index(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -77,6 +87,7 @@ class CollectionDefinition(msgspec.Struct, frozen=True, omit_defaults=True):
             "options": self.options != CollectionOptionsChange(),
             "schema": self.schema is not None,
             "primary key": self.schema is not None and bool(self.schema.primary_key),
+            "foreign keys": self.schema is not None and bool(self.schema.foreign_keys),
             "indexes": bool(self.indexes),
         }
         return ", ".join(part for part, is_present in parts.items() if is_present)
@@ -84,23 +95,45 @@ class CollectionDefinition(msgspec.Struct, frozen=True, omit_defaults=True):
     def apply_schema_and_indexes(self, client: ThemisClient, name: str) -> None:
         """Apply the schema and indexes after loading, because rows older than the schema may not conform to it."""
         if (table := self.schema) is not None:
-            client.set_schema(
-                name,
-                table.schema,
-                primary_key=table.primary_key or None,
-                checks=table.checks or None,
-                generated=table.generated or None,
-            )
+            _set_schema(client, name, table, [])
         for index in self.indexes:
             client.create_index(name, **msgspec.to_builtins(index), timeout=_BUILD_TIMEOUT_S if index.unique else None)
+        # Last, so that the foreign keys use those indexes, and another import can refer to the primary key.
+        if table is not None and table.foreign_keys:
+            try:
+                _set_schema(client, name, table, table.foreign_keys)
+            except CollectionNotFound as error:
+                raise FileError(
+                    f"{name} has its rows, but not its foreign keys: {error.detail}. Import that collection, then "
+                    "run this command again"
+                ) from None
+
+
+def _set_schema(client: ThemisClient, name: str, table: _Schema, keys: Sequence[_ForeignKey]) -> None:
+    definitions = [
+        ForeignKeyDefinition(
+            fields=key.fields, references=key.references or name, on_delete=key.on_delete, name=key.name
+        )
+        for key in keys
+    ]
+    client.set_schema(
+        name,
+        table.schema,
+        primary_key=table.primary_key or None,
+        checks=table.checks or None,
+        generated=table.generated or None,
+        foreign_keys=definitions or None,
+    )
 
 
 def fetch_schema(client: ThemisClient, name: str) -> _Schema | None:
     """The schema of a collection, if it has one."""
     try:
-        return msgspec.convert(client.get_schema(name), _Schema, from_attributes=True)
+        table = msgspec.convert(client.get_schema(name), _Schema, from_attributes=True)
     except NotFound:
         return None
+    keys = [replace(key, references=None) if key.references == name else key for key in table.foreign_keys or ()]
+    return replace(table, foreign_keys=keys or None)
 
 
 def infer_model(rows: Sequence[dict[str, Any]]) -> Model:

@@ -16,6 +16,7 @@ final class ApiExceptions {
           Map.entry("collection_exists", AlreadyExistsException::new),
           Map.entry("graph_exists", AlreadyExistsException::new),
           Map.entry("collection_model_mismatch", ModelMismatchException::new),
+          Map.entry("foreign_key_violation", ForeignKeyViolationException::new),
           Map.entry("namespace_not_empty", NamespaceNotEmptyException::new),
           Map.entry("position_expired", PositionExpiredException::new),
           Map.entry("lag_exceeded", LagExceededException::new),

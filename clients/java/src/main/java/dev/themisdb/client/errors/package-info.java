@@ -28,6 +28,7 @@
  *         │   └── CollectionNotFoundException
  *         ├── ConflictException                409
  *         │   ├── AlreadyExistsException
+ *         │   ├── ForeignKeyViolationException a child() would lack its parent()
  *         │   ├── ModelMismatchException
  *         │   └── NamespaceNotEmptyException
  *         ├── PositionExpiredException         410: a change feed cannot continue

@@ -39,7 +39,7 @@ public final class Adapter {
   private static final String[] FEATURES = {
     "vectors", "entities", "batches", "iterate", "catalogue", "cluster", "cancel", "hooks",
     "tokens", "tls", "administration", "replicas", "sessions", "names", "queries", "indexes",
-    "schemas", "points", "console", "files", "transactions", "changes"
+    "schemas", "graphs", "points", "console", "files", "transactions", "changes"
   };
 
   private record Client(AutoCloseable client, Recorder recorder) {}

@@ -7,7 +7,10 @@ import dev.themisdb.client.CallOptions;
 import dev.themisdb.client.CollectionSettings;
 import dev.themisdb.client.Consistency;
 import dev.themisdb.client.CreateExportOptions;
+import dev.themisdb.client.CreateGraphOptions;
 import dev.themisdb.client.CreateIndexOptions;
+import dev.themisdb.client.generated.EdgeDefinition;
+import dev.themisdb.client.generated.ForeignKeyDefinition;
 import dev.themisdb.client.DeleteEntry;
 import dev.themisdb.client.GetImportOptions;
 import dev.themisdb.client.ListOptions;
@@ -331,7 +334,22 @@ final class Arguments {
     take("primary_key", value -> builder.primaryKey(texts(value)));
     take("checks", value -> builder.checks((ObjectNode) value));
     take("generated", value -> builder.generated((ObjectNode) value));
+    take("foreign_keys", value -> builder.foreignKeys(records(value, ForeignKeyDefinition[].class)));
     return builder.build();
+  }
+
+  List<EdgeDefinition> edgeDefinitions() {
+    return records(node("edge_definitions"), EdgeDefinition[].class);
+  }
+
+  CreateGraphOptions graphOptions() {
+    CreateGraphOptions.Builder builder = CreateGraphOptions.builder();
+    take("integrity", value -> builder.integrity(value.booleanValue()));
+    return builder.build();
+  }
+
+  private static <T> List<T> records(JsonNode value, Class<T[]> type) {
+    return List.of(Wire.MAPPER.convertValue(value, type));
   }
 
   ObjectNode object(String name) {

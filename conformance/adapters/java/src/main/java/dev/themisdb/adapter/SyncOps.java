@@ -167,6 +167,13 @@ final class SyncOps {
     if (op.endsWith("_index") || op.endsWith("_indexes")) {
       return indexes(client, op, args, options);
     }
+    if (op.equals("create_graph")) {
+      String name = args.text("name");
+      var edges = args.edgeDefinitions();
+      var more = args.graphOptions();
+      args.done();
+      return () -> client.createGraph(name, edges, more, options);
+    }
     if (op.endsWith("_schema")) {
       return schemas(client, op, args, options);
     }
