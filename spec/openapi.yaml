@@ -2423,7 +2423,7 @@ paths:
       x-themis-body-limit: query
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {by_hand: [query, stream]}
-      x-themis-errors: [$every, $path, $body, $query, $write, $catalogue_write, $replica_read, query_conflict, entity_not_found, document_not_object, reserved_attribute, integer_out_of_range, document_too_large, schema_violation, foreign_key_violation, schema_changed, unique_violation, stale_epoch]
+      x-themis-errors: [$every, $path, $body, $query, $write, $catalogue_write, $replica_read, query_conflict, entity_not_found, document_not_object, reserved_attribute, integer_out_of_range, document_too_large, schema_violation, foreign_key_violation, transaction_too_large, schema_changed, unique_violation, stale_epoch]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/Session'

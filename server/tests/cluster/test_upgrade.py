@@ -243,6 +243,12 @@ def test_queries_give_the_same_rows_through_nodes_of_either_release(tmp_path: Pa
             assert cluster.ask(cluster.nodes[0], "PUT", path, json={"schema": schema}).status_code == status
         for node in cluster.nodes:
             assert cluster.put(node, urn(9, "few"), {"_n": 1}).json()["code"] == "schema_violation"
+        edges = [{"collection": "links", "from": ["few"], "to": ["few"]}]
+        for method, target, body in (
+            ("PUT", path, {"schema": {}, "foreign_keys": [{"fields": ["thing"], "references": "things"}]}),
+            ("POST", "/namespaces/app/graphs", {"name": "net", "edge_definitions": edges, "integrity": True}),
+        ):
+            assert "runs 0.3" in cluster.ask(cluster.nodes[0], method, target, json=body).json()["detail"]
         _queries_write_beside_the_release_before(cluster)
 
 

@@ -105,12 +105,27 @@ def test_queries_and_batches_keep_to_foreign_keys(shop: Asking) -> None:
         problem = shop.ask(query, expect="foreign_key_violation").json()
         assert (problem["child"], problem["parent"]) == (child, parent)
     assert shop.rows("RETURN [LENGTH(users), LENGTH(posts)]") == [[20, 20]]
+    shop.ask('FOR n IN 20..500 INSERT {by: CONCAT("u", n)} INTO posts OPTIONS {ignoreErrors: true}')
+    assert shop.rows("RETURN LENGTH(posts)") == [21]
     urns = shop.rows('FOR u IN users FILTER u._key IN ["u7", "u8"] SORT u._key RETURN URN(u)')
     kept, deleted = shop.client.call("batchDelete", {"items": [{"urn": urn} for urn in urns]}).json()["items"]
     assert (kept["error"]["constraint"], kept["error"]["child"], "error" in deleted) == ("fk_post", "likes/l", False)
-    shop.ask('FOR u IN users FILTER u._key != "u7" REMOVE u IN users')
+    shop.ask("FOR u IN users REMOVE u IN users OPTIONS {ignoreErrors: true}")
     assert shop.rows("FOR p IN posts RETURN p._key") == ["p7"]
     assert settled(shop, "getSchema", at("posts"))["foreign_keys"][0]["validated"]
+
+
+def test_a_query_whose_cascades_are_too_large_writes_nothing(shop: Asking) -> None:
+    create(shop, "hubs", "spokes")
+    shop.ask('FOR key IN ["a", "b"] INSERT {_key: key} INTO hubs')
+    for hub in "ab":
+        shop.ask("FOR n IN 1..5000 INSERT {hub: @hub} INTO spokes", params={"hub": hub})
+    define(shop, "spokes", {"fields": ["hub"], "references": "hubs", "on_delete": "cascade"})
+    wait_for(lambda: shop.client.call("getIndex", at=at("spokes", index="fk_hub")).json()["state"] == "ready", "index")
+    problem = shop.ask("FOR h IN hubs REMOVE h IN hubs", expect="transaction_too_large").json()
+    assert "cascades" in problem["detail"]
+    shop.ask('REMOVE "a" IN hubs')
+    assert shop.rows("RETURN [LENGTH(hubs), LENGTH(spokes)]") == [[1, 5000]]
 
 
 def test_a_cascade_frees_the_unique_values_of_its_children(shop: Asking) -> None:

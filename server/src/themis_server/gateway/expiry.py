@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from themis_server.errors import ThemisServerError
+from themis_server.clock import Clock
+from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.resolve import Action
@@ -15,15 +16,21 @@ from themis_server.observability.log import get_logger
 from themis_server.observability.metrics import Counter
 from themis_server.statemachine.command import WriteOp
 
+_OVERSIZED_PAUSE_S: Final = 300.0
+"""A delete whose cascade is too large fails only after much work, so it is not tried in every sweep."""
+
 _log: Final = get_logger(__name__).limited(burst=3, interval_s=60.0)
 
 
 class ExpiryWriter:
     """Writes for `shard.ttl.TtlSweeper`. Event loop only."""
 
-    def __init__(self, gateway: Gateway, refused: Counter) -> None:
+    def __init__(self, gateway: Gateway, clock: Clock, refused: Counter) -> None:
         self._gateway = gateway
+        self._now_s = clock.monotonic_s
         self._refused = refused
+        self._oversized: dict[tuple[int, bytes], float] = {}
+        """When to try again, by collection and uuid."""
 
     async def delete(self, collection: Collection, versions: Mapping[bytes, int]) -> int:
         """Delete documents, by uuid, that still have these versions. Return how many deletes were refused for good."""
@@ -31,9 +38,15 @@ class ExpiryWriter:
         handle = gateway.resolver.resolve_cached(gateway.context(), collection.prefix.text, Action.WRITE)
         if handle is None or handle.collection.id != collection.id:
             return 0
-        deletes = [EntityWrite(WriteOp.DELETE, uuid, expect=(version,)) for uuid, version in versions.items()]
+        now_s = self._now_s()
+        self._oversized = {entity: until_s for entity, until_s in self._oversized.items() if until_s > now_s}
+        due = [uuid for uuid in versions if (collection.id, uuid) not in self._oversized]
+        deletes = [EntityWrite(WriteOp.DELETE, uuid, expect=(versions[uuid],)) for uuid in due]
         options = WriteOptions(independent=True)
         results = await gateway.writes.write(handle, deletes, options, Provenance(gateway.routing.me))
+        for uuid, result in zip(due, results, strict=True):
+            if isinstance(result, ThemisServerError) and result.code == ErrorCode.TRANSACTION_TOO_LARGE:
+                self._oversized[collection.id, uuid] = now_s + _OVERSIZED_PAUSE_S
         # After a transient error the next sweep finds the document again.
         refusals = [one for one in results if isinstance(one, ThemisServerError) and not one.retryable(with_key=True)]
         if refusals:

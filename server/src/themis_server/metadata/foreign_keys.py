@@ -68,9 +68,13 @@ class ForeignKey:
             return f"the integrity of graph {self.graph!r}"
         return f"foreign key {self.name!r} of collection {self.child_name!r}"
 
+    def values(self, document: Mapping[str, Any]) -> tuple[Any, ...]:
+        """Return what a child has in the referring fields."""
+        return tuple([value_at(document, path.split(".")) for path in self.fields])
+
     def reference(self, document: Mapping[str, Any]) -> Reference | None:
         """Return what a child refers to; None if a field is null or missing. Raises `InvalidReference`."""
-        values = tuple([value_at(document, path.split(".")) for path in self.fields])
+        values = self.values(document)
         if self.graph:
             return self._endpoint(values[0])
         if any([value is None for value in values]):

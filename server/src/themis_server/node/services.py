@@ -273,7 +273,7 @@ def build_services(components: Components) -> Services:
         "transaction-expiry": gateway.transaction_recovery.expire_records,
     }
     derived_files = _recover_derived_files(components, data)
-    expiry = ExpiryWriter(gateway, components.instruments.ttl_refused)
+    expiry = ExpiryWriter(gateway, clock, components.instruments.ttl_refused)
     return Services(
         edge, changes, operations, methods, queries, imports, feeds, derived_files, gateway.snapshots, jobs, expiry
     )

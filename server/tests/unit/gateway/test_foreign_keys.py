@@ -15,6 +15,7 @@ from server.tests.unit.gateway.references import (
     violation,
 )
 from server.tests.unit.inprocess import refused, uuid
+from themis_server._generated.urn import uuid_to_bytes
 from themis_server.errors import ErrorCode
 from themis_server.gateway.expiry import ExpiryWriter
 from themis_server.gateway.foreign_keys import constraint, validation
@@ -251,12 +252,31 @@ async def test_expiry_cascades_and_passes_restricted_parents_by(shop, monkeypatc
     await indexes.create(shop.node.catalog, await shop.collection("customers"), index, lambda _: NO_EXTRAS)
     await shop.build_indexes()
     counter = Counter(definitions.TTL_REFUSED)
-    sweeper = ttl.TtlSweeper(shop.node.replicas, shop.node.catalog, ExpiryWriter(shop.node.gateway, counter).delete)
+    writer = ExpiryWriter(shop.node.gateway, shop.node.clock, counter)
+    sweeper = ttl.TtlSweeper(shop.node.replicas, shop.node.catalog, writer.delete)
     while await sweeper.run_once(1_000_000):
         assert counter.value <= 40
     assert not await sweeper.run_once(1_000_001)
     assert counter.value == 40
     assert (await shop.rows("customers")).keys() == (await shop.rows("carts")).keys() == set(map(str, range(40)))
+
+
+async def test_expiry_pauses_a_parent_whose_cascade_is_too_large(shop, monkeypatch):
+    await orders_of_customers(shop, CASCADE)
+    versions = {
+        uuid_to_bytes(address(one)[1]): (await shop.put(one)).version for one in ("customers/ann", "customers/bob")
+    }
+    writer = ExpiryWriter(shop.node.gateway, shop.node.clock, Counter(definitions.TTL_REFUSED))
+    customers = await shop.collection("customers")
+    monkeypatch.setattr(transaction, "WRITES_MAX", 2)
+    await shop.put("orders/o2", customer="ann")
+    assert await writer.delete(customers, versions) == 1
+    await shop.delete("orders/o2")
+    await writer.delete(customers, versions)
+    assert list(await shop.rows("customers")) == ["ann"]
+    shop.node.clock.advance(301)
+    await writer.delete(customers, versions)
+    assert not await shop.rows("customers")
 
 
 # Existing rows

@@ -296,7 +296,7 @@ async def test_an_expired_document_frees_its_value():
         indexing = IndexBuilder(node.replicas, node.catalog, StepSizes(lambda: 0.0))
         while [steps async for steps in indexing.steps()]:
             pass
-        writer = ExpiryWriter(node.gateway, metrics.Counter(definitions.TTL_REFUSED))
+        writer = ExpiryWriter(node.gateway, node.clock, metrics.Counter(definitions.TTL_REFUSED))
         await TtlSweeper(node.replicas, node.catalog, writer.delete).run_once(10_000)
         await write(node, 3, v=1)
         assert await check(node) == {2: 2, 3: 1}

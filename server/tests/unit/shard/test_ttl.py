@@ -59,7 +59,7 @@ async def _expire(moments: Sequence[Any], *hours: int) -> tuple[list[list[Any]],
         indexing = IndexBuilder(node.replicas, node.catalog, StepSizes(lambda: 0.0))
         while [steps async for steps in indexing.steps()]:
             pass
-        writer = ExpiryWriter(node.gateway, Counter(definitions.TTL_REFUSED))
+        writer = ExpiryWriter(node.gateway, node.clock, Counter(definitions.TTL_REFUSED))
         sweeper, left, steps = ttl.TtlSweeper(node.replicas, node.catalog, writer.delete), [], 0
         for hour in hours:
             steps = 1

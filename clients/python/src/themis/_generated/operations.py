@@ -3802,6 +3802,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             "unique_violation",
             "query_stopped",
             "body_too_large",
+            "transaction_too_large",
             "document_too_large",
             "uri_too_long",
             "unsupported_media_type",

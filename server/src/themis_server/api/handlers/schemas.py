@@ -25,7 +25,6 @@ from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.gateway.schemas import SchemaStatus
 from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
 from themis_server.metadata import schemas
-from themis_server.metadata.catalog import Collection
 from themis_server.metadata.foreign_key_changes import plan_schema
 from themis_server.metadata.schemas import Schema, SchemaRecord
 from themis_server.schema.generated import NOW, UUID
@@ -103,8 +102,8 @@ class SchemaHandlers:
 
         response = await run_idempotent(self._changes, call, raw, change)
         # Outside the idempotent part: a retry must also wait for the shards.
+        await self._fence(namespace, name)
         altered = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)
-        await self._fence(altered.collection)
         await self._gateway.schemas.wait_until_active(altered.collection)
         return response
 
@@ -123,13 +122,14 @@ class SchemaHandlers:
             return outcome
 
         response = await run_idempotent(self._changes, call, b"", change)
-        if (altered := self._catalog.collections.get(namespace, {}).get(name)) is not None:
-            await self._fence(altered)
+        await self._fence(namespace, name)
         return response
 
-    async def _fence(self, collection: Collection) -> None:
-        """Shut out the gateways that still enforce other foreign keys than the collection has now."""
-        if collection.schema is not None and collection.schema.record.is_fenced:
+    async def _fence(self, namespace: str, name: str) -> None:
+        """Shut out the gateways that still enforce other foreign keys than a collection has now."""
+        await self._gateway.catalog_sync.confirm_all()  # a replayed change may have been made through another node
+        collection = self._catalog.collections.get(namespace, {}).get(name)
+        if collection is not None and collection.schema is not None and collection.schema.record.is_fenced:
             await self._gateway.references.activate([collection], collection.schema.revision)
 
     def _record(self, raw: bytes) -> SchemaRecord:

@@ -16,6 +16,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import AsyncIterator, Container, Iterable, Mapping
 from contextlib import suppress
+from itertools import islice
 from typing import Any, Final, NamedTuple
 
 import orjson
@@ -108,8 +109,8 @@ class _Enforcement:
                 if error.code != ErrorCode.TRANSACTION_TOO_LARGE:
                     raise
                 detail = f"with the cascades of its deletes, {error.detail}, or delete children first"
-                for parent in deleted.values():
-                    self._reject(parent.origin, ThemisServerError(error.code, detail, **error.fields))
+                for parent in islice(deleted.values(), None if transaction.is_independent else 1):
+                    transaction.reject(parent.origin, ThemisServerError(error.code, detail, **error.fields))
         # After a failure, a parent that looks deleted may stay.
         if not transaction.failures:
             await self._check_new_references()
@@ -118,10 +119,6 @@ class _Enforcement:
             for origin, error in self._dependents.pop(failed.pop(), ()):
                 transaction.reject(origin, error)
                 failed.append(origin)
-
-    def _reject(self, origin: int, error: ThemisServerError) -> None:
-        if self._transaction.is_independent or not self._transaction.failures:
-            self._transaction.reject(origin, error)
 
     # Deleting parents
 
@@ -177,7 +174,7 @@ class _Enforcement:
                     validate_patch(collection, write, current, self._document_bytes_max)
                 except ThemisServerError as error:
                     problem = f"cannot lose its reference, because {error.detail}"
-                    self._reject(child.parent.origin, _undeletable(key, child, problem))
+                    transaction.reject(child.parent.origin, _undeletable(key, child, problem))
                 else:
                     valid.append(child)
             await self._write(key, valid, WriteOp.PATCH, patch)
@@ -187,9 +184,7 @@ class _Enforcement:
         async for children in self._children(key, parents, restricted):
             for child in children:
                 restricted.add(child.parent_key)
-                self._reject(child.parent.origin, _undeletable(key, child))
-            if transaction.failures and not transaction.is_independent:
-                return
+                transaction.reject(child.parent.origin, _undeletable(key, child))
 
     async def _children(
         self, key: ForeignKey, parents: _Rows, skipped: Container[bytes] = ()
@@ -245,10 +240,10 @@ class _Enforcement:
                 name, document = ("", None) if stored is None else (values.name_of(stored), values.document_of(stored))
             if document is None:
                 problem = "does not exist" if stored is None else "is deleted by the same transaction"
-                self._reject(child.origin, _orphan(key, child, reference, problem))
+                transaction.reject(child.origin, _orphan(key, child, reference, problem))
             elif not key.matches(reference, name, document):
                 problem = f"is stored under the key {name or uuid_from_bytes(reference.parent[4:])!r}; spell it so"
-                self._reject(child.origin, _orphan(key, child, reference, problem))
+                transaction.reject(child.origin, _orphan(key, child, reference, problem))
             elif stored is None:
                 if change is not None and transaction.is_independent:
                     dependent = child.origin, _orphan(key, child, reference, "does not exist")
@@ -261,8 +256,8 @@ class _Enforcement:
             transaction.stage(_check(entity_key, expect))
 
     async def _new_references(self) -> list[tuple[RowChange, ForeignKey, Reference]]:
-        references: list[tuple[RowChange, ForeignKey, Reference]] = []
-        for count, child in enumerate(self._transaction.changes.values(), 1):
+        transaction, references = self._transaction, list[tuple[RowChange, ForeignKey, Reference]]()
+        for count, child in enumerate(transaction.changes.values(), 1):
             if count % _YIELD_EVERY == 0:
                 await asyncio.sleep(0)
             keys = self.keys.by_child.get(child.collection.id)
@@ -274,7 +269,9 @@ class _Enforcement:
                     reference = key.reference(after)
                 except InvalidReference as error:
                     child_id = _id(key.child_name, child.name, child.uuid)
-                    self._reject(child.origin, _violation(key, f"{child_id} cannot be written: {error}", child_id))
+                    transaction.reject(
+                        child.origin, _violation(key, f"{child_id} cannot be written: {error}", child_id)
+                    )
                     continue
                 if reference is not None and not _is_same(reference, _valid_reference(key, child.before)):
                     references.append((child, key, reference))

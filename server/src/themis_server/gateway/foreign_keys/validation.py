@@ -9,6 +9,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import AsyncIterator, Iterable, Sequence
 from dataclasses import dataclass, field
+from itertools import product
 from typing import Final, NamedTuple
 
 import orjson
@@ -197,26 +198,27 @@ class ReferenceValidator:
         self, keys: Sequence[ForeignKey], pairs: Sequence[tuple[bytes, bytes]]
     ) -> dict[tuple[bytes, bytes], set[str]]:
         """Return the children, as (uuid, stored form), that violate foreign keys, with the names of those."""
-        suspects: dict[tuple[bytes, bytes], set[str]] = {}
-        references: dict[bytes, list[tuple[tuple[bytes, bytes], ForeignKey, Reference]]] = {}
-        for pair in pairs:
-            document = orjson.loads(values.document_of(pair[1]))
-            for key in keys:
-                try:
-                    if (reference := key.reference(document)) is not None:
-                        references.setdefault(reference.parent, []).append((pair, key, reference))
-                except InvalidReference:
-                    suspects.setdefault(pair, set()).add(key.name)
+        documents = {uuid: orjson.loads(values.document_of(stored)) for uuid, stored in pairs}
+        suspects: dict[bytes, list[ForeignKey]] = {}
+        references: dict[bytes, list[tuple[bytes, ForeignKey, Reference]]] = {}
+        for (uuid, document), key in product(documents.items(), keys):
+            try:
+                if (reference := key.reference(document)) is not None:
+                    references.setdefault(reference.parent, []).append((uuid, key, reference))
+            except InvalidReference:
+                suspects.setdefault(uuid, []).append(key)
         async for parent_key, parent in self._read(references):
-            for pair, key, reference in references[parent_key]:
+            for uuid, key, reference in references[parent_key]:
                 if parent is None or not key.matches(reference, values.name_of(parent), values.document_of(parent)):
-                    suspects.setdefault(pair, set()).add(key.name)
-        # A child may have been deleted or moved, together with its parent, since the page was read.
-        prefix = keys[0].child.to_bytes(4)
-        current = {key[4:]: stored async for key, stored in self._read([prefix + uuid for uuid, _ in suspects])}
-        violations = {pair: suspects[pair] for pair in sorted(suspects) if current[pair[0]] == pair[1]}
-        changed = [(uuid, now) for uuid, before in suspects if (now := current[uuid]) not in (None, before)]
-        return violations | await self._violations(keys, changed) if changed else violations
+                    suspects.setdefault(uuid, []).append(key)
+        # Since the page was read, a child may have been deleted or moved, and then its parent deleted.
+        prefix, violations = keys[0].child.to_bytes(4), dict[tuple[bytes, bytes], set[str]]()
+        async for child_key, stored in self._read([prefix + uuid for uuid in suspects]):
+            if stored is not None:
+                uuid, current = child_key[4:], orjson.loads(values.document_of(stored))
+                if names := {key.name for key in suspects[uuid] if key.values(current) == key.values(documents[uuid])}:
+                    violations[uuid, stored] = names
+        return dict(sorted(violations.items()))
 
     async def _read(self, entity_keys: Iterable[bytes]) -> AsyncIterator[tuple[bytes, bytes | None]]:
         """Yield entities with their stored forms, holding a bounded number of bytes."""
