@@ -18,10 +18,10 @@ from themis_server.gateway.records import identity_of
 from themis_server.gateway.resolve import Action, CollectionHandle
 from themis_server.gateway.transactions.service import LEASE_MS, Options, Report, is_conflict
 from themis_server.gateway.transactions.transaction import WRITES_MAX, Item, Transaction
-from themis_server.gateway.validation import revision_of, validate_put
 from themis_server.gateway.write import Applied, EntityWrite
+from themis_server.metadata.catalog import Collection
 from themis_server.query.store import CommitResult, CommitStatus, TransactionLimits
-from themis_server.statemachine.command import SUCCEEDED, Outcome, Status, Write, WriteOp
+from themis_server.statemachine.command import SUCCEEDED, Outcome, Status, WriteOp
 from themis_server.worker.messages import ApplySchema, Commit, LockDocuments
 
 _OPS: Final = {"put": WriteOp.PUT, "delete": WriteOp.DELETE, "check": WriteOp.CHECK}
@@ -85,15 +85,14 @@ class QueryTransaction:
     async def apply_schema(self, request: ApplySchema) -> list[bytes]:
         """Validate documents, and return each with its defaults; empty if it has none."""
         collection = (await self._writer.resolve(self._context, request.collection)).collection
-        self._schemas.setdefault(collection.id, revision_of(collection))
-        commands, documents = self._gateway.writes.commands, []
+        self._schemas.setdefault(collection.id, _enforced_revision(collection))
+        documents = []
         for count, change in enumerate(request.changes, 1):
             if count % _SLICE == 0:
                 await asyncio.sleep(0)
             assert change.document is not None
             self._writer.validate(change.document)
-            write = Write(WriteOp.PUT, collection.id, change.uuid, change.document)
-            completed = validate_put(collection, write, commands.now_ms(), commands.limits.document_bytes_max).document
+            completed = self._gateway.writes.with_defaults(collection, change.uuid, change.document)
             documents.append(b"" if completed == change.document else completed)
         return documents
 
@@ -102,7 +101,7 @@ class QueryTransaction:
         self._unlock()
         prefixes = [max(collection.id, 0).to_bytes(4) for collection in request.collections]
         keys = [prefixes[number] + uuid for number, uuid in request.keys if request.collections[number].id > 0]
-        if not keys or self._is_closed:
+        if not keys:
             return
         anchor = min([key[4:] for key in keys]) if self._key is None else identity_of(self._key, b"").anchor
         lease_ms = LEASE_MS + int(request.evaluation_s * _LEASE_MS_PER_S)
@@ -150,8 +149,7 @@ class QueryTransaction:
     def _misses_defaults(self, items: Sequence[Item]) -> bool:
         """Whether the query has seen its documents without the defaults of their current schema."""
         written = {handle.collection.id: handle.collection for handle, write in items if write.op == WriteOp.PUT}
-        enforced = [one for one in written.values() if one.schema is not None and one.schema.is_enforced]
-        if all([self._schemas.get(collection.id) == revision_of(collection) for collection in enforced]):
+        if all([_enforced_revision(one) in (0, self._schemas.get(one.id)) for one in written.values()]):
             return False
         self._schemas.clear()
         return True
@@ -185,8 +183,16 @@ class QueryTransaction:
             self.time_limit.reschedule(when)
 
 
+def _enforced_revision(collection: Collection) -> int:
+    """Return the revision of a collection's schema; 0 if none is enforced."""
+    return collection.schema.revision if collection.schema is not None and collection.schema.is_enforced else 0
+
+
 def _has_succeeded(result: Applied | ThemisServerError) -> bool:
-    return isinstance(result, Applied) and result.outcome.status in SUCCEEDED
+    if isinstance(result, ThemisServerError):
+        return False
+    is_cascaded_insert = result.outcome.status == Status.NOT_FOUND and result.write.expect == (0,)
+    return result.outcome.status in SUCCEEDED or is_cascaded_insert
 
 
 def _version(outcome: Outcome) -> int:

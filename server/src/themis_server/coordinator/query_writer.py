@@ -25,9 +25,9 @@ _STATUSES: Final = {
     Status.DOCUMENT_TOO_LARGE: WriteStatus.TOO_LARGE,
     Status.ABORTED: WriteStatus.UNDONE,
 }
-_VIOLATIONS: Final[dict[str, dict[str, int]]] = {
+_VIOLATIONS: Final[dict[ErrorCode, dict[str, int]]] = {
     ErrorCode.UNIQUE_VIOLATION: {"error_num": int(Number.UNIQUE_CONSTRAINT_VIOLATED)},
-    "foreign_key_violation": {},
+    ErrorCode.FOREIGN_KEY_VIOLATION: {},
 }
 
 
@@ -35,6 +35,10 @@ def refusal_of(error: ThemisServerError) -> Refusal | None:
     """Return the violation of a constraint that an error reports; None for any other error."""
     extra = _VIOLATIONS.get(error.code)
     return None if extra is None else Refusal(error.code, error.detail, error.fields | extra)
+
+
+def _is_too_large(result: Applied | ThemisServerError) -> bool:
+    return isinstance(result, ThemisServerError) and result.code == ErrorCode.TRANSACTION_TOO_LARGE
 
 
 class WriteSummary(NamedTuple):
@@ -79,12 +83,10 @@ class QueryWriter:
                     WriteOp.PUT, change.uuid, change.document, change.versions, change.name
                 )
         handle = await self.resolve(context, collection)
-        if atomic and self._writes.constrained.covers(handle.collection):  # the limit is then for all shards together
-            size = sum([len(mutation.document) for mutation in mutations.values()])
-            atomic = size <= self._writes.commands.limits.atomic_bytes_max
-        results = await self._writes.write(
-            handle, list(mutations.values()), WriteOptions(key, atomic=atomic), provenance
-        )
+        writes = list(mutations.values())
+        results = await self._writes.write(handle, writes, WriteOptions(key, atomic=atomic), provenance)
+        if atomic and any(map(_is_too_large, results)):  # with constraints, an atomic batch is one transaction
+            results = await self._writes.write(handle, writes, WriteOptions(key), provenance)
         outcomes, written, failure = [WriteOutcome(WriteStatus.TOO_LARGE, 0)] * len(changes), 0, None
         for (position, mutation), result in zip(mutations.items(), results, strict=True):
             if isinstance(result, Applied):
@@ -98,6 +100,9 @@ class QueryWriter:
                 outcomes[position] = WriteOutcome(WriteStatus.REFUSED, 0, refusal=refusal)
             elif failure is None or result.code == ErrorCode.OUTCOME_UNKNOWN:
                 failure = result
+        if failure is not None and _is_too_large(failure):
+            number = int(Number.RESOURCE_LIMIT)
+            failure = ThemisServerError(ErrorCode.QUERY_LIMIT, failure.detail, error_num=number, **failure.fields)
         if failure is not None and failure.code == ErrorCode.IDEMPOTENCY_KEY_REUSED:
             failure = outcome_unknown("an earlier request with this idempotency key split its writes differently")
         return WriteSummary(outcomes if failure is None else [], written, failure)

@@ -165,6 +165,11 @@ class WritePath:
             await self._resolver.await_revision(revision)
         return await self._resolver.refresh(handle)
 
+    def with_defaults(self, collection: Collection, uuid: bytes, document: bytes) -> bytes:
+        """Return a document as a put would store it; raises schema_violation or document_too_large."""
+        write, commands = Write(WriteOp.PUT, collection.id, uuid, document), self.commands
+        return validate_put(collection, write, commands.now_ms(), commands.limits.document_bytes_max).document
+
     async def propose_one(self, shard_id: str, command: Mutate) -> Proposed:
         """Propose a command to the leader of a shard."""
         try:
