@@ -137,8 +137,8 @@ class Plan:
         return {*self.faults, *self.transaction_faults, *(["transactions"] if self.accounts else [])}
 
 
-def draw(seed: int) -> Plan:
-    """Return the plan of a seed."""
+def draw(seed: int, *, transactions: bool = True) -> Plan:
+    """Return the plan of a seed. With `transactions`, it has them if it has several shards."""
     random = Random(f"plan {seed}")
     nodes = random.choice((3, 3, 3, 4, 5, 5, 7))
     voters = min(nodes, random.choice((3, 3, 3, 5)))
@@ -179,7 +179,7 @@ def draw(seed: int) -> Plan:
         upgrade_us=upgrade.choice((0, upgrade.randint(1_000_000, 4_000_000))),
         faults=faults or ("crash", "isolate"),
     )
-    return _with_transactions(plan) if plan.shards > 1 else plan
+    return _with_transactions(plan) if transactions and plan.shards > 1 else plan
 
 
 def _with_transactions(plan: Plan) -> Plan:

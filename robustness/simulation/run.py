@@ -74,15 +74,16 @@ class RunStatistics:
         self.transactions += outcome.transactions
 
 
-def run(seed: int, *, whole_trace: bool = False, last_lines: int = 60) -> Outcome:
+def run(seed: int, *, whole_trace: bool = False, last_lines: int = 60, transactions: bool = True) -> Outcome:
     """Run one seed.
 
     Args:
         seed: decides everything.
         whole_trace: return every line of the trace, and its hash, also of a run in which everything held.
         last_lines: how much of the trace of a failed run to return.
+        transactions: whether the run may have transactions.
     """
-    world = World(draw(seed))
+    world = World(draw(seed, transactions=transactions))
     broken = detail = ""
     try:
         world.run()

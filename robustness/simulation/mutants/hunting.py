@@ -9,7 +9,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 
 from robustness.simulation.mutants.planting import Mutant, planted
-from robustness.simulation.plan import draw
+from robustness.simulation.plan import TRANSACTION_FAULTS, draw
 from robustness.simulation.run import Outcome, run
 
 
@@ -32,14 +32,16 @@ def hunt(mutant: Mutant, first_seed: int = 1) -> Detection:
     Passed over are the seeds in which nothing happens that the fault needs.
     """
     seed, outcome = first_seed - 1, None
+    # Transactions would only slow down the hunt for a fault that does not need them.
+    transactions = not {"transactions", *TRANSACTION_FAULTS}.isdisjoint(mutant.needs)
     for count in range(1, mutant.seeds + 1):
         seed += 1
         while mutant.needs and not set(mutant.needs) & draw(seed).traits:
             seed += 1
         with planted(mutant):
-            outcome = run(seed)
+            outcome = run(seed, transactions=transactions)
         if outcome.broken:
-            return Detection(mutant, count, outcome, run(seed))
+            return Detection(mutant, count, outcome, run(seed, transactions=transactions))
     return Detection(mutant, mutant.seeds, None, None)
 
 
