@@ -116,8 +116,8 @@ class _Enforcement:
             await self._check_new_references()
         failed = list(transaction.failures) if transaction.is_independent else []
         while failed:
-            for origin, error in self._dependents.pop(failed.pop(), ()):
-                transaction.reject(origin, error)
+            for origin, violation in self._dependents.pop(failed.pop(), ()):
+                transaction.reject(origin, violation)
                 failed.append(origin)
 
     # Deleting parents
