@@ -82,6 +82,14 @@ cases:
   - {call: get_index, args: {collection: people, index: tags}, value: {$$subset: {state: failed, duplicates: [{$$subset: {values: [tea]}}]}}}
   - {call: create_index, args: {collection: people, fields: ["tags[*]"], unique: true, wait: false}, value: {$$subset: {state: building}}}
 
+- name: a-missing-field-is-a-unique-value-unless-the-index-is-sparse
+  about: The duplicate is null, which an SDK has to read in the failed index.
+  judges: sdk
+  steps:
+  - {call: create_index, args: {collection: people, fields: [email], unique: true}, error: {type: UniqueViolation}}
+  - {call: get_index, args: {collection: people, index: email}, value: {$$subset: {duplicates: [{$$subset: {values: [null]}}]}}}
+  - {call: create_index, args: {collection: people, fields: [email], unique: true, sparse: true}, value: {$$subset: {state: ready}}}
+
 - name: setting-up-can-be-repeated-and-waited-for
   about: With exist_ok a collection of the same model is no error; with wait an index is ready when the call returns.
   judges: sdk

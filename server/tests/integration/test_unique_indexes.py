@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from uuid import uuid4
 
 import pytest
@@ -43,6 +44,32 @@ def test_every_way_of_writing_raises_the_same_error(db):
         assert (error.index, error.fields, error.values, error.existing_key) == ("email", ["email"], ["a"], "ada")
     assert error.problem["error_num"] == 1210
     assert db.query("FOR u IN users SORT u.email RETURN u.email") == ["a", "b"]
+
+
+def test_concurrent_upserts_of_one_value_all_succeed_and_make_one_document(db):
+    upsert = "UPSERT {email: 'c'} INSERT {email: 'c', n: 1} UPDATE {n: OLD.n + 1} IN users"
+    with ThreadPoolExecutor(4) as pool:
+        list(pool.map(db.query, [upsert] * 12))
+    assert db.query("FOR u IN users FILTER u.email == 'c' RETURN u.n") == [12]
+
+
+def test_a_statement_may_swap_values_and_may_skip_duplicates(db):
+    db.query("FOR u IN users UPDATE u WITH {email: u.email == 'a' ? 'b' : 'a'} IN users")
+    db.query("FOR email IN ['a', 'c', 'c', 'd'] INSERT {email} INTO users OPTIONS {ignoreErrors: true}")
+    assert db.query("FOR u IN users SORT u.email RETURN u.email") == ["a", "b", "c", "d"]
+    assert db.get("document", "users", "ada")["email"] == "b"
+
+
+def test_cascades_free_values_and_cannot_duplicate_null(db):
+    for name, on_delete in (("cards", "cascade"), ("desks", "set_null")):
+        db.collection(name).put_many({"1": {"user": "ada"}, "2": {"user": "bob"}})
+        db.create_index(name, ["user"], unique=True)
+        db.set_schema(name, {}, foreign_keys=[{"fields": ["user"], "references": "users", "on_delete": on_delete}])
+    db.collection("users").delete("ada")
+    with pytest.raises(UniqueViolation, match="desks/1 already has user = null"):
+        db.collection("users").delete("bob")
+    verified = [db.verify_index(name, "user") for name in ("cards", "desks")]
+    assert [(one.sound, one.claims.values) for one in verified] == [(True, 1), (True, 2)]
 
 
 def test_a_failed_build_is_visible_enforces_nothing_and_is_replaced_by_the_next(db):
