@@ -31,6 +31,18 @@ test("a collection from its making to its end: documents, an index, a schema", a
   await user.confirm("Drop");
   await user.sees("No indexes.");
 
+  await cluster.ask("PUT", entity(namespace, "goods", "twin"), { z: 1 });
+  await user.press("New index");
+  await user.fill("Fields", "z");
+  await user.press("Unique: no two documents may share a value", "checkbox");
+  await user.confirm("Create");
+  await expect(user.cells("Indexes")).toContainText(["z", "persistent, unique", "failed"]);
+  await user.press("Details of z");
+  await expect(user.cells("Duplicates")).toContainText(["1", "twin"]);
+  expect(await user.barriers()).toEqual([]);
+  await user.confirm("Close");
+  await cluster.ask("DELETE", entity(namespace, "goods", "twin"));
+
   await user.press("Schema", "tab");
   await user.press("Set a schema");
   await user.write("New schema", '{"schema": {"required": ["price"]}}');

@@ -10,7 +10,7 @@ import { type Column, DataTable, figures } from "@/ui/DataTable";
 import { ActionDialog, type Closable, DialogButton, Sheet } from "@/ui/dialogs";
 import { Health } from "@/ui/Health";
 import { Panel } from "@/ui/Panel";
-import { count, duration, listed, percent } from "@/values/format";
+import { abbreviate, count, duration, listed, percent } from "@/values/format";
 
 const INDEXES = "/namespaces/{namespace}/collections/{collection}/indexes";
 const TYPES = [
@@ -23,6 +23,7 @@ function NewIndex({ place, onClose }: Closable & { place: Place }) {
     const [fields, setFields] = useState("");
     const [type, setType] = useState<Api["IndexType"]>("persistent");
     const [sparse, setSparse] = useState(false);
+    const [unique, setUnique] = useState(false);
     const [seconds, setSeconds] = useState("");
     const expires = type === "ttl";
     async function create() {
@@ -30,10 +31,11 @@ function NewIndex({ place, onClose }: Closable & { place: Place }) {
             fields: listed(fields),
             type,
             sparse: type === "persistent" ? sparse : undefined,
+            unique: type === "persistent" ? unique : undefined,
             expire_after_s: expires ? Number(seconds) : undefined,
         };
         const { name } = await call("post", INDEXES, { path: place, body, once: true });
-        return `The index ${name} is created.`;
+        return body.unique ? `The index ${name} is unique once it is ready.` : `The index ${name} is created.`;
     }
     return (
         <ActionDialog
@@ -53,7 +55,10 @@ function NewIndex({ place, onClose }: Closable & { place: Place }) {
             />
             <Choice label="Type" value={type} options={TYPES} onChange={setType} />
             {type === "persistent" && (
-                <Check label="Sparse: skip documents that lack a field" value={sparse} onChange={setSparse} />
+                <>
+                    <Check label="Unique: no two documents may share a value" value={unique} onChange={setUnique} />
+                    <Check label="Sparse: skip documents that lack a field" value={sparse} onChange={setSparse} />
+                </>
             )}
             {expires && (
                 <Input
@@ -75,6 +80,12 @@ const VERIFIED: Column<Api["IndexOnNode"]>[] = [
     figures("Surplus", (node) => node.surplus, count),
 ];
 
+const CLAIMS: Column<Api["IndexClaims"]>[] = [
+    figures("Unique values", (claims) => claims.values, count),
+    figures("Lacking", (claims) => claims.lacking, count),
+    figures("Surplus", (claims) => claims.surplus, count),
+];
+
 function Verification({ path, onClose }: Closable & { path: Place & { index: string } }) {
     const query = useQuery({
         queryKey: ["verified", path],
@@ -86,7 +97,7 @@ function Verification({ path, onClose }: Closable & { path: Place & { index: str
     return (
         <Sheet title={`Verify ${path.index}`} onClose={onClose}>
             <RemoteData query={query}>
-                {({ sound, nodes, missing }) => (
+                {({ sound, nodes, missing, claims }) => (
                     <>
                         <Alert severity={sound ? "success" : "error"}>
                             {sound
@@ -95,6 +106,7 @@ function Verification({ path, onClose }: Closable & { path: Place & { index: str
                         </Alert>
                         <Missing nodes={missing} />
                         <DataTable label="By node" columns={VERIFIED} rows={nodes} />
+                        {claims && <DataTable label="Unique values" columns={CLAIMS} rows={[claims]} />}
                     </>
                 )}
             </RemoteData>
@@ -102,26 +114,56 @@ function Verification({ path, onClose }: Closable & { path: Place & { index: str
     );
 }
 
-function Actions({ path }: { path: Place & { index: string } }) {
+function Failure({ index, onClose }: Closable & { index: Api["Index"] }) {
+    const columns: Column<Api["Duplicate"]>[] = [
+        { name: index.fields.join(", "), value: ({ values }) => values.map((value) => abbreviate(value)).join(", ") },
+        { name: "Keys of the documents", value: ({ keys }) => keys.join(", ") },
+    ];
+    return (
+        <Sheet title={`The index ${index.name} failed`} width="md" onClose={onClose}>
+            <Alert severity="error">{index.error?.detail}</Alert>
+            {!!index.duplicates?.length && <DataTable label="Duplicates" columns={columns} rows={index.duplicates} />}
+        </Sheet>
+    );
+}
+
+function State({ index: { state, progress } }: { index: Api["Index"] }) {
+    if (state === "building") return `building, ${percent(progress)}`;
+    return <Health is={state === "ready" ? "healthy" : "down"}>{state}</Health>;
+}
+
+function Actions({ place, index }: { place: Place; index: Api["Index"] }) {
+    const path = { ...place, index: index.name };
     async function drop() {
         await call("delete", `${INDEXES}/{index}`, { path, once: true });
         return `The index ${path.index} is dropped.`;
     }
     return (
         <>
-            <DialogButton
-                reads
-                aria-label={`Verify ${path.index}`}
-                dialog={(close) => <Verification path={path} onClose={close} />}
-            >
-                Verify
-            </DialogButton>
+            {index.state === "failed" ? (
+                <DialogButton
+                    reads
+                    aria-label={`Details of ${path.index}`}
+                    dialog={(close) => <Failure index={index} onClose={close} />}
+                >
+                    Details
+                </DialogButton>
+            ) : (
+                <DialogButton
+                    reads
+                    aria-label={`Verify ${path.index}`}
+                    dialog={(close) => <Verification path={path} onClose={close} />}
+                >
+                    Verify
+                </DialogButton>
+            )}
             <DialogButton
                 color="error"
                 aria-label={`Drop ${path.index}`}
                 dialog={(close) => (
                     <ActionDialog danger title={`Drop the index ${path.index}?`} verb="Drop" act={drop} onClose={close}>
                         The documents stay. Queries that use the index become slower.
+                        {index.unique && " Its values no longer have to be unique."}
                     </ActionDialog>
                 )}
             >
@@ -143,17 +185,13 @@ export function Indexes({ place }: { place: Place }) {
         { name: "Stored values", value: ({ stored }) => stored?.join(", ") },
         {
             name: "Type",
-            value: ({ type, sparse, expire_after_s: after }) =>
-                [type, sparse && "sparse", after !== undefined && `after ${duration(after)}`]
+            value: ({ type, unique, sparse, expire_after_s: after }) =>
+                [type, unique && "unique", sparse && "sparse", after !== undefined && `after ${duration(after)}`]
                     .filter(Boolean)
                     .join(", "),
         },
-        {
-            name: "State",
-            cell: ({ state, progress }) =>
-                state === "ready" ? <Health is="healthy">ready</Health> : `building, ${percent(progress)}`,
-        },
-        { name: "Actions", cell: ({ name }) => <Actions path={{ ...place, index: name }} /> },
+        { name: "State", cell: (index) => <State index={index} /> },
+        { name: "Actions", cell: (index) => <Actions place={place} index={index} /> },
     ];
     return (
         <Panel
