@@ -19,8 +19,8 @@ import { BatchFailure, BatchGetResult, type BatchPlace, BatchResult } from "./ba
 import { keyHeader, limitsOf, withQuery } from "./calls.js";
 import type { Answer, Core } from "./core.js";
 import { type Document, meansAbsent, VERSION_MAX, type WriteResult } from "./entities.js";
+import { apiError } from "./error_classes.js";
 import {
-  apiError,
   CallError,
   ClientClosedError,
   ConfigurationError,

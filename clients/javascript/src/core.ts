@@ -21,7 +21,8 @@
 
 import type { Operation } from "./_generated/operations.js";
 import { chosen, applyErrorHints, learn, withSession } from "./attempt.js";
-import { type ApiError, apiError, ClientClosedError, TimeoutError, TransportError } from "./errors.js";
+import { apiError } from "./error_classes.js";
+import { type ApiError, ClientClosedError, TimeoutError, TransportError } from "./errors.js";
 import type { Freshness } from "./freshness.js";
 import { checkPropagated, HookList } from "./hooks.js";
 import { newId } from "./ids.js";

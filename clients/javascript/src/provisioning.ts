@@ -4,7 +4,8 @@ import type { Collection, Index } from "./_generated/models.js";
 import { isCollection, isIndex } from "./_generated/shapes.js";
 import { ask, type AskOptions, limitsOf } from "./calls.js";
 import type { Core } from "./core.js";
-import { AlreadyExistsError, apiError, TimeoutError } from "./errors.js";
+import { apiError } from "./error_classes.js";
+import { AlreadyExistsError, TimeoutError } from "./errors.js";
 
 const PAUSE_MS_MIN = 20;
 const PAUSE_MS_MAX = 500;

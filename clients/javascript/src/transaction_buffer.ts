@@ -1,7 +1,8 @@
 /** What a transaction has read and written so far, collapsed to one operation per entity. It does no I/O. */
 
 import type { Address } from "./addresses.js";
-import { type ApiError, apiError, counted } from "./errors.js";
+import { apiError } from "./error_classes.js";
+import { type ApiError, counted } from "./errors.js";
 import { utf8Length } from "./json.js";
 import { applyPatch, composePatches } from "./merge_patch.js";
 import type { Urn } from "./urn.js";

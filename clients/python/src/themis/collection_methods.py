@@ -11,10 +11,11 @@ from themis.batch import PutItems
 from themis.batch_result import BatchGetResult, BatchResult
 from themis.documents import split_address, strip_system_attributes
 from themis.entities import Entity, IfMatch, NotModified, VersionMatch, WriteResult
-from themis.errors import CollectionNotFound, NamespaceNotFound, PreconditionFailed, duplicate_key
+from themis.errors import CollectionNotFound, NamespaceNotFound, PreconditionFailed
 from themis.json_codec import Document
 from themis.keys import EntityKey
 from themis.methods import HandleMethods
+from themis.named_errors import duplicate_key
 from themis.options import Consistency, IdempotencyKey
 from themis.points import Points, Tags
 

@@ -19,12 +19,11 @@ from themis.errors import (
     EntityNotFound,
     PreconditionFailed,
     SchemaViolation,
-    duplicate_key,
-    with_detail,
 )
 from themis.flow import Flow
 from themis.json_codec import Document, decode_as, decode_document, encode_document
 from themis.keys import Address, CollectionKeys, resolve_address
+from themis.named_errors import duplicate_key, with_detail
 from themis.options import STRONG, IdempotencyKey, ReadOptions
 from themis.placement import key_hash
 from themis.urn import Urn

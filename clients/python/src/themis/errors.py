@@ -50,7 +50,8 @@ from __future__ import annotations
 import builtins
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any, Final, cast
-from unicodedata import east_asian_width
+
+from themis.query_position import source_excerpt
 
 if TYPE_CHECKING:
     from themis._generated.models import Violation
@@ -100,7 +101,6 @@ __all__ = [
     "api_error",
 ]
 
-_SHOWN_CHARS: Final = 100
 _SHOWN_REASONS: Final = 3
 _UNKNOWN = "; the outcome is unknown: the write may have happened"
 
@@ -267,21 +267,8 @@ class QueryError(BadRequest):
         return _integer(self.problem.get("writes_executed")) or 0
 
     def __str__(self) -> str:
-        excerpt = _source_excerpt(self.query, self.line or 0, self.column or 0)
+        excerpt = source_excerpt(self.query, self.line or 0, self.column or 0)
         return f"{super().__str__()}\n{excerpt}" if excerpt else super().__str__()
-
-
-def _source_excerpt(text: str, line: int, column: int) -> str:
-    """Return a line of the text with a caret under one character; empty if the position is out of range."""
-    lines = text.split("\n")
-    if not (1 <= line <= len(lines) and 1 <= column <= len(lines[line - 1]) + 1):
-        return ""
-    shown = lines[line - 1].rstrip("\r")
-    start = max(column - 1 - _SHOWN_CHARS // 2, 0)
-    before = shown[start : column - 1]
-    # Pad with whitespace of the same display width.
-    under = "".join("\t" if char == "\t" else "\u3000" if east_asian_width(char) in "FW" else " " for char in before)
-    return f"  {shown[start : start + _SHOWN_CHARS]}\n  {under}^ line {line}, column {column}"
 
 
 class Unauthorized(ApiError):
@@ -602,26 +589,6 @@ def api_error(
         request_id=_text(problem.get("request_id")) or request_id,
         problem=problem,
         outcome_unknown=outcome_unknown or kind is OutcomeUnknown,
-    )
-
-
-def duplicate_key(error: ApiError, collection: str, key: str) -> ApiError:
-    """Convert the failure of an insert's conditional write to DuplicateKey."""
-    return with_detail(error, DuplicateKey, f"{collection}/{key} already exists.", key=key)
-
-
-def with_detail(error: ApiError, kind: type[ApiError], detail: str, **members: str) -> ApiError:
-    """Copy a server error with a new class and a detail that only the caller can supply."""
-    return kind(
-        code=error.code,
-        status=error.status,
-        title=error.title,
-        detail=detail,
-        retryable=error.retryable,
-        attempts=error.attempts,
-        request_id=error.request_id,
-        problem={**error.problem, "detail": detail, **members},
-        outcome_unknown=error.outcome_unknown,
     )
 
 

@@ -32,11 +32,11 @@ from themis.errors import (
     ThemisError,
     TransactionConflict,
     TransactionEnded,
-    duplicate_key,
 )
 from themis.flow import Flow, Sleep
 from themis.json_codec import Document, decode_as, decode_document, encode_document
 from themis.keys import Address, CollectionKeys, EntityKey, find_model, keys_in
+from themis.named_errors import duplicate_key
 from themis.options import STRONG, check_timeout
 from themis.placement import key_hash
 from themis.retry import RetryPolicy

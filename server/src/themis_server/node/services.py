@@ -265,7 +265,7 @@ def build_services(components: Components) -> Services:
         **admin.methods(),
         **imports.handlers(),
     }
-    jobs = {
+    jobs: dict[str, Callable[[], Awaitable[None]]] = {
         "foreign-key-validation": gateway.references.run,
         "import-sweep": imports.sweep,
         "unique-indexes": partial(unique.run, lambda: components.coordinator() == me),

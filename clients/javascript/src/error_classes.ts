@@ -1,0 +1,104 @@
+/** Which class of error stands for which code and status. */
+
+import {
+  AlreadyExistsError,
+  ApiError,
+  type ApiFacts,
+  BadRequestError,
+  type CallFacts,
+  CollectionNotFoundError,
+  ConflictError,
+  DiskFullError,
+  EntityNotFoundError,
+  ForbiddenError,
+  ForeignKeyViolationError,
+  IdempotencyKeyReusedError,
+  LagExceededError,
+  ModelMismatchError,
+  NamespaceNotEmptyError,
+  NamespaceNotFoundError,
+  NotFoundError,
+  OutcomeUnknownError,
+  PositionExpiredError,
+  PreconditionFailedError,
+  type ProblemDocument,
+  QueryConflictError,
+  QueryError,
+  SchemaViolationError,
+  ServerError,
+  SessionNotReachedError,
+  text,
+  TooLargeError,
+  TooManyRequestsError,
+  TransactionConflictError,
+  UnauthorizedError,
+  UnavailableError,
+  UniqueViolationError,
+  WrongShardError,
+} from "./errors.js";
+
+type ApiErrorKind = new (facts: ApiFacts) => ApiError;
+
+const BY_CODE: ReadonlyMap<string, ApiErrorKind> = new Map<string, ApiErrorKind>([
+  ["entity_not_found", EntityNotFoundError],
+  ["namespace_not_found", NamespaceNotFoundError],
+  ["collection_not_found", CollectionNotFoundError],
+  ["namespace_exists", AlreadyExistsError],
+  ["collection_exists", AlreadyExistsError],
+  ["graph_exists", AlreadyExistsError],
+  ["collection_model_mismatch", ModelMismatchError],
+  ["foreign_key_violation", ForeignKeyViolationError],
+  ["namespace_not_empty", NamespaceNotEmptyError],
+  ["transaction_conflict", TransactionConflictError],
+  ["position_expired", PositionExpiredError],
+  ["unique_violation", UniqueViolationError],
+  ["outcome_unknown", OutcomeUnknownError],
+  ["lag_exceeded", LagExceededError],
+  ["session_not_reached", SessionNotReachedError],
+  ["schema_violation", SchemaViolationError],
+  ["query_syntax", QueryError],
+  ["query_invalid", QueryError],
+  ["query_unsupported", QueryError],
+  ["query_failed", QueryError],
+  ["query_limit", QueryError],
+  ["query_stopped", QueryError],
+  ["query_conflict", QueryConflictError],
+]);
+
+const BY_STATUS: ReadonlyMap<number, ApiErrorKind> = new Map<number, ApiErrorKind>([
+  [401, UnauthorizedError],
+  [403, ForbiddenError],
+  [404, NotFoundError],
+  [409, ConflictError],
+  [412, PreconditionFailedError],
+  [413, TooLargeError],
+  [421, WrongShardError],
+  [422, IdempotencyKeyReusedError],
+  [429, TooManyRequestsError],
+  [503, UnavailableError],
+  [507, DiskFullError],
+]);
+
+/**
+ * The error of the right class for a problem document, which may come from a proxy and be anything.
+ *
+ * @internal
+ */
+export function apiError(
+  status: number,
+  problem: ProblemDocument,
+  facts: CallFacts & { readonly query?: string | undefined },
+  retryable: boolean = problem["retryable"] === true,
+): ApiError {
+  const byStatus = status >= 500 ? ServerError : status >= 400 ? BadRequestError : ApiError;
+  const kind = BY_CODE.get(text(problem["code"])) ?? BY_STATUS.get(status) ?? byStatus;
+  return new kind({
+    status,
+    problem,
+    retryable,
+    attempts: facts.attempts,
+    requestId: text(problem["request_id"]) || facts.requestId,
+    query: facts.query ?? "",
+    outcomeUnknown: facts.outcomeUnknown === true || kind === OutcomeUnknownError,
+  });
+}
