@@ -237,7 +237,8 @@ class Replica:
                 retry_after_s=1,
             )
         now_s = self._now_s()
-        if not self.view.intents or self.view.lease_until_s <= now_s:
+        # A session can be ahead of the view: another read may have seen an entry that is still being applied.
+        if not self.view.intents or self.view.lease_until_s <= now_s or self.view.version < need.version:
             return self._barriers.join(partial(self._await_intents, need))
         barrier: asyncio.Future[float] = asyncio.get_running_loop().create_future()
         self._await_intents(need, barrier, now_s)  # the lease already shows that the replica is fresh

@@ -17,7 +17,7 @@ from themis_server.gateway.resolve import Action
 from themis_server.gateway.transactions.coordinator import Coordinator
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.shard import lock_queue, replica
-from themis_server.shard.read_guard import Consistency, Level
+from themis_server.shard.read_guard import Consistency, Level, ReadRequirement
 from themis_server.statemachine.command import StepStatus, Write, WriteOp, WriteSet
 from themis_server.storage import keys, values
 
@@ -109,6 +109,17 @@ async def test_a_stale_version_in_any_shard_writes_nothing_and_leaves_no_lock(st
         assert error.fields == {"urn": urn(numbers[stale]), "version": current.version}
         assert not open_intents(node)
         assert [document(await get(node, number)) for number in numbers].count(None) == 2
+
+
+async def test_a_lease_does_not_confirm_a_session_that_is_ahead_of_a_replica_with_intents():
+    async with InProcess() as node:
+        await abandoned(node, *spread(node, 2), commit=False)
+        (holder,) = [one for one in node.replicas.by_shard.values() if one.view.intents]
+        reached, ahead = (
+            holder.begin_barrier(ReadRequirement(Level.EVENTUAL, 0, holder.view.version + more, ())) for more in (0, 1)
+        )
+        assert (reached.done(), ahead.done()) == (True, False)
+        await ahead
 
 
 async def test_a_conflict_is_reported_before_a_failure_that_the_stale_read_may_have_caused():
