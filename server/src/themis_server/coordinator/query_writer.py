@@ -100,9 +100,6 @@ class QueryWriter:
                 outcomes[position] = WriteOutcome(WriteStatus.REFUSED, 0, refusal=refusal)
             elif failure is None or result.code == ErrorCode.OUTCOME_UNKNOWN:
                 failure = result
-        if failure is not None and _is_too_large(failure):
-            number = int(Number.RESOURCE_LIMIT)
-            failure = ThemisServerError(ErrorCode.QUERY_LIMIT, failure.detail, error_num=number, **failure.fields)
         if failure is not None and failure.code == ErrorCode.IDEMPOTENCY_KEY_REUSED:
             failure = outcome_unknown("an earlier request with this idempotency key split its writes differently")
         return WriteSummary(outcomes if failure is None else [], written, failure)

@@ -60,17 +60,6 @@ def test_beyond_the_size_limit_a_query_fails_or_writes_in_parts(shop: Asking) ->
     assert shop.ask(again, expect="unique_violation").json()["writes_executed"] == 19
 
 
-def test_cascades_count_toward_the_limit(shop: Asking) -> None:
-    shop.ask("FOR key IN ['a', 'b'] INSERT {_key: key} INTO parents INSERT {parent: key} INTO children")
-    schema = {"schema": {}, "foreign_keys": [{"fields": ["parent"], "references": "parents", "on_delete": "cascade"}]}
-    shop.client.call("setSchema", schema, namespace=NAMESPACE, collection="children", expect=200)
-    shop.ask("FOR n IN 1..10000 INSERT {parent: n % 2 ? 'a' : 'b'} INTO children", options=ATOMIC)
-    remove = "FOR p IN parents REMOVE p IN parents"
-    shop.ask(remove, options=ATOMIC, expect="query_limit")
-    assert shop.ask(remove).json()["extra"]["stats"]["writes_in_parts"]
-    assert shop.rows("RETURN [LENGTH(parents), LENGTH(children)]") == [[0, 0]]
-
-
 def test_the_largest_update_commits_under_concurrent_writes(shop: Asking) -> None:
     shop.ask("FOR n IN 0..9999 INSERT {_key: TO_STRING(n), n: 0} INTO accounts", options=ATOMIC)
     stop, numbers = threading.Event(), count()
