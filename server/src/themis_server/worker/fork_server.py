@@ -86,6 +86,7 @@ class ForkServer:
                 self._reap()
             if self._control in ready:
                 is_connected = self._handle_record()
+        signal.set_wakeup_fd(-1)  # the workers' SIGCHLD may arrive after the socket is closed
         for pid in self._workers.values():
             os.kill(pid, signal.SIGKILL)
 
