@@ -1470,8 +1470,8 @@ paths:
       tags: [Changes]
       summary: Read the next changes to a collection.
       description: |
-        A long poll: pass the `position` of each response as `since` of the next request. `since=now` is answered at once,
-        with a position and no changes.
+        A long poll: pass the `position` of each response as `since` of the next request. `since=now` and `since=start` are
+        answered at once, with a position and no changes.
       x-themis-routing: all
       x-themis-idempotent: true
       x-themis-body-limit: small

@@ -128,3 +128,11 @@ def test_the_command_prints_json_lines_and_after_ctrl_c_the_position(db: ThemisC
     failed = subprocess.run(command(db, "users", "--since", "x"), capture_output=True, text=True, check=False)
     assert (failed.returncode, failed.stdout) == (1, "")
     assert "is not a position" in failed.stderr
+
+
+def test_a_position_saved_during_the_first_change_is_followed_by_its_delete(db: ThemisClient) -> None:
+    with db.changes("users", since="start") as feed:
+        listed, saved = next(feed), feed.position
+    db.collection("users").delete(listed.key)
+    resumed = [(change.type, change.key) for change in db.changes("users", since=saved, follow=False)]
+    assert ("delete", listed.key) in resumed

@@ -98,7 +98,9 @@ async def list_entities(node):
 
 
 async def change_feed(node):
-    return len((await node.gateway.feeds.read(QualifiedName("app", "users"), "start", ChangeFilter(), 10, 0)).changes)
+    users, feeds = QualifiedName("app", "users"), node.gateway.feeds
+    start = await feeds.read(users, "start", ChangeFilter(), 10, 0)
+    return len((await feeds.read(users, start.position, ChangeFilter(), 10, 0)).changes)
 
 
 async def sample(node):

@@ -142,7 +142,7 @@ async def check_copy(seed):
 
         for name in names:
             await mutate(WriteOp.PUT, name)
-        first = await read(nodes[0], "start", limit=1)
+        first = await read(nodes[0], (await read(nodes[0], "start")).position, limit=1)
         delivered += first.changes
         writing = asyncio.create_task(write_through_failover())
         await asyncio.wait_for(asyncio.gather(writing, follow(first.position)), 60)

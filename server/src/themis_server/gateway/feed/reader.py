@@ -145,7 +145,8 @@ class FeedReader:
     async def read(self, name: QualifiedName, since: str, wanted: ChangeFilter, limit: int, wait_s: float) -> Batch:
         """Return up to `limit` changes after `since`, waiting up to `wait_s` for the first.
 
-        "now" is answered at once: a consumer that repeated it after a lost response would miss changes.
+        "now" and "start" are answered at once, with a position only. A consumer that repeated "now" would miss changes,
+        and one that repeated "start" after handling a listed entity would miss its delete.
 
         Raises:
             ThemisServerError: invalid_position, position_expired, change_feed_unavailable; the collection does not
@@ -165,7 +166,9 @@ class FeedReader:
             try:
                 cursors = await self._first_cursors(collection, since) if position is None else self._resume(position)
                 builder = _BatchBuilder(collection, cursors, wanted, limit)
-                return Batch([], builder.position(), True) if since == NOW else await self._fill(builder, wait_s)
+                if position is None:
+                    return Batch([], builder.position(), caught_up=since == NOW)
+                return await self._fill(builder, wait_s)
             except _CollectionDropped:
                 replacement = await self._resolver.replacement(handle)
                 if replacement is None:
