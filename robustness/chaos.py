@@ -220,6 +220,8 @@ async def _round(
         step.done(notes)
     else:
         step.failed(f"{done.result}: {notes}")
+        # At once, because a long run may be interrupted before its report.
+        print("\n".join(reports.problems(done)), file=sys.stderr)
     return done
 
 

@@ -36,7 +36,7 @@ def ask_json(endpoint: str, path: str, timeout_s: float = _TIMEOUT_S) -> Any:
         return None
 
 
-def metric(endpoint: str, name: str) -> int | None:
+def metric(endpoint: str, name: str, timeout_s: float = _TIMEOUT_S) -> int | None:
     """Return the value of a counter or gauge without labels; None if the node does not report it."""
-    found = re.search(rf"^{name} (\S+)$", ask(endpoint, "/metrics")[1].decode(), re.MULTILINE)
+    found = re.search(rf"^{name} (\S+)$", ask(endpoint, "/metrics", timeout_s)[1].decode(), re.MULTILINE)
     return None if found is None else int(float(found[1]))

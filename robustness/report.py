@@ -69,10 +69,7 @@ def table(report: Report) -> str:
         )
     lines += [f"{name:<20} not tried: needs {why}" for name, why in report.skipped.items()]
     lines += ["", *(str(verdict) for verdict in report.overall)]
-    for each in report.rounds:
-        for verdict in each.verdicts:
-            if not verdict.passed:
-                lines.append(f"{each.fault}: {_first_problems(verdict)}")
+    lines += [problem for each in report.rounds for problem in problems(each)]
     totals = Counter[str]()
     for each in report.rounds:
         totals.update(each.counts)
@@ -81,6 +78,11 @@ def table(report: Report) -> str:
     operations = sum(each.operations for each in report.rounds)
     lines.append(f"{tried}, {len(report.skipped)} not tried; {operations:,} operations in {report.took_s:,.0f} s")
     return "\n".join(lines)
+
+
+def problems(done: Round) -> list[str]:
+    """Describe each verdict of a round that is not a pass."""
+    return [f"{done.fault}: {_first_problems(verdict)}" for verdict in done.verdicts if not verdict.passed]
 
 
 def _gap(gaps_s: Mapping[str, float]) -> str:

@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from robustness.checkers import Verdict, verdict
 
 NAME = "locks"
+GAUGE = "themis_write_intents"
 
 
 def check(intents: Mapping[str, int | None]) -> Verdict:

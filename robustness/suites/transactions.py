@@ -36,7 +36,6 @@ _JOINER_CHANGES_MAX: Final = 20
 _PROBE_TIMEOUT_S: Final = 20.0
 _SETTLE_TIMEOUT_S: Final = 60.0
 _POLL_S: Final = 0.2
-_INTENTS: Final = "themis_write_intents"
 _RECOVERED: Final = "themis_write_intents_recovered_total"
 
 
@@ -167,7 +166,7 @@ class TransactionSuite:
         return load.check_kinds(self._successes, [name for role in self._roles for name in role], _SUCCESSES_MIN)
 
     def _metric(self, name: str) -> dict[str, int | None]:
-        return {node.id: metric(node.endpoint, name) for node in self._setup.cluster.nodes.values()}
+        return {node.id: metric(node.endpoint, name, _PROBE_TIMEOUT_S) for node in self._setup.cluster.nodes.values()}
 
     async def _recovered(self) -> int:
         """Return a lower bound: the counter of a node that was restarted began at zero again."""
@@ -178,7 +177,7 @@ class TransactionSuite:
         """Return the write intents of each node as soon as there are none, or when recovery has had its time."""
         deadline_s = time.monotonic() + _SETTLE_TIMEOUT_S
         while True:
-            intents = await blocking(self._metric, _INTENTS)
+            intents = await blocking(self._metric, locks.GAUGE)
             if set(intents.values()) == {0} or time.monotonic() > deadline_s:
                 return intents
             await asyncio.sleep(_POLL_S)
