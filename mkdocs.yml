@@ -89,6 +89,7 @@ nav:
       - concepts/placement.md
       - concepts/versions.md
       - concepts/consistency.md
+      - concepts/isolation.md
       - concepts/batches.md
       - concepts/glossary.md
   - Develop:
