@@ -125,6 +125,7 @@ nav:
       - operate/cluster.md
       - operate/sizing.md
       - operate/tls.md
+      - operate/backup.md
       - operate/data-directory.md
       - operate/recovery.md
       - operate/disk-full.md
@@ -140,6 +141,7 @@ nav:
       - HTTP API: reference/http-api.md
       - Errors: reference/errors.md
       - Limits: reference/limits.md
+      - Backup format: reference/backup-format.md
       - Configuration: reference/configuration.md
       - Metrics: reference/metrics.md
       - Commands: reference/cli.md
@@ -210,3 +212,4 @@ nav:
       - 0040 The built console is committed: adr/0040-the-console-is-committed-built.md
       - 0041 Transactions are optimistic, and keep no old versions: adr/0041-optimistic-two-phase-commit.md
       - 0042 A snapshot holds writes for a round trip: adr/0042-snapshots-hold-writes-briefly.md
+      - 0043 Backups are logical, and restored through staging collections: adr/0043-logical-backups-through-staging-collections.md

@@ -438,6 +438,16 @@ errors:
     example:
       detail: "The collection 'users' exists already."
       instance: /namespaces/default/collections
+  - code: restore_conflict
+    status: 409
+    title: Restore conflict
+    meaning: A restore cannot go on with the cluster as it is.
+    cause: A name is taken, a foreign key needs a collection that would be replaced, or a staging collection was changed.
+    remedy: Follow the detail. Usually pass --overwrite, or restore one collection under another name.
+    retryable: "no"
+    example:
+      detail: "The cluster already has the collection shop/orders; pass --overwrite to replace it."
+      instance: /api/admin/restores
   - code: index_exists
     status: 409
     title: Index exists

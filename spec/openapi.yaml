@@ -115,6 +115,7 @@ x-themis-error-groups:
   $catalogue_write: [metadata_conflict]
   $query: [query_syntax, query_invalid, query_unsupported, query_failed, query_limit, query_stopped, namespace_not_found, collection_not_found, too_many_requests, snapshot_lost]
   $import: [import_not_found, node_unreachable]
+  $restore: [invalid_body, body_too_large, unsupported_media_type, content_encoding_unsupported, restore_conflict, too_many_requests, not_ready, no_leader, node_unreachable, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
   $topology_write: [topology_conflict, too_many_requests, not_ready, no_leader, metadata_unavailable, metadata_outdated, node_unreachable, stale_epoch, outcome_unknown, disk_full]
   $item_read: [invalid_urn, entity_not_found, namespace_not_found, collection_not_found, collection_model_mismatch, wrong_shard, no_leader, node_unreachable, lock_timeout, lag_exceeded, session_not_reached, batch_response_limit]
   $item_write: [invalid_urn, invalid_name, foreign_key_violation, transaction_too_large, namespace_not_found, collection_not_found, collection_model_mismatch, precondition_failed, wrong_shard, too_many_requests, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
@@ -3751,6 +3752,111 @@ paths:
               examples:
                 set:
                   value: {replicas: 3, epoch: 58}
+  /api/admin/backups:
+    post:
+      operationId: adminBackUp
+      tags: [Administration]
+      summary: Stream a backup.
+      description: |
+        For `themis-admin backup create`, which stores the files. Reads one snapshot of all shards. A failure after the
+        response has begun is reported in its last frame.
+      x-themis-routing: all
+      x-themis-idempotent: true
+      x-themis-body-limit: batch
+      x-themis-access: {role: operator, scope: cluster}
+      x-themis-errors: [$every, invalid_body, body_too_large, unsupported_media_type, content_encoding_unsupported, not_ready]
+      requestBody:
+        description: The shard positions and collections of the previous backup; empty for a full backup.
+        required: true
+        content:
+          application/octet-stream:
+            schema: {$ref: '#/components/schemas/BackupData'}
+            examples:
+              data: {$ref: '#/components/examples/BackupData'}
+      responses:
+        '200':
+          description: The files of the backup in frames, and last its manifest.
+          content:
+            application/octet-stream:
+              schema: {$ref: '#/components/schemas/BackupData'}
+              examples:
+                data: {$ref: '#/components/examples/BackupData'}
+  /api/admin/restores:
+    post:
+      operationId: adminRestore
+      tags: [Administration]
+      summary: Begin, resume or finish a restore.
+      description: |
+        For `themis-admin backup restore`, which repeats it until the state is `done`. Creates a staging collection for each
+        collection of the plan. Once all have their chunks and their indexes are ready, gives them their names.
+      x-themis-routing: all
+      x-themis-idempotent: true
+      x-themis-body-limit: batch
+      x-themis-access: {role: operator, scope: cluster}
+      x-themis-errors: [$every, $restore, metadata_conflict]
+      parameters:
+        - name: overwrite
+          in: query
+          description: Whether to replace collections, graphs and saved queries of the same names.
+          schema: {type: boolean, default: false}
+          example: true
+      requestBody:
+        description: The plan, with the definitions to restore.
+        required: true
+        content:
+          application/octet-stream:
+            schema: {$ref: '#/components/schemas/BackupData'}
+            examples:
+              data: {$ref: '#/components/examples/BackupData'}
+      responses:
+        '200':
+          description: How far the restore is.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/RestoreStatus'}
+              examples:
+                loading:
+                  value: {restore_id: 5d41402abc4b2a76, state: loading, chunks: [12, 0], indexed: 0, notes: []}
+  /api/admin/restores/{restore_id}/chunks:
+    parameters:
+      - name: restore_id
+        in: path
+        description: The id of the restore.
+        required: true
+        schema: {$ref: '#/components/schemas/Name'}
+        example: 5d41402abc4b2a76
+    post:
+      operationId: adminRestoreChunk
+      tags: [Administration]
+      summary: Load a chunk of a restore.
+      description: The chunks of a collection must come in order. One that was loaded before is ignored.
+      x-themis-routing: all
+      x-themis-idempotent: true
+      x-themis-body-limit: batch
+      x-themis-access: {role: operator, scope: cluster}
+      x-themis-errors: [$every, $path, $restore]
+      parameters:
+        - name: position
+          in: query
+          description: The position of the collection in the plan.
+          schema: {type: integer, format: int32, minimum: 0, maximum: 2147483647, default: 0}
+          example: 1
+        - name: number
+          in: query
+          description: How many chunks of the collection precede this one.
+          schema: {type: integer, format: int32, minimum: 0, maximum: 2147483647, default: 0}
+          example: 12
+      requestBody:
+        description: The file of the chunk.
+        required: true
+        content:
+          application/octet-stream:
+            schema: {$ref: '#/components/schemas/BackupData'}
+            examples:
+              data: {$ref: '#/components/examples/BackupData'}
+      responses:
+        '204':
+          description: The chunk is loaded.
   /api/admin/join-tokens:
     get:
       operationId: adminJoinTokens
@@ -4194,6 +4300,9 @@ components:
     Lines:
       summary: A point of one series.
       value: cpu,host=a usage=0.64,cores=8i 1767225600000000000
+    BackupData:
+      summary: Bytes.
+      value: (binary)
     PrometheusMessage:
       summary: Bytes.
       value: (binary)
@@ -6409,6 +6518,25 @@ components:
           type: array
           description: The tokens, in creation order.
           items: {$ref: '#/components/schemas/JoinToken'}
+    BackupData:
+      type: string
+      description: Bytes that `themis-admin backup` exchanges with a node.
+    RestoreStatus:
+      type: object
+      description: How far a restore is.
+      required: [restore_id, state, chunks, indexed, notes]
+      properties:
+        restore_id: {type: string, description: The same for the same plan.}
+        state: {type: string, enum: [loading, indexing, done], description: 'What it waits for: chunks, index builds or nothing.'}
+        chunks:
+          type: array
+          description: How many chunks each collection of the plan has received.
+          items: {type: integer, format: int32, minimum: 0, maximum: 2147483647, description: A count.}
+        indexed: {type: number, format: double, minimum: 0, maximum: 1, description: The built fraction of the indexes.}
+        notes:
+          type: array
+          description: What the operator should know of the result.
+          items: {type: string, description: A sentence.}
     JoinTokenRevoked:
       type: object
       description: A join token that was revoked.

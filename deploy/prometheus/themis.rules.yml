@@ -230,6 +230,15 @@ groups:
         annotations:
           summary: "Requests wait for one another on {{ $labels.instance }}."
           runbook: docs/operate/monitoring.md#themisloopblocked
+      - alert: ThemisBackupOld
+        expr: >-
+          time() - max by (job) (themis_backup_last_success_timestamp_seconds)
+          > max by (job) (themis_backup_interval_seconds > 0) + 3600
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: The scheduled backup is more than an hour overdue.
+          runbook: docs/operate/monitoring.md#themisbackupold
       - alert: ThemisFilesRunOut
         expr: process_open_fds{job="themis"} / process_max_fds{job="themis"} > 0.8
         for: 5m

@@ -128,6 +128,29 @@ tests:
               summary: Nodes work with topologies that are 1 epochs apart.
               runbook: docs/operate/monitoring.md#themistopologydisagrees
 
+  - name: backups that stop after an hour, and a cluster without a schedule
+    interval: 1m
+    input_series:
+      - series: 'themis_backup_last_success_timestamp_seconds{job="themis", instance="a"}'
+        values: "0+60x60 3600x120"
+      - series: 'themis_backup_interval_seconds{job="themis", instance="a"}'
+        values: "60x180"
+      - series: 'themis_backup_last_success_timestamp_seconds{job="other", instance="b"}'
+        values: "0x180"
+      - series: 'themis_backup_interval_seconds{job="other", instance="b"}'
+        values: "0x180"
+    alert_rule_test:
+      - eval_time: 2h
+        alertname: ThemisBackupOld
+        exp_alerts: []
+      - eval_time: 2h30m
+        alertname: ThemisBackupOld
+        exp_alerts:
+          - exp_labels: {severity: critical, job: themis}
+            exp_annotations:
+              summary: The scheduled backup is more than an hour overdue.
+              runbook: docs/operate/monitoring.md#themisbackupold
+
   - name: a disk that fills up
     interval: 1m
     input_series:

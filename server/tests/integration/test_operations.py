@@ -17,6 +17,7 @@ import pytest
 from server.tests.conformance import SpecClient, SpecOperation, check_problem, check_reply, operations
 from server.tests.integration import cases
 from server.tests.integration.agent_cases import AGENT_CASES, LINE, MESSAGE, SAMPLE, TEXT
+from server.tests.integration.backup_cases import BACKUP_CASES, BYTES, CHUNK, begun, plan
 from server.tests.integration.cases import BODIES, DOCUMENTS, Case, Stage, name, urn
 from server.tests.integration.change_cases import CHANGE_CASES
 from server.tests.integration.file_cases import FILE_CASES
@@ -44,6 +45,7 @@ CASES = [
     *SCHEMA_CASES,
     *SERIES_CASES,
     *AGENT_CASES,
+    *BACKUP_CASES,
 ]
 
 CONNECTIONS = len(operations()) + 10
@@ -235,6 +237,7 @@ def _writes(stage: Stage) -> dict[str, Callable[[SpecClient], Reply]]:
     there = {**docs, "key": "there"}
     stage.client.call("putByKey", {}, at=there, expect=201)
     stage.client.call("appendPoints", BODIES["appendPoints"][0], expect=200)
+    restore_id = begun(stage)
     numbers = itertools.cycle((5, 7))  # the number that is set already would change nothing
     return {
         "putEntity": lambda client: client.call("putEntity", {}, urn=stage.entity),
@@ -275,6 +278,10 @@ def _writes(stage: Stage) -> dict[str, Callable[[SpecClient], Reply]]:
         "batchDelete": lambda client: client.call("batchDelete", {"urns": [stage.entity]}),
         "commitTransaction": lambda client: client.call(
             "commitTransaction", {"operations": [{"op": "put", "urn": stage.entity, "doc": {}}]}
+        ),
+        "adminRestore": lambda client: client.call("adminRestore", plan(name()), headers=BYTES),
+        "adminRestoreChunk": lambda client: client.call(
+            "adminRestoreChunk", CHUNK, headers=BYTES, restore_id=restore_id
         ),
         "adminSetReplicas": lambda client: client.call("adminSetReplicas", {"replicas": next(numbers)}),
         "adminCreateJoinToken": lambda client: client.call("adminCreateJoinToken", {"ttl_s": 60}),

@@ -267,6 +267,13 @@ export const ErrorCode = {
    */
   COLLECTION_EXISTS: "collection_exists",
   /**
+   * 409: A restore cannot go on with the cluster as it is.
+   *
+   * What to do: Follow the detail. Usually pass --overwrite, or restore one
+   * collection under another name.
+   */
+  RESTORE_CONFLICT: "restore_conflict",
+  /**
    * 409: The collection has an index with this name and a different definition.
    *
    * What to do: Choose another name, or drop the existing index first.
@@ -928,6 +935,13 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     code: "collection_exists",
     status: 409,
     title: "Collection exists",
+    retryable: "no",
+    itemOnly: false,
+  },
+  restore_conflict: {
+    code: "restore_conflict",
+    status: 409,
+    title: "Restore conflict",
     retryable: "no",
     itemOnly: false,
   },

@@ -2978,6 +2978,24 @@ export interface JoinTokenList {
   readonly items: readonly JoinToken[];
 }
 
+/** How far a restore is. */
+export interface RestoreStatus {
+  /** The same for the same plan. */
+  readonly restore_id: string;
+
+  /** What it waits for: chunks, index builds or nothing. */
+  readonly state: string;
+
+  /** How many chunks each collection of the plan has received. */
+  readonly chunks: readonly number[];
+
+  /** The built fraction of the indexes. */
+  readonly indexed: number;
+
+  /** What the operator should know of the result. */
+  readonly notes: readonly string[];
+}
+
 /** A join token that was revoked. */
 export interface JoinTokenRevoked {
   /** Its id. */

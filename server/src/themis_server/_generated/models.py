@@ -8,7 +8,7 @@ UNSET, never empty: empty bytes would be written as they are.
 from __future__ import annotations
 
 import datetime
-from typing import Annotated, Any, Literal, TypeAlias
+from typing import Annotated, Literal, TypeAlias
 
 import msgspec
 
@@ -158,6 +158,7 @@ __all__ = [
     "ReplicaStatus",
     "ReplicasSet",
     "ReplicasTarget",
+    "RestoreStatus",
     "SampledField",
     "SavedQuery",
     "SavedQueryList",
@@ -2904,6 +2905,25 @@ class JoinTokenList(msgspec.Struct, kw_only=True, frozen=True):
 
     items: list[JoinToken]
     """The tokens, in creation order."""
+
+
+class RestoreStatus(msgspec.Struct, kw_only=True, frozen=True):
+    """How far a restore is."""
+
+    restore_id: str
+    """The same for the same plan."""
+
+    state: Literal["loading", "indexing", "done"]
+    """What it waits for: chunks, index builds or nothing."""
+
+    chunks: list[int]
+    """How many chunks each collection of the plan has received."""
+
+    indexed: float
+    """The built fraction of the indexes."""
+
+    notes: list[str]
+    """What the operator should know of the result."""
 
 
 class JoinTokenRevoked(msgspec.Struct, kw_only=True, frozen=True, gc=False):

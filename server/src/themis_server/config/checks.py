@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from urllib.parse import urlsplit
 
+from themis_server.config.backup_sections import check_backup
 from themis_server.config.cluster_checks import check_cluster, check_metadata, check_peer, check_shards, is_wildcard
 from themis_server.config.files import check_key_permissions, check_readable
 from themis_server.config.sections import Config, Http, Limits, Query, Raft, is_loopback
@@ -29,6 +30,7 @@ def check(config: Config) -> list[str]:
         *check_cluster(config.cluster, config.peer),
         *check_metadata(config.metadata),
         *check_shards(config.shards, config.metadata),
+        *check_backup(config.backup),
     ]
 
 

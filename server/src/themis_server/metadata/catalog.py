@@ -395,11 +395,12 @@ class Catalog:
         options: CollectionOptions,
         now_ms: int,
         extras: Callable[[CollectionRecord], TransactionExtras] = lambda record: NO_EXTRAS,
+        staged_for: str = "",
     ) -> Collection:
         """Create a collection, and its namespace if allowed. `extras` is called with the record to be stored."""
         if prefix.namespace not in self.namespaces and not self._auto_create_namespaces:
             self.namespace(prefix.namespace)
-        return await self._create(prefix, options, now_ms, extras)
+        return await self._create(prefix, options, now_ms, extras, staged_for)
 
     async def _create(
         self,
@@ -407,10 +408,11 @@ class Catalog:
         options: CollectionOptions,
         now_ms: int,
         extras: Callable[[CollectionRecord], TransactionExtras],
+        staged_for: str = "",
     ) -> Collection:
         collection_id, counter_revision = await self.next_id()
         key = f"{_COLLECTIONS}{prefix.namespace}/{prefix.collection}"
-        record = CollectionRecord(collection_id, prefix.model, options, now_ms)
+        record = CollectionRecord(collection_id, prefix.model, options, now_ms, staged_for=staged_for)
         compares = {NEXT_ID: counter_revision, key: 0}
         ops: list[Put | Delete] = [
             Put(NEXT_ID, b"%d" % (collection_id + 1)),
@@ -463,7 +465,7 @@ class Catalog:
     ) -> list[int]:
         """Remove a collection's name; return the ids whose data is to be removed, then given to `end_drop`."""
         collection = self.collection(namespace, name)
-        await self.commit(*self._drop_ops([collection]), extras)
+        await self.commit(*self.drop_operations([collection]), extras)
         return _stored_ids([collection])
 
     async def begin_drop_namespace(self, name: str, *, force: bool, extras: TransactionExtras = NO_EXTRAS) -> list[int]:
@@ -475,7 +477,7 @@ class Catalog:
                 ErrorCode.NAMESPACE_NOT_EMPTY,
                 f"namespace {name!r} has {len(collections)} collections; drop them or use force=true",
             )
-        compares, ops = self._drop_ops(collections)
+        compares, ops = self.drop_operations(collections)
         # Creating a collection does not change the namespace's revision, so the id counter is compared as well.
         compares[_NAMESPACES + name] = namespace.revision
         _, compares[NEXT_ID] = await self.next_id()
@@ -491,7 +493,8 @@ class Catalog:
         await self.commit(compares, [*ops, Delete(_NAMESPACES + name)], extras)
         return _stored_ids(collections)
 
-    def _drop_ops(self, collections: Sequence[Collection]) -> tuple[dict[str, int], list[Put | Delete]]:
+    def drop_operations(self, collections: Sequence[Collection]) -> tuple[dict[str, int], list[Put | Delete]]:
+        """Return the comparisons and operations that drop collections."""
         compares: dict[str, int] = {}
         ops: list[Put | Delete] = []
         for collection in collections:

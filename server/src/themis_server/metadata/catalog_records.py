@@ -45,6 +45,8 @@ class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     created_ms: int
     points_expired_ms: int | None = None
     """The latest cutoff up to which an earlier retention setting may have removed points."""
+    staged_for: str = ""
+    """While a restore fills the collection: the name that it will get (see `backup.restore`)."""
 
 
 class Uniqueness(StrEnum):

@@ -97,6 +97,21 @@ def require_room(existing: Sequence[IndexRecord]) -> None:
         )
 
 
+async def recreate(catalog: Catalog, collection: Collection, record: IndexesRecord) -> None:
+    """Give a collection without indexes those from a backup. They keep their numbers, which foreign keys refer to."""
+    claims, counter_revision = await catalog.next_id()
+    created = []
+    for index in record.indexes:
+        if index.uniqueness is None or index.failure is not None:
+            created.append(msgspec.structs.replace(index, claims=0))
+        else:
+            created.append(msgspec.structs.replace(index, uniqueness=Uniqueness.RELEASING, claims=claims))
+            claims += 1
+    compares = {indexes_key(collection): 0, collection_key(collection): collection.revision, NEXT_ID: counter_revision}
+    puts = [_put(collection, IndexesRecord(record.next_number, tuple(created))), Put(NEXT_ID, b"%d" % claims)]
+    await catalog.commit(compares, puts, NO_EXTRAS)
+
+
 async def drop(catalog: Catalog, collection: Collection, name: str, extras: TransactionExtras) -> list[int]:
     """Drop an index; return the collection ids whose data is to be removed. Raises index_not_found."""
     dropped = get_index(catalog, collection, name)

@@ -17,6 +17,7 @@ from themis_server.api.codec import DocumentRules, check_document
 from themis_server.api.edge import Edge
 from themis_server.api.handlers.admin import AdminHandlers
 from themis_server.api.handlers.agents import AgentHandlers
+from themis_server.api.handlers.backups import BackupHandlers
 from themis_server.api.handlers.batch import BatchHandlers
 from themis_server.api.handlers.catalog import CatalogHandlers
 from themis_server.api.handlers.changes import ChangeHandlers
@@ -34,6 +35,8 @@ from themis_server.api.handlers.system import SystemHandlers
 from themis_server.api.handlers.timeseries import TimeSeriesHandlers
 from themis_server.api.handlers.transactions import TransactionHandlers
 from themis_server.api.handlers.vector import VectorHandlers
+from themis_server.backup.restore import Restorer
+from themis_server.backup.schedule import BackupSchedule
 from themis_server.cache.entities import EntityCache
 from themis_server.clock import Clock
 from themis_server.config import Config, Http
@@ -254,6 +257,7 @@ def build_services(components: Components) -> Services:
         ),
         AgentHandlers(gateway, appending, reading, clock, dropped),
         InfluxqlHandlers(components.freshness, clock, auto_create_collections=config.catalog.auto_create_collections),
+        BackupHandlers(gateway, Restorer(gateway, changes, components.store, clock), clock),
         ClusterHandlers(me, config.node.cluster, operations, components.tokens, strict_json=limits.strict_json),
     )
     handlers = {operation: handler for family in families for operation, handler in family.handlers().items()}
@@ -272,6 +276,10 @@ def build_services(components: Components) -> Services:
         "intent-recovery": gateway.transaction_recovery.resolve_intents,
         "transaction-expiry": gateway.transaction_recovery.expire_records,
     }
+    if config.backup.destination:
+        jobs["backups"] = BackupSchedule(
+            me, config.backup, gateway, components.store, clock, components.instruments
+        ).run
     derived_files = _recover_derived_files(components, data)
     expiry = ExpiryWriter(gateway, clock, components.instruments.ttl_refused)
     return Services(

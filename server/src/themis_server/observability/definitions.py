@@ -181,6 +181,17 @@ SNAPSHOT_HOLD: Final = MetricSpec(
     (),
     _REQUEST_SECONDS,
 )
+BACKUP_LAST_SUCCESS: Final = MetricSpec(
+    "themis_backup_last_success_timestamp_seconds",
+    Kind.GAUGE,
+    "When the cluster's last successful scheduled backup began, in seconds since 1970; 0 if there was none.",
+)
+BACKUP_INTERVAL: Final = MetricSpec(
+    "themis_backup_interval_seconds", Kind.GAUGE, "The setting backup.interval_s; 0 on a node without a schedule."
+)
+BACKUP_FAILURES: Final = MetricSpec(
+    "themis_backup_failures_total", Kind.COUNTER, "Scheduled backups on this node that failed, or whose expiry did."
+)
 
 EVENT_LOOP_LAG: Final = MetricSpec(
     "themis_event_loop_lag_seconds",

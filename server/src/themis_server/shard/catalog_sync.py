@@ -45,7 +45,7 @@ class CatalogSync:
         known = min(self._registered.values(), default=0)
         created = [collection for collection in self._catalog.by_prefix.values() if collection.id > known]
         missing = [
-            CollectionDescriptor(item.id, item.namespace, item.name)
+            CollectionDescriptor(item.id, item.namespace, item.record.staged_for or item.name)
             for item in sorted(created, key=lambda item: item.id)
         ]
         self._revision = revision

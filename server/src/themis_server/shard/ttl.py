@@ -89,6 +89,7 @@ class TtlSweeper:
             for number, known in self._catalog.indexes.items()
             for record in known.record.indexes
             if record.type == TTL and number in self._catalog.by_id
+            if not self._catalog.by_id[number].record.staged_for
             for replica in self._replicas.by_group.values()
             if replica.view.is_leader and replica.group != METADATA_GROUP
             if any(build.index.number == record.number and build.is_complete for build in replica.indexes(number).built)

@@ -129,6 +129,9 @@ class ErrorCode(StrEnum):
     COLLECTION_EXISTS = "collection_exists"
     """409: Collection exists"""
 
+    RESTORE_CONFLICT = "restore_conflict"
+    """409: Restore conflict"""
+
     INDEX_EXISTS = "index_exists"
     """409: Index exists"""
 
@@ -644,6 +647,15 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         meaning="A collection of this name and this model exists already in the namespace.",
         cause="It was created before, perhaps by the first write into it.",
         remedy="Use it as it is, or change its options with alterCollection.",
+        retryable="no",
+    ),
+    ErrorCode.RESTORE_CONFLICT: ErrorInfo(
+        code=ErrorCode.RESTORE_CONFLICT,
+        status=409,
+        title="Restore conflict",
+        meaning="A restore cannot go on with the cluster as it is.",
+        cause="A name is taken, a foreign key needs a collection that would be replaced, or a staging collection was changed.",
+        remedy="Follow the detail. Usually pass --overwrite, or restore one collection under another name.",
         retryable="no",
     ),
     ErrorCode.INDEX_EXISTS: ErrorInfo(

@@ -6,7 +6,7 @@ Unknown members of an answer are ignored, and its values are not checked: a newe
 from __future__ import annotations
 
 import datetime
-from typing import Annotated, Any, Literal, TypeAlias
+from typing import Any, Literal, TypeAlias
 
 import msgspec
 
@@ -156,6 +156,7 @@ __all__ = [
     "ReplicaStatus",
     "ReplicasSet",
     "ReplicasTarget",
+    "RestoreStatus",
     "SampledField",
     "SavedQuery",
     "SavedQueryList",
@@ -2829,6 +2830,25 @@ class JoinTokenList(msgspec.Struct, kw_only=True, frozen=True):
 
     items: list[JoinToken]
     """The tokens, in creation order."""
+
+
+class RestoreStatus(msgspec.Struct, kw_only=True, frozen=True):
+    """How far a restore is."""
+
+    restore_id: str
+    """The same for the same plan."""
+
+    state: str
+    """What it waits for: chunks, index builds or nothing."""
+
+    chunks: list[int]
+    """How many chunks each collection of the plan has received."""
+
+    indexed: float
+    """The built fraction of the indexes."""
+
+    notes: list[str]
+    """What the operator should know of the result."""
 
 
 class JoinTokenRevoked(msgspec.Struct, kw_only=True, frozen=True, gc=False):

@@ -5,7 +5,8 @@ from __future__ import annotations
 import http.client
 import json
 import ssl
-from collections.abc import Sequence
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Final
@@ -16,6 +17,7 @@ from themis_server.security.pem import PemFile, TlsFilesError, load_authorities,
 __all__ = ["AdminError", "Client", "NotFoundError", "ResponseError", "TlsFiles", "UnreachableError"]
 
 _OK: Final = range(200, 300)
+_STREAM_TIMEOUT_S: Final = 60.0
 _UNKNOWN_AUTHORITY: Final = (7, 18, 19, 20, 21)
 """OpenSSL verification codes that mean the issuing CA is not trusted."""
 
@@ -76,7 +78,7 @@ class Client:
         return self.request("GET", path)
 
     def request(self, method: str, path: str, body: object = None) -> Any:
-        """Send a request and return its JSON response.
+        """Send a request with a body of JSON or bytes, and return its JSON response.
 
         The next endpoint is tried only if connecting failed, so a request is never sent twice.
 
@@ -84,25 +86,57 @@ class Client:
             UnreachableError: no connection could be made, or the connected node did not respond.
             ResponseError: a node returned an error.
         """
+        with self._response(method, path, body, self._timeout_s) as (endpoint, response):
+            return _document(endpoint, response)
+
+    @contextmanager
+    def stream(self, method: str, path: str, body: bytes) -> Iterator[Callable[[int], bytes]]:
+        """Send a request, and yield the function that reads its response piece by piece; raises as `request`."""
+        with self._response(method, path, body, max(self._timeout_s, _STREAM_TIMEOUT_S)) as (endpoint, response):
+            if response.status not in _OK:
+                _document(endpoint, response)
+            yield response.read
+
+    @contextmanager
+    def _response(
+        self, method: str, path: str, body: object, timeout_s: float
+    ) -> Iterator[tuple[SplitResult, http.client.HTTPResponse]]:
+        endpoint, connection = self._connect(timeout_s)
+        try:
+            if body is None:
+                connection.request(method, path)
+            elif isinstance(body, bytes):
+                connection.request(method, path, body, {"Content-Type": "application/octet-stream"})
+            else:
+                connection.request(method, path, json.dumps(body), {"Content-Type": "application/json"})
+            yield endpoint, connection.getresponse()
+        except (OSError, http.client.HTTPException) as error:
+            raise UnreachableError(
+                f"{endpoint.geturl()} did not respond to {method} {path}: {str(error) or type(error).__name__}"
+                + ("" if method == "GET" else "; the outcome is unknown")
+                + self._tls_hint(endpoint, error)
+            ) from error
+        finally:
+            connection.close()
+
+    def _connect(self, timeout_s: float) -> tuple[SplitResult, http.client.HTTPConnection]:
         failures = []
         for endpoint in self._endpoints:
-            connection = self._connection(endpoint)
+            connection = self._connection(endpoint, timeout_s)
             try:
-                try:
-                    connection.connect()
-                except (OSError, ssl.SSLError) as error:
-                    failures.append(f"{endpoint.geturl()}: {error}{self._tls_hint(endpoint, error)}")
-                    continue
-                return self._exchange(connection, endpoint, method, path, body)
-            finally:
+                connection.connect()
+            except (OSError, ssl.SSLError) as error:
                 connection.close()
+                failures.append(f"{endpoint.geturl()}: {error}{self._tls_hint(endpoint, error)}")
+            else:
+                return endpoint, connection
         raise UnreachableError("no node could be reached:\n  " + "\n  ".join(failures))
 
-    def _connection(self, endpoint: SplitResult) -> http.client.HTTPConnection:
+    def _connection(self, endpoint: SplitResult, timeout_s: float) -> http.client.HTTPConnection:
         host = endpoint.hostname or ""
         if endpoint.scheme == "https":
-            return http.client.HTTPSConnection(host, endpoint.port, timeout=self._timeout_s, context=self._context)
-        return http.client.HTTPConnection(host, endpoint.port, timeout=self._timeout_s)
+            return http.client.HTTPSConnection(host, endpoint.port, timeout=timeout_s, context=self._context)
+        return http.client.HTTPConnection(host, endpoint.port, timeout=timeout_s)
 
     def _tls_hint(self, endpoint: SplitResult, error: Exception) -> str:
         """Return a hint about the TLS flags that may have caused a connection error, or ""."""
@@ -119,33 +153,18 @@ class Client:
             return "; the node may not trust the CA of the certificate in --cert (or THEMIS_CERT)"
         return "; it may require a client certificate: pass --cert and --key (or THEMIS_CERT and THEMIS_KEY)"
 
-    def _exchange(
-        self, connection: http.client.HTTPConnection, endpoint: SplitResult, method: str, path: str, body: object
-    ) -> Any:
-        try:
-            if body is None:
-                connection.request(method, path)
-            else:
-                connection.request(method, path, json.dumps(body), {"Content-Type": "application/json"})
-            response = connection.getresponse()
-            content = response.read()
-        except (OSError, http.client.HTTPException) as error:
-            raise UnreachableError(
-                f"{endpoint.geturl()} did not respond to {method} {path}: {str(error) or type(error).__name__}"
-                + ("" if method == "GET" else "; the outcome is unknown")
-                + self._tls_hint(endpoint, error)
-            ) from error
-        try:
-            document = json.loads(content) if content else None
-        except ValueError as error:
-            raise AdminError(f"{endpoint.geturl()} returned {response.status} with a body that is not JSON") from error
-        if response.status in _OK:
-            return document
-        problem = document if isinstance(document, dict) else {}
-        kind = NotFoundError if response.status == http.client.NOT_FOUND else ResponseError
-        raise kind(
-            str(problem.get("code", response.status)), str(problem.get("detail", response.reason)), response.status
-        )
+
+def _document(endpoint: SplitResult, response: http.client.HTTPResponse) -> Any:
+    content = response.read()
+    try:
+        document = json.loads(content) if content else None
+    except ValueError as error:
+        raise AdminError(f"{endpoint.geturl()} returned {response.status} with a body that is not JSON") from error
+    if response.status in _OK:
+        return document
+    problem = document if isinstance(document, dict) else {}
+    kind = NotFoundError if response.status == http.client.NOT_FOUND else ResponseError
+    raise kind(str(problem.get("code", response.status)), str(problem.get("detail", response.reason)), response.status)
 
 
 def _ssl_context(tls: TlsFiles) -> ssl.SSLContext:

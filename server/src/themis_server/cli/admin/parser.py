@@ -9,7 +9,8 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Final, TypeAlias
 
-from themis_server.cli.admin import certs, cluster
+from themis_server.backup.errors import BackupError
+from themis_server.cli.admin import backup, certs, cluster
 from themis_server.cli.admin.client import AdminError, Client, TlsFiles
 from themis_server.config.values import strip_quotes
 from themis_server.security.certificates import CA_DAYS, NODE_DAYS, CertificateError
@@ -40,7 +41,7 @@ def main(argv: Sequence[str] | None = None) -> int:
         client = Client(endpoints, TlsFiles(options.ca, options.cert, options.key), options.request_timeout)
         verb: _Handler = options.verb
         return verb(client, options)
-    except (AdminError, CertificateError, InvalidName) as error:
+    except (AdminError, BackupError, CertificateError, InvalidName) as error:
         print(f"themis-admin: {error}", file=sys.stderr)
         return _EXIT_FAILURE
     except KeyboardInterrupt:
@@ -107,6 +108,7 @@ def _parser() -> argparse.ArgumentParser:
     )
     command.add_argument("count", metavar="N", type=int, help="replicas per shard; an odd number is recommended")
 
+    _add_backups(commands)
     _add_tokens(commands)
     _add_certs(commands)
     return parser
@@ -146,6 +148,12 @@ def _add_api_command(commands: _Actions, name: str, summary: str, verb: _Handler
     command.add_argument(
         "--request-timeout", metavar="SECONDS", type=float, default=15.0, help="timeout of each request (default: 15)"
     )
+    _add_output_flag(command)
+    command.set_defaults(verb=verb, wait=False)
+    return command
+
+
+def _add_output_flag(command: argparse.ArgumentParser) -> None:
     command.add_argument(
         "-o",
         "--output",
@@ -153,8 +161,6 @@ def _add_api_command(commands: _Actions, name: str, summary: str, verb: _Handler
         default="table",
         help="output format (default: table)",
     )
-    command.set_defaults(verb=verb, wait=False)
-    return command
 
 
 def _add_node_command(commands: _Actions, name: str, summary: str, verb: _Handler) -> argparse.ArgumentParser:
@@ -177,6 +183,45 @@ def _ttl(text: str) -> int:
     if not text.isdecimal() or int(text) not in _TTL_S:
         raise argparse.ArgumentTypeError(f"must be {_TTL_S[0]} to {_TTL_S[-1]} seconds, not {text!r}")
     return int(text)
+
+
+def _add_backups(commands: _Actions) -> None:
+    group = commands.add_parser("backup", help="create, list, verify and restore backups", allow_abbrev=False)
+    actions = group.add_subparsers(title="commands", metavar="COMMAND", required=True)
+
+    def add_offline(name: str, summary: str, offline: Callable[[argparse.Namespace], int]) -> argparse.ArgumentParser:
+        command = actions.add_parser(name, help=summary, description=summary, allow_abbrev=False)
+        _add_output_flag(command)
+        command.set_defaults(offline=offline)
+        return command
+
+    create = _add_api_command(actions, "create", "back up the running cluster", backup.create)
+    listing = add_offline("list", "list the backups at a destination", backup.list_backups)
+    verify = add_offline("verify", "check every file of the backups at a destination", backup.verify)
+    restore = _add_api_command(actions, "restore", "restore a backup, or resume its restore", backup.restore)
+    for command in (create, listing, verify, restore):
+        command.add_argument("destination", metavar="DESTINATION", help="folder on this machine, or s3://BUCKET/PREFIX")
+    create.add_argument("--incremental", action="store_true", help="store only the changes since the last backup")
+    verify.add_argument("--backup", metavar="ID", help="check only this backup and those that it builds on")
+    which = restore.add_mutually_exclusive_group()
+    which.add_argument("--backup", metavar="ID", help="restore this backup (default: the newest)")
+    which.add_argument(
+        "--to",
+        metavar="TIME",
+        type=backup.parse_time,
+        help="restore the last backup before this time, which is local unless it has an offset",
+    )
+    restore.add_argument(
+        "--accept-gap", action="store_true", help=f"accept a backup more than {backup.GAP_MAX_S} s older than --to"
+    )
+    restore.add_argument("--collection", metavar="NAMESPACE/NAME", help="restore only this collection")
+    restore.add_argument("--as", dest="new_name", metavar="NAME", help="give that collection another name")
+    restore.add_argument(
+        "--overwrite", action="store_true", help="replace collections, graphs and saved queries of the same names"
+    )
+    restore.add_argument(
+        "--without-expiry", action="store_true", help="leave out TTL indexes and the retention of points"
+    )
 
 
 def _add_tokens(commands: _Actions) -> None:

@@ -24,7 +24,7 @@ from themis_server.metadata.catalog import Collection
 from themis_server.observability.metrics import Counter
 from themis_server.statemachine.command import Mutate, PointRow, Status, Write, WriteOp
 from themis_server.timeseries.columns import by_kind, kind_of
-from themis_server.timeseries.points import Series
+from themis_server.timeseries.points import Points, Series
 from themis_server.timeseries.retention import drop_expired, retained_from
 from themis_server.timeseries.rows import RawPoints, RowBuilder, Samples
 from themis_server.timeseries.tags import InvalidTags, identify_series
@@ -128,7 +128,8 @@ class PointWriter:
 
     async def append(self, context: RequestContext, namespace: str, collection: str, series: Iterable[Series]) -> int:
         """Append parsed points and return their number; raises as `append_input`."""
-        return (await self.append_input(context, namespace, collection, [_as_input(item) for item in series]))[0]
+        inputs = [SeriesInput(item.tags, raw_points(item.points)) for item in series]
+        return (await self.append_input(context, namespace, collection, inputs))[0]
 
     async def append_input(
         self, context: RequestContext, namespace: str, collection: str, series: Sequence[SeriesInput] | SamplesInput
@@ -339,10 +340,10 @@ def _split(points: RawPoints, bytes_max: int) -> Iterator[RawPoints]:
         yield RawPoints(points.times[start:end], points.fields, values, present)
 
 
-def _as_input(series: Series) -> SeriesInput:
-    points = series.points
+def raw_points(points: Points) -> RawPoints:
+    """Return points as lists, in which they are written."""
     columns = [(name, part) for name, column in points.fields.items() for part in by_kind(column)]
     fields = tuple([(name, kind_of(column.values)) for name, column in columns])
     values = [column.values.tolist() for _, column in columns]
     present = {at: column.present.tolist() for at, (_, column) in enumerate(columns) if column.present is not None}
-    return SeriesInput(series.tags, RawPoints(points.times.tolist(), fields, values, present))
+    return RawPoints(points.times.tolist(), fields, values, present)

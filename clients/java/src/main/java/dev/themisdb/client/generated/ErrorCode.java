@@ -300,6 +300,14 @@ public enum ErrorCode {
   COLLECTION_EXISTS("collection_exists", 409, "Collection exists", Retryable.NO, false),
 
   /**
+   * 409: A restore cannot go on with the cluster as it is.
+   *
+   * <p>What to do: Follow the detail. Usually pass --overwrite, or restore one collection under
+   * another name.
+   */
+  RESTORE_CONFLICT("restore_conflict", 409, "Restore conflict", Retryable.NO, false),
+
+  /**
    * 409: The collection has an index with this name and a different definition.
    *
    * <p>What to do: Choose another name, or drop the existing index first.

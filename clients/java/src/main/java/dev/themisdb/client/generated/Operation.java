@@ -1380,6 +1380,48 @@ public enum Operation {
       Routing.LEADER,
       true),
 
+  /** Stream a backup. */
+  ADMIN_BACK_UP(
+      "adminBackUp",
+      "POST",
+      "/api/admin/backups",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of("application/octet-stream"),
+      "application/octet-stream",
+      List.of(200),
+      Routing.ALL,
+      true),
+
+  /** Begin, resume or finish a restore. */
+  ADMIN_RESTORE(
+      "adminRestore",
+      "POST",
+      "/api/admin/restores",
+      List.of(),
+      List.of("overwrite"),
+      List.of(),
+      List.of("application/octet-stream"),
+      "application/json",
+      List.of(200),
+      Routing.ALL,
+      true),
+
+  /** Load a chunk of a restore. */
+  ADMIN_RESTORE_CHUNK(
+      "adminRestoreChunk",
+      "POST",
+      "/api/admin/restores/{restore_id}/chunks",
+      List.of("restore_id"),
+      List.of("position", "number"),
+      List.of(),
+      List.of("application/octet-stream"),
+      null,
+      List.of(204),
+      Routing.ALL,
+      true),
+
   /** List the join tokens. */
   ADMIN_JOIN_TOKENS(
       "adminJoinTokens",

@@ -1,0 +1,41 @@
+// Generated from spec/ by `python -m tools.codegen`: do not edit.
+
+package dev.themisdb.client.generated;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * How far a restore is.
+ *
+ * @param restoreId the same for the same plan
+ * @param state what it waits for: chunks, index builds or nothing
+ * @param chunks how many chunks each collection of the plan has received
+ * @param indexed the built fraction of the indexes
+ * @param notes what the operator should know of the result
+ */
+@JsonIgnoreProperties(ignoreUnknown = true)
+public record RestoreStatus(
+    @JsonProperty(value = "restore_id", required = true) String restoreId,
+    @JsonProperty(value = "state", required = true) String state,
+    @JsonProperty(value = "chunks", required = true) List<Integer> chunks,
+    @JsonProperty(value = "indexed", required = true) double indexed,
+    @JsonProperty(value = "notes", required = true) List<String> notes) {
+  /**
+   * Checks what must be there, and copies the lists.
+   *
+   * @param restoreId the same for the same plan
+   * @param state what it waits for: chunks, index builds or nothing
+   * @param chunks how many chunks each collection of the plan has received
+   * @param indexed the built fraction of the indexes
+   * @param notes what the operator should know of the result
+   */
+  public RestoreStatus {
+    Objects.requireNonNull(restoreId, "restore_id");
+    Objects.requireNonNull(state, "state");
+    chunks = List.copyOf(chunks);
+    notes = List.copyOf(notes);
+  }
+}

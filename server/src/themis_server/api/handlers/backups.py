@@ -1,0 +1,94 @@
+"""Endpoints that stream a backup out of the cluster, and restore one into it."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Callable, Iterator, Mapping
+from contextlib import aclosing, contextmanager
+from functools import partial
+
+import msgspec
+from aiohttp.http import HttpVersion11
+
+from themis_server._generated import models
+from themis_server.api.call import Call
+from themis_server.api.response import Response
+from themis_server.api.routes import Handler
+from themis_server.backup.capture import capture
+from themis_server.backup.chunks import decode_json
+from themis_server.backup.errors import BackupError
+from themis_server.backup.manifest import Basis
+from themis_server.backup.plan import Plan
+from themis_server.backup.restore import Restorer
+from themis_server.backup.stream import Failure, encode_frame
+from themis_server.clock import Clock
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.features import Feature
+
+
+class BackupHandlers:
+    """Serves backups and restores."""
+
+    def __init__(self, gateway: Gateway, restorer: Restorer, clock: Clock) -> None:
+        self._gateway = gateway
+        self._restorer = restorer
+        self._clock = clock
+
+    def handlers(self) -> Mapping[str, Handler]:
+        """Return operationId -> handler."""
+        return {"adminBackUp": self.back_up, "adminRestore": self.restore, "adminRestoreChunk": self.load}
+
+    async def back_up(self, call: Call) -> Response:
+        """Stream a backup."""
+        call.query()
+        raw = await call.body()
+        with _checking_body():
+            basis = await asyncio.to_thread(decode_json, raw, Basis) if raw else None
+        if call.request.version < HttpVersion11:
+            raise ThemisServerError(ErrorCode.BAD_REQUEST, "a backup needs HTTP/1.1, also through proxies")
+        self._gateway.require(Feature.SNAPSHOTS)
+        response = Response(200, media_type="application/octet-stream")
+        response.stream = partial(self._stream, basis)
+        return response
+
+    async def _stream(self, basis: Basis | None, send: Callable[[bytes], Awaitable[None]]) -> bool:
+        try:
+            try:
+                async with aclosing(capture(self._gateway, self._clock, basis)) as frames:
+                    async for frame in frames:
+                        await send(encode_frame(frame))
+            except (ThemisServerError, BackupError) as error:
+                await send(encode_frame(Failure(str(error))))
+        except ConnectionError:
+            return False
+        return True
+
+    async def restore(self, call: Call) -> Response:
+        """Begin, resume or finish a restore."""
+        overwrite = call.query()["overwrite"] is True
+        raw = await call.body()
+        with _checking_body():
+            plan = await asyncio.to_thread(decode_json, raw, Plan)
+            status = await self._restorer.advance(plan, overwrite=overwrite)
+        body = models.RestoreStatus(
+            restore_id=plan.id, state=status.state, chunks=status.chunks, indexed=status.indexed, notes=[*status.notes]
+        )
+        return Response(200, msgspec.json.encode(body))
+
+    async def load(self, call: Call) -> Response:
+        """Load a chunk of a restore."""
+        query = call.query()
+        (restore_id,) = call.path_values()
+        raw = await call.body()
+        with _checking_body():
+            await self._restorer.load(restore_id, int(query["position"]), int(query["number"]), raw)
+        return Response(204)
+
+
+@contextmanager
+def _checking_body() -> Iterator[None]:
+    try:
+        yield
+    except BackupError as error:
+        raise ThemisServerError(ErrorCode.INVALID_BODY, str(error)) from None

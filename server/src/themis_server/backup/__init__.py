@@ -1,0 +1,14 @@
+"""Logical backups of a running cluster, and their restore. docs/reference/backup-format.md describes the files.
+
+Invariants: a backup counts only once its manifest is written, after all its chunks; a restored collection gets its name
+only once it has all its rows and indexes. No request names a path or a host: `themis-admin` reads and writes the files,
+and a node does so only at the destination in its own configuration.
+
+    chunks, definitions, manifest   the format
+    capture                         in a node: reads a backup from a snapshot
+    stream                          carries it to `themis-admin`
+    storage, folder, s3             where the files are
+    repository, writer              the backups at one destination
+    plan, restore, publication      in a node: loads a backup into staging collections, then renames them
+    schedule                        in a node: takes and expires backups
+"""

@@ -1,0 +1,274 @@
+"""Reads a backup from one snapshot of all shards, holding only a few chunks in memory.
+
+An incremental backup has the entities that change events name, and the rows of points with newer versions. If events
+are missing, it is a full backup instead.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import secrets
+from collections.abc import AsyncGenerator, AsyncIterator, Iterator, Mapping
+from contextlib import asynccontextmanager
+from typing import Final
+
+from themis_server import __version__
+from themis_server.backup.chunks import Chunk, encode_chunk, encode_json
+from themis_server.backup.definitions import CollectionDefinition, Definitions, describe
+from themis_server.backup.errors import BackupError
+from themis_server.backup.manifest import BackupId, Basis, CollectionContents, File, Manifest, ShardPosition
+from themis_server.backup.stream import Begin, Content, End, Frame, Heartbeat
+from themis_server.clock import Clock
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
+from themis_server.gateway.snapshots.snapshot import Snapshot
+from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.events import ChangeEvent
+from themis_server.storage import values
+from themis_server.timeseries.blocks import decode_block, encode_block, point_count
+from themis_server.timeseries.merging import take_points
+from themis_server.timeseries.rows import MULTI_SERIES, filter_row, series_of
+
+CHUNK_BYTES: Final = 2 << 20
+"""Of uncompressed content; a single larger document gets a chunk of its own."""
+_ENTITY_BYTES: Final = 64
+_POINT_BYTES: Final = 16
+"""What a compressed point counts for, so that a chunk takes a bounded time to restore."""
+_GET_KEYS: Final = 64
+_SEEN_MAX: Final = 50_000
+_ATTEMPTS: Final = 20
+
+
+class _Packer:
+    """Collects rows into one chunk per collection; all of them are closed when they reach a size together."""
+
+    def __init__(self, bytes_max: int) -> None:
+        self.bytes_max = bytes_max
+        self.closed: list[tuple[int, Chunk]] = []
+        self._open: dict[int, Chunk] = {}
+        self._size_bytes = 0
+
+    def room(self, collection: int, size_bytes: int) -> Chunk:
+        """Return the chunk to add so many bytes to."""
+        if self._size_bytes + size_bytes > self.bytes_max:
+            self.close()
+        self._size_bytes += size_bytes
+        chunk = self._open.get(collection)
+        if chunk is None:
+            chunk = self._open[collection] = Chunk()
+        return chunk
+
+    def add_entity(self, collection: int, uuid: bytes, stored: bytes) -> None:
+        _, name, start = values.parse_header(stored)
+        self.room(collection, len(stored) + _ENTITY_BYTES).entities.append((uuid, name, stored[start:]))
+
+    def close(self) -> None:
+        self.closed += self._open.items()
+        self._open, self._size_bytes = {}, 0
+
+
+async def capture(
+    gateway: Gateway, clock: Clock, basis: Basis | None, chunk_bytes: int = CHUNK_BYTES
+) -> AsyncGenerator[Frame]:
+    """Yield a backup: the changes since `basis` if that is possible, else everything. The caller must close it.
+
+    Raises:
+        ThemisServerError: no snapshot can be taken, or it was lost.
+        BackupError: the basis is invalid.
+    """
+    async with _open(gateway) as (snapshot, definitions):
+        manifest = await _outline(snapshot, definitions, basis, clock.unix_ms())
+        yield Begin(manifest.id, sum([one.entities for one in manifest.collections if one.is_whole]))
+        data = encode_json(definitions)
+        manifest.definitions = File.of(0, data)
+        yield Content(manifest.definitions, data)
+        pairs = list(zip(definitions.collections, manifest.collections, strict=True))
+        contents = {definition.record.id: one for definition, one in pairs}
+        packer, number = _Packer(chunk_bytes), 0
+        async for _ in _read(snapshot, pairs, {} if basis is None else basis.shards, packer):
+            if not packer.closed:
+                yield Heartbeat()
+            while packer.closed:
+                (collection, chunk), number = packer.closed.pop(0), number + 1
+                content = await asyncio.to_thread(_encode, number, chunk)
+                contents[collection].chunks.append(content.file)
+                yield content
+        yield End(manifest)
+
+
+def _encode(number: int, chunk: Chunk) -> Content:
+    data = encode_chunk(chunk)
+    return Content(File.of(number, data), data, len(chunk.entities))
+
+
+@asynccontextmanager
+async def _open(gateway: Gateway) -> AsyncIterator[tuple[Snapshot, Definitions]]:
+    """Open a snapshot, with the catalog of its moment."""
+    catalog_sync = gateway.catalog_sync
+    for _ in range(_ATTEMPTS):
+        await catalog_sync.confirm_all()
+        revision = catalog_sync.catalog.revision
+        async with gateway.snapshots.open() as snapshot:
+            await catalog_sync.confirm_all()
+            if catalog_sync.catalog.revision == revision:
+                yield snapshot, describe(catalog_sync.catalog)
+                return
+    detail = f"the catalog changed during each of {_ATTEMPTS} attempts to take a snapshot; retry when it is calmer"
+    raise ThemisServerError(ErrorCode.METADATA_CONFLICT, detail, retry_after_s=1)
+
+
+async def _outline(snapshot: Snapshot, definitions: Definitions, basis: Basis | None, now_ms: int) -> Manifest:
+    """Return the manifest without its files."""
+    continued = basis.identities if basis is not None and await _continues(snapshot, basis) else frozenset()
+    collections = [
+        CollectionContents(one.label, _identity(one), await snapshot.count(one.record.id), is_whole=True)
+        for one in definitions.collections
+    ]
+    for contents in collections:
+        contents.is_whole = contents.identity not in continued
+    backup_id, parent = BackupId(now_ms, secrets.token_hex(4)), None
+    if basis is not None and not all([contents.is_whole for contents in collections]):
+        if (previous := BackupId.parse(basis.id)) is None:
+            raise BackupError(f"{basis.id[:64]!r} is not the id of a backup")
+        backup_id, parent = BackupId(max(now_ms, previous.created_ms + 1), previous.chain), basis.id
+    shards = {
+        shard_id: ShardPosition(version, await _has_event(snapshot, shard_id, version))
+        for shard_id, version in snapshot.versions.items()
+    }
+    return Manifest(
+        id=str(backup_id),
+        parent=parent,
+        release=__version__,
+        shards=shards,
+        definitions=File(0, 0, ""),
+        collections=collections,
+    )
+
+
+def _identity(definition: CollectionDefinition) -> str:
+    # Retention removes points without events, so a collection is copied whole after its retention has changed.
+    record = definition.record
+    return f"{record.id}-{record.created_ms}-{record.options.points_retention_days}-{record.points_expired_ms or 0}"
+
+
+async def _continues(snapshot: Snapshot, basis: Basis) -> bool:
+    """Whether the events of the shards tell everything that has happened since a backup."""
+    if basis.shards.keys() != snapshot.versions.keys():
+        return False
+    for shard_id, since in basis.shards.items():
+        if not snapshot.has_events(shard_id, since.version):
+            return False
+        is_checkable = since.has_event and snapshot.has_events(shard_id, since.version - 1)
+        if is_checkable and not await _has_event(snapshot, shard_id, since.version):
+            return False
+    return True
+
+
+async def _has_event(snapshot: Snapshot, shard_id: str, version: int) -> bool:
+    if version and snapshot.has_events(shard_id, version - 1):
+        async for page in snapshot.events(shard_id, version - 1):
+            return page[0][0] == version
+    return False
+
+
+async def _read(
+    snapshot: Snapshot,
+    collections: list[tuple[CollectionDefinition, CollectionContents]],
+    since: Mapping[str, ShardPosition],
+    packer: _Packer,
+) -> AsyncIterator[None]:
+    """Fill the packer, yielding after every page. A collection's entities come before its points."""
+    if changed := {definition.record.id for definition, contents in collections if not contents.is_whole}:
+        for shard_id, position in since.items():
+            async for _ in _read_changes(snapshot, shard_id, position.version, changed, packer):
+                yield
+    for definition, contents in collections:
+        collection = definition.record.id
+        if contents.is_whole:
+            async for _ in _read_entities(snapshot, collection, contents, packer):
+                yield
+        if definition.record.model == SERIES_MODEL:
+            for shard_id, last_version in snapshot.versions.items():
+                version = 0 if contents.is_whole else since[shard_id].version
+                if version < last_version:
+                    async for _ in _read_points(snapshot, shard_id, version, collection, packer):
+                        yield
+    packer.close()
+    yield
+
+
+async def _read_entities(
+    snapshot: Snapshot, collection: int, contents: CollectionContents, packer: _Packer
+) -> AsyncIterator[None]:
+    count = 0
+    for shard_id in snapshot.versions:
+        async for page in snapshot.entities(collection, shard_id):
+            count += len(page)
+            for uuid, stored in page:
+                packer.add_entity(collection, uuid, stored)
+            yield
+    if count != contents.entities:
+        raise BackupError(f"{contents.label} counts {contents.entities} entities, but {count} were read")
+
+
+async def _read_changes(
+    snapshot: Snapshot, shard_id: str, since: int, collections: set[int], packer: _Packer
+) -> AsyncIterator[None]:
+    copied: set[tuple[int, bytes]] = set()
+    async for page in snapshot.events(shard_id, since):
+        if len(copied) > _SEEN_MAX:
+            copied.clear()
+        wanted: dict[int, dict[bytes, None]] = {}
+        for _, event in page:
+            if not isinstance(event, ChangeEvent) or event.collection not in collections:
+                continue
+            # A delete counts even if the entity exists again: it has lost its name and its points.
+            if event.op == WriteOp.DELETE:
+                packer.room(event.collection, _ENTITY_BYTES).deleted.append(event.uuid)
+            elif (event.collection, event.uuid) in copied:
+                continue
+            copied.add((event.collection, event.uuid))
+            wanted.setdefault(event.collection, {})[event.uuid] = None
+        for collection, unique in wanted.items():
+            uuids = list(unique)
+            for start in range(0, len(uuids), _GET_KEYS):
+                batch = uuids[start : start + _GET_KEYS]
+                for uuid, stored in zip(batch, await snapshot.get(collection, batch), strict=True):
+                    if stored is not None:
+                        packer.add_entity(collection, uuid, stored)
+                yield
+        yield
+
+
+async def _read_points(
+    snapshot: Snapshot, shard_id: str, since: int, collection: int, packer: _Packer
+) -> AsyncIterator[None]:
+    # Uncompressed rows override blocks but sort before them, hence two passes.
+    for wants_blocks in (True, False):
+        async for page in snapshot.points(collection, shard_id):
+            deleted = dict(page.deleted)
+            for key, row in page.rows:
+                bucket, series, version = int.from_bytes(key[:4]), key[4:-8], int.from_bytes(key[-8:])
+                if version <= since or wants_blocks == (series == MULTI_SERIES):
+                    continue
+                if not wants_blocks:
+                    alive = frozenset([uuid for uuid in series_of(row) if deleted.get(uuid, 0) < version])
+                    if kept := filter_row(row, alive):
+                        packer.room(collection, len(kept)).points.append((bucket, series, kept))
+                elif deleted.get(series, 0) < version:
+                    for block, weight in _split(row, packer.bytes_max):
+                        packer.room(collection, weight).points.append((bucket, series, block))
+            yield
+
+
+def _split(block: bytes, bytes_max: int) -> Iterator[tuple[bytes, int]]:
+    """Yield a block in pieces that fit into a chunk, each with the size that it counts for."""
+    count = point_count(block)
+    weight = max(len(block), count * _POINT_BYTES)
+    if weight <= bytes_max or count == 1:
+        yield block, weight
+        return
+    points, step = decode_block(block), max(count * bytes_max // weight // 2, 1)
+    for start in range(0, count, step):
+        yield from _split(encode_block(take_points(points, slice(start, start + step))), bytes_max)

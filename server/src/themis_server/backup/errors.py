@@ -1,0 +1,7 @@
+"""The error of backup files and their storage."""
+
+from __future__ import annotations
+
+
+class BackupError(Exception):
+    """A backup cannot be read or written. The message is for the operator, and has no secrets."""

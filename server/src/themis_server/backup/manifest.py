@@ -1,0 +1,138 @@
+"""The manifest of a backup: what it holds, and the checksum of every file. A format: fields are only ever added.
+
+    themisdb-backup FORMAT SHA-256-OF-THE-REST
+    JSON
+
+A change that an older release must not ignore raises `FORMAT`; readers keep accepting all earlier formats.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from datetime import UTC, datetime, timedelta
+from typing import Annotated, Final, NamedTuple
+
+import msgspec
+from msgspec import Meta
+
+from themis_server.backup.errors import BackupError
+
+FORMAT: Final = 1
+_HEAD: Final = re.compile(rb"themisdb-backup ([1-9][0-9]{0,5}) ([0-9a-f]{64})")
+_ID: Final = re.compile(r"(\d{8}T\d{6}\.\d{3})Z-([0-9a-f]{8})", re.ASCII)
+_TIME: Final = "%Y%m%dT%H%M%S.%f"
+_EPOCH: Final = datetime.fromtimestamp(0, UTC)
+_MILLISECOND: Final = timedelta(milliseconds=1)
+
+
+class BackupId(NamedTuple):
+    """When a backup was taken, and its chain: a full backup and the incremental ones that build on it."""
+
+    created_ms: int
+    chain: str
+
+    def __str__(self) -> str:
+        return f"{self.time.strftime(_TIME)[:-3]}Z-{self.chain}"
+
+    @property
+    def time(self) -> datetime:
+        """The backup has no write that was made after this time."""
+        return _EPOCH + self.created_ms * _MILLISECOND
+
+    @classmethod
+    def parse(cls, text: str) -> BackupId | None:
+        """Return the id that a text spells, or None."""
+        if (found := _ID.fullmatch(text)) is None:
+            return None
+        try:
+            time = datetime.strptime(found[1], _TIME).replace(tzinfo=UTC)
+        except ValueError:
+            return None
+        return cls((time - _EPOCH) // _MILLISECOND, found[2])
+
+
+class File(msgspec.Struct, array_like=True, frozen=True, gc=False):
+    """A file of a backup. Its number is its name."""
+
+    number: int
+    size_bytes: int
+    sha256: str
+
+    @classmethod
+    def of(cls, number: int, data: bytes) -> File:
+        """Describe a file with this content."""
+        return cls(number, len(data), hashlib.sha256(data).hexdigest())
+
+
+class CollectionContents(msgspec.Struct):
+    """What a backup has of one collection."""
+
+    label: str
+    """NAMESPACE/NAME."""
+    identity: str
+    """Equal in two backups if the later one can be stored as changes to the earlier one."""
+    entities: int
+    """How many the collection had."""
+    is_whole: bool
+    """Otherwise the chunks are the changes since the parent backup."""
+    chunks: list[File] = []
+
+
+class ShardPosition(msgspec.Struct, frozen=True):
+    """The last version of a shard in a backup."""
+
+    version: Annotated[int, Meta(ge=0, lt=1 << 53)]
+    has_event: bool
+    """Whether a change event has this version. If the shard later lacks it, the shard has lost writes."""
+
+
+class Basis(msgspec.Struct, frozen=True):
+    """What a node must know of a backup to take the next one incrementally."""
+
+    id: str
+    shards: dict[str, ShardPosition]
+    identities: frozenset[str]
+
+
+class Manifest(msgspec.Struct, kw_only=True):
+    """A whole backup. Its collections are in the order of its definitions."""
+
+    id: str
+    parent: str | None
+    """The backup that an incremental one builds on."""
+    release: str
+    """Of the node that took it."""
+    shards: dict[str, ShardPosition]
+    definitions: File
+    collections: list[CollectionContents]
+
+    @property
+    def files(self) -> list[File]:
+        """All its files."""
+        return [self.definitions, *[chunk for collection in self.collections for chunk in collection.chunks]]
+
+    @property
+    def basis(self) -> Basis:
+        """The basis for the next incremental backup."""
+        return Basis(self.id, self.shards, frozenset([collection.identity for collection in self.collections]))
+
+
+def encode_manifest(manifest: Manifest) -> bytes:
+    """Return the file of a manifest."""
+    body = msgspec.json.encode(manifest) + b"\n"
+    return f"themisdb-backup {FORMAT} {hashlib.sha256(body).hexdigest()}\n".encode() + body
+
+
+def decode_manifest(data: bytes) -> Manifest:
+    """Parse the file of a manifest; raises `BackupError` with a predicate, such as "is damaged"."""
+    head, _, body = data.partition(b"\n")
+    found = _HEAD.fullmatch(head)
+    if found is None or found[2].decode() != hashlib.sha256(body).hexdigest():
+        raise BackupError("is damaged: its checksum does not match")
+    if int(found[1]) > FORMAT:
+        raise BackupError(f"has format {int(found[1])}, and this release reads up to {FORMAT}; use a newer release")
+    try:
+        return msgspec.json.decode(body, type=Manifest)
+    except (msgspec.MsgspecError, UnicodeDecodeError) as error:
+        raise BackupError(f"is not a manifest: {error}") from None

@@ -1,0 +1,169 @@
+"""What a restore is to bring back, as `themis-admin` works it out from a chain of backups and sends it to a node."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterator
+from typing import Final, NamedTuple
+
+import msgspec
+from msgspec.structs import replace
+
+from themis_server import __version__
+from themis_server._generated.urn import InvalidUrn, UrnPrefix, parse_prefix
+from themis_server.backup.chunks import decode_json
+from themis_server.backup.definitions import CollectionDefinition, Definitions, Name
+from themis_server.backup.errors import BackupError
+from themis_server.backup.manifest import BackupId, File
+from themis_server.backup.repository import Repository
+from themis_server.indexes.secondary.entries import InvalidField, parse_field
+from themis_server.metadata import releases
+from themis_server.shard.ttl import TTL
+from themis_server.storage.references import EDGE_ENDPOINTS
+
+_ID_BYTES: Final = 8
+_NUMBER_MAX: Final = 0xFFFF_FFFF
+
+
+class Expectation(msgspec.Struct, frozen=True):
+    """How many chunks a collection gets, and how many entities it must have afterwards."""
+
+    chunks: int
+    entities: int
+
+
+class Plan(msgspec.Struct, frozen=True):
+    """The definitions to restore, and an expectation for each of their collections."""
+
+    backup: str
+    release: str
+    definitions: Definitions
+    expectations: list[Expectation]
+    is_partial: bool
+    """Whether it is of one collection; the options of its namespace then stay as they are."""
+
+    @property
+    def id(self) -> str:
+        """The same for the same plan, so that repeating a restore resumes it."""
+        return hashlib.sha256(msgspec.json.encode(self)).digest()[:_ID_BYTES].hex()
+
+
+class Selection(NamedTuple):
+    """Which part of a backup to restore, and how."""
+
+    collection: str | None = None
+    """NAMESPACE/NAME; None for everything."""
+    new_name: str | None = None
+    without_expiry: bool = False
+
+
+class PlannedRestore(NamedTuple):
+    """A plan, the chunks of each of its collections as (backup, file) in order, and what the operator should know."""
+
+    plan: Plan
+    chunks: list[list[tuple[str, File]]]
+    notes: list[str]
+
+
+def check_release(backup_release: str, release: str) -> None:
+    """Raise `BackupError` if a backup may have definitions that a release would ignore."""
+    if not releases.at_least(release, backup_release):
+        raise BackupError(f"the backup was taken by release {backup_release}; restore it with that or a later one")
+
+
+def plan_restore(repository: Repository, backup: BackupId, selection: Selection) -> PlannedRestore:
+    """Plan the restore of a backup; raises `BackupError`."""
+    chain = repository.chain(backup)
+    manifest = next(chain)
+    check_release(manifest.release, __version__)
+    definitions = decode_json(repository.read(manifest.id, manifest.definitions), Definitions)
+    pairs = list(zip(definitions.collections, manifest.collections, strict=True))
+    notes: list[str] = []
+    if selection.collection is not None:
+        pairs = [pair for pair in pairs if pair[0].label == selection.collection]
+        if not pairs:
+            raise BackupError(f"backup {backup} has no collection {selection.collection}; give it as NAMESPACE/NAME")
+        ((definition, contents),) = pairs
+        pairs = [
+            (
+                _detached(definition, definition.name if selection.new_name is None else selection.new_name, notes),
+                contents,
+            )
+        ]
+        definitions = Definitions({definition.namespace: definitions.namespaces[definition.namespace]}, [])
+    collections = [definition for definition, _ in pairs]
+    notes += [note for one in collections for note in _expiry_notes(one, is_left_out=selection.without_expiry)]
+    if selection.without_expiry:
+        collections = [_without_expiry(one) for one in collections]
+
+    newest_first: dict[str, list[tuple[str, File]]] = {contents.identity: [] for _, contents in pairs}
+    unfinished, current = set(newest_first), manifest
+    while True:
+        found = [contents for contents in current.collections if contents.identity in unfinished]
+        if len(found) != len(unfinished) or (current.parent is None and not all([one.is_whole for one in found])):
+            raise BackupError(f"backup {current.id} lacks a collection that {backup} builds on")
+        for contents in found:
+            newest_first[contents.identity] += [(current.id, file) for file in reversed(contents.chunks)]
+        if not (unfinished := {contents.identity for contents in found if not contents.is_whole}):
+            break
+        current = next(chain)
+    chunks = [files[::-1] for files in newest_first.values()]
+    expectations = [Expectation(len(files), one.entities) for files, (_, one) in zip(chunks, pairs, strict=True)]
+    definitions = replace(definitions, collections=collections)
+    plan = Plan(manifest.id, manifest.release, definitions, expectations, selection.collection is not None)
+    return PlannedRestore(plan, chunks, notes)
+
+
+def _detached(definition: CollectionDefinition, name: str, notes: list[str]) -> CollectionDefinition:
+    """Return a collection as it is restored alone."""
+    try:
+        msgspec.convert(name, Name)
+    except msgspec.ValidationError:
+        raise BackupError(f"{name!r} is not a collection name: up to 63 letters, digits, _, . and -") from None
+    schema = definition.schema
+    if schema is not None and schema.foreign_keys:
+        names = ", ".join([key.name for key in schema.foreign_keys])
+        notes.append(f"a collection restored alone has no foreign keys; set its schema again to get back: {names}")
+        schema = replace(schema, foreign_keys=())
+    return replace(definition, name=name, schema=schema)
+
+
+def _expiry_notes(definition: CollectionDefinition, *, is_left_out: bool) -> Iterator[str]:
+    causes = [f"the TTL index {index.name}" for index in definition.indexes.indexes if index.type == TTL]
+    if days := definition.record.options.points_retention_days:
+        causes.append(f"the retention of {days} days")
+    effect = "is left out" if is_left_out else "will delete what has expired by now; --without-expiry leaves it out"
+    return (f"{cause} of {definition.label} {effect}" for cause in causes)
+
+
+def _without_expiry(definition: CollectionDefinition) -> CollectionDefinition:
+    record, indexes = definition.record, definition.indexes
+    return replace(
+        definition,
+        record=replace(record, options=replace(record.options, points_retention_days=0)),
+        indexes=replace(indexes, indexes=tuple([index for index in indexes.indexes if index.type != TTL])),
+    )
+
+
+def check_definitions(plan: Plan) -> None:
+    """Raise `BackupError` for a plan that would leave the catalog with records that nodes cannot use."""
+    definitions = plan.definitions
+    used = {one.namespace for one in definitions.collections}
+    used |= {one.namespace for one in definitions.graphs} | {one.namespace for one in definitions.queries}
+    is_complete = len({one.label for one in definitions.collections}) == len(definitions.collections)
+    is_complete &= len(plan.expectations) == len(definitions.collections)
+    if not is_complete or not used <= definitions.namespaces.keys():
+        raise BackupError("the plan's namespaces, collections and expectations do not match")
+    for graph in definitions.graphs:
+        if graph.record.integrity and any([len(edges.indexes) != len(EDGE_ENDPOINTS) for edges in graph.record.edges]):
+            raise BackupError(f"the graph {graph.name} has integrity, but no indexes on the ends of its edges")
+    for one in definitions.collections:
+        try:
+            parse_prefix(UrnPrefix(one.record.model, one.namespace, one.name).text)
+            for index in one.indexes.indexes:
+                if not (0 < index.number < one.indexes.next_number <= _NUMBER_MAX and index.fields):
+                    raise BackupError(f"the index {index.name[:64]!r} of {one.label} has no valid number or no fields")
+                for field in (*index.fields, *index.stored):
+                    parse_field(field)
+        except (InvalidUrn, InvalidField) as error:
+            raise BackupError(f"the definition of {one.label} is invalid: {error}") from None

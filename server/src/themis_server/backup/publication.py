@@ -1,0 +1,166 @@
+"""The last step of a restore: staging collections get their names and schemas, and replace what had those names.
+
+A collection changes over in one catalog transaction, which it shares with as many others as fit.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterator, Sequence
+from typing import Any, Final, NamedTuple
+
+import msgspec
+from msgspec.structs import replace
+
+from themis_server.backup.definitions import CollectionDefinition, Definitions, NamedRecord
+from themis_server.backup.plan import Plan
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.catalog import CatalogChanges
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.graphs import GraphChanges
+from themis_server.metadata.catalog import NO_EXTRAS, Catalog, Collection, collection_key, namespace_key, schema_key
+from themis_server.metadata.registry import Registry
+from themis_server.metadata.store import Delete, Put
+
+OPERATIONS_MAX: Final = 120
+"""Per transaction; etcd allows 128 by default."""
+_BYTES_MAX: Final = 512 << 10
+_LISTED_MAX: Final = 10
+
+
+class _Change(NamedTuple):
+    compares: dict[str, int]
+    operations: list[Put | Delete]
+    dropped: Sequence[int] = ()
+
+
+def conflict(detail: str) -> ThemisServerError:
+    """Return the error for a restore that cannot go on as the cluster is."""
+    return ThemisServerError(ErrorCode.RESTORE_CONFLICT, detail)
+
+
+def check_free(catalog: Catalog, definitions: Definitions, own: Container[int], *, overwrite: bool) -> None:
+    """Raise restore_conflict if a restore would replace what it must not. `own`: the ids of its collections."""
+    holders = [catalog.collections.get(one.namespace, {}).get(one.name) for one in definitions.collections]
+    replaced = [holder for holder in holders if holder is not None and holder.id not in own]
+    if overwrite:
+        _check_unreferenced(catalog, definitions, replaced)
+        return
+    taken = [f"the collection {holder.namespace}/{holder.name}" for holder in replaced]
+    for kind, registry, records in _registries(catalog, definitions):
+        for one in records:
+            entry = registry.in_namespace(one.namespace).get(one.name)
+            if entry is not None and entry.record != one.record:
+                taken.append(f"the {kind} {one.namespace}/{one.name}")
+    if taken:
+        raise conflict(
+            f"the cluster already has {_listed(taken)}; pass --overwrite to replace them, or restore one collection "
+            "beside the live one with --collection and --as"
+        )
+
+
+def _check_unreferenced(catalog: Catalog, definitions: Definitions, replaced: Sequence[Collection]) -> None:
+    ids, graphs = {one.id for one in replaced}, {(one.namespace, one.name) for one in definitions.graphs}
+    keys = catalog.foreign_keys
+    staying = {
+        str(key)
+        for number in ids
+        for key in (*keys.by_parent.get(number, ()), *keys.by_child.get(number, ()))
+        if ((key.namespace, key.graph) not in graphs if key.graph else key.child not in ids)
+    }
+    if staying:
+        raise conflict(
+            f"the restore would replace collections that are needed by {_listed(sorted(staying))}; remove the foreign "
+            "key or graph first, or restore with --as"
+        )
+
+
+def _listed(names: Sequence[str]) -> str:
+    more = f" and {len(names) - _LISTED_MAX} more" if len(names) > _LISTED_MAX else ""
+    return ", ".join(names[:_LISTED_MAX]) + more
+
+
+def _registries(
+    catalog: Catalog, definitions: Definitions
+) -> list[tuple[str, Registry[Any], Sequence[NamedRecord[Any]]]]:
+    return [("graph", catalog.graphs, definitions.graphs), ("saved query", catalog.queries, definitions.queries)]
+
+
+async def publish(
+    gateway: Gateway, changes: CatalogChanges, plan: Plan, staged: Sequence[Collection], *, overwrite: bool
+) -> list[str]:
+    """Publish what is not published yet, and wait until its constraints are enforced; return notes for the operator."""
+    catalog, definitions = gateway.catalog_sync.catalog, plan.definitions
+    # No await between this check and the revisions that the transactions compare.
+    check_free(catalog, definitions, {collection.id for collection in staged}, overwrite=overwrite)
+    pending = [
+        _rename(catalog, collection, definition)
+        for collection, definition in zip(staged, definitions.collections, strict=True)
+        if collection.record.staged_for
+    ]
+    for _, registry, records in _registries(catalog, definitions):
+        for one in records:
+            key, entry = registry.key(one.namespace, one.name), registry.in_namespace(one.namespace).get(one.name)
+            # A graph is written even if it is the same, so that the integrity of its new collections is validated.
+            pending.append(_Change({key: 0 if entry is None else entry.revision}, [_put(key, one.record)]))
+    notes, namespaces = [], {name: catalog.namespace(name) for name in definitions.namespaces}
+    for name, namespace in namespaces.items():
+        record = namespace.record
+        if not plan.is_partial and record.options != definitions.namespaces[name].options:
+            if overwrite:
+                record = definitions.namespaces[name]
+            else:
+                notes.append(f"the namespace {name} existed with other options, and keeps them")
+        # Changes of foreign keys compare this record, so none can commit on a check that this restore outdates.
+        pending.append(_Change({namespace_key(name): namespace.revision}, [_put(namespace_key(name), record)]))
+    for change in _merged(pending):
+        await catalog.commit(change.compares, change.operations, NO_EXTRAS)
+        await changes.remove_dropped(change.dropped)
+    await _enforce(gateway, definitions)
+    return notes
+
+
+def _rename(catalog: Catalog, staged: Collection, definition: CollectionDefinition) -> _Change:
+    key = collection_key(staged._replace(name=definition.name))
+    record = replace(definition.record, id=staged.id, created_ms=staged.record.created_ms, staged_for="")
+    # The schema goes first: a node that has seen part of the transaction must not have the name without it.
+    operations: list[Put | Delete] = [] if definition.schema is None else [_put(schema_key(staged), definition.schema)]
+    operations += [Delete(collection_key(staged)), _put(key, record)]
+    compares = {collection_key(staged): staged.revision, key: 0}
+    old = catalog.collections.get(staged.namespace, {}).get(definition.name)
+    if old is None:
+        return _Change(compares, operations)
+    unchanged, drops = catalog.drop_operations([old])
+    operations += [operation for operation in drops if operation.key != key]
+    return _Change(compares | unchanged, operations, [old.id, *[index.claims for index in old.unique]])
+
+
+def _put(key: str, record: msgspec.Struct) -> Put:
+    return Put(key, msgspec.json.encode(record))
+
+
+def _merged(changes: Sequence[_Change]) -> Iterator[_Change]:
+    merged, size_bytes = _Change({}, []), 0
+    for change in changes:
+        added = sum([len(operation.data) for operation in change.operations if isinstance(operation, Put)])
+        count = len(merged.operations) + len(change.operations)
+        if merged.operations and (count > OPERATIONS_MAX or size_bytes + added > _BYTES_MAX):
+            yield merged
+            merged, size_bytes = _Change({}, []), 0
+        merged = _Change(
+            merged.compares | change.compares, merged.operations + change.operations, [*merged.dropped, *change.dropped]
+        )
+        size_bytes += added
+    if merged.operations:
+        yield merged
+
+
+async def _enforce(gateway: Gateway, definitions: Definitions) -> None:
+    catalog = gateway.catalog_sync.catalog
+    for definition in definitions.collections:
+        collection = catalog.collection(definition.namespace, definition.name)
+        if collection.schema is not None:
+            if collection.schema.record.is_fenced:
+                await gateway.references.activate([collection], collection.schema.revision)
+            await gateway.schemas.wait_until_active(collection)
+    for graph in definitions.graphs:
+        await GraphChanges(catalog, gateway.references).activate(graph.namespace, graph.name)

@@ -1,0 +1,185 @@
+"""The backups at one destination: listing, reading, verifying and expiring them. Calls block.
+
+manifests/ID            written last
+data/ID/NUMBER          the definitions and the chunks
+data/ID/incomplete      exists while the backup is written or deleted, which tells that from a lost manifest
+"""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Iterable, Iterator
+from concurrent.futures import Future, ThreadPoolExecutor
+from pathlib import Path
+from typing import Final
+
+from themis_server.backup.errors import BackupError
+from themis_server.backup.folder import FolderStorage
+from themis_server.backup.manifest import BackupId, File, Manifest, decode_manifest
+from themis_server.backup.storage import Storage
+from themis_server.config.backup_sections import S3_URL
+
+TRANSFERS: Final = 4
+"""Files read or written at a time."""
+_INCOMPLETE: Final = "incomplete"
+
+
+def open_repository(destination: str) -> Repository:
+    """Return the repository in a folder or at s3://BUCKET/PREFIX; raises `BackupError`."""
+    if destination and "://" not in destination:
+        return Repository(FolderStorage(Path(destination)))
+    if (found := S3_URL.fullmatch(destination)) is None:
+        # The value is not shown: it may hold a password.
+        raise BackupError("the destination must be a folder or s3://BUCKET/PREFIX, without credentials or parameters")
+    try:
+        from themis_server.backup.s3 import S3Storage
+    except ModuleNotFoundError as error:
+        raise BackupError(f"S3 needs the package {error.name}: install themis-server[s3]") from None
+    return Repository(S3Storage(found[1], (found[2] or "").strip("/")))
+
+
+def manifest_path(backup: BackupId | str) -> str:
+    """Return where a backup's manifest is."""
+    return f"manifests/{backup}"
+
+
+def file_path(backup: BackupId | str, file: File) -> str:
+    """Return where a file of a backup is."""
+    return f"data/{backup}/{file.number:08d}"
+
+
+def marker_path(backup: BackupId | str) -> str:
+    """Return the path of the file that marks a backup as incomplete."""
+    return f"data/{backup}/{_INCOMPLETE}"
+
+
+class Repository:
+    """The backups in a storage. All methods raise `BackupError`."""
+
+    def __init__(self, storage: Storage) -> None:
+        self.storage = storage
+
+    def finished(self) -> list[BackupId]:
+        """Return the backups that were finished, oldest first. That includes those that have lost their manifest."""
+        return self.survey()[0]
+
+    def survey(self) -> tuple[list[BackupId], list[BackupId]]:
+        """Return the finished backups and the incomplete ones, each oldest first."""
+        started = self._ids("data")
+        finished, incomplete = self._ids("manifests"), []
+        for backup in sorted(started - finished):
+            names = self.storage.names(f"data/{backup}")
+            if _INCOMPLETE not in names and any(map(str.isdecimal, names)):
+                finished.add(backup)
+            elif names:
+                incomplete.append(backup)
+        return sorted(finished), incomplete
+
+    def _ids(self, folder: str) -> set[BackupId]:
+        return set(filter(None, map(BackupId.parse, self.storage.names(folder))))
+
+    def manifest(self, backup: BackupId | str) -> Manifest:
+        """Read the manifest of a backup."""
+        path = manifest_path(backup)
+        data = self.storage.read(path)
+        if data is None:
+            raise self._fault(path, "is missing")
+        try:
+            manifest = decode_manifest(data)
+        except BackupError as error:
+            raise self._fault(path, str(error)) from None
+        if manifest.id != str(backup):
+            raise self._fault(path, "is the manifest of another backup")
+        if manifest.parent is not None and not (BackupId.parse(manifest.parent) and manifest.parent < manifest.id):
+            raise self._fault(path, "does not name an earlier backup as its parent")
+        return manifest
+
+    def chain(self, backup: BackupId) -> Iterator[Manifest]:
+        """Yield the manifest of a backup, and those of the backups that it builds on, newest first."""
+        manifest = self.manifest(backup)
+        yield manifest
+        while manifest.parent is not None:
+            manifest = self.manifest(manifest.parent)
+            yield manifest
+
+    def read(self, backup: str, file: File) -> bytes:
+        """Read a file, and check it against its checksum."""
+        path = file_path(backup, file)
+        data = self.storage.read(path)
+        if data is None:
+            raise self._fault(path, "is missing")
+        if File.of(file.number, data) != file:
+            raise self._fault(path, "is damaged: its checksum does not match")
+        return data
+
+    def read_ahead(self, files: Iterable[tuple[str, File]]) -> Iterator[Future[bytes]]:
+        """Yield the results of `read` in order, while a few further files are being read."""
+        pending: deque[Future[bytes]] = deque()
+        with ThreadPoolExecutor(TRANSFERS) as pool:
+            for backup, file in files:
+                pending.append(pool.submit(self.read, backup, file))
+                if len(pending) > TRANSFERS:
+                    yield pending.popleft()
+            yield from pending
+
+    def verify(self, backups: Iterable[BackupId]) -> dict[str, list[str]]:
+        """Read all files of backups and of those that they build on; return the faults of each, oldest first."""
+        faults: dict[str, list[str]] = {}
+        parents: dict[str, str] = {}
+        wanted = [str(backup) for backup in backups]
+        while wanted:
+            if (backup := wanted.pop()) in faults:
+                continue
+            try:
+                manifest = self.manifest(backup)
+            except BackupError as error:
+                faults[backup] = [str(error)]
+                continue
+            reads = self.read_ahead([(backup, file) for file in manifest.files])
+            faults[backup] = [str(fault) for read in reads if (fault := read.exception()) is not None]
+            if manifest.parent is not None:
+                parents[backup] = manifest.parent
+                wanted.append(manifest.parent)
+        for backup, parent in sorted(parents.items()):
+            if faults[parent]:
+                faults[backup].append(f"{backup} builds on {parent}, which is damaged")
+        return dict(sorted(faults.items()))
+
+    def expire(self, before_ms: int) -> list[BackupId]:
+        """Delete the chains that are not needed to restore any time from `before_ms` on; return their backups.
+
+        So a chain goes as a whole, and the newest backup always stays.
+        """
+        finished, incomplete = self.survey()
+        last_before = [backup for backup in finished if backup.created_ms <= before_ms][-1:]
+        kept = {backup.chain for backup in finished if backup.created_ms > before_ms or backup in last_before}
+        expired = [backup for backup in finished if backup.chain not in kept]
+        expired += [backup for backup in incomplete if backup.created_ms < before_ms]
+        for backup in sorted(expired, reverse=True):  # no backup outlives its parent
+            self.storage.write(marker_path(backup), b"")
+            self.discard(str(backup))
+        return expired
+
+    def discard(self, backup: str) -> None:
+        """Delete a backup that is marked as incomplete."""
+        self.storage.delete(manifest_path(backup))
+        for name in self.storage.names(f"data/{backup}"):
+            if name != _INCOMPLETE:
+                self.storage.delete(f"data/{backup}/{name}")
+        self.storage.delete(marker_path(backup))
+
+    def next_basis(self) -> Manifest | None:
+        """Return the newest backup, for an incremental one to build on; None if there is none."""
+        finished = self.finished()
+        if not finished:
+            return None
+        try:
+            chain = self.chain(finished[-1])
+            newest = next(chain)
+            deque(chain, maxlen=0)
+        except BackupError as error:
+            raise BackupError(f"{error}; nothing can build on it, so take a full backup") from None
+        return newest
+
+    def _fault(self, path: str, predicate: str) -> BackupError:
+        return BackupError(f"{self.storage.location}/{path} {predicate}")

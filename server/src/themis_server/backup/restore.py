@@ -1,0 +1,193 @@
+"""Restores a backup, in steps that any node can take and that can all be repeated.
+
+Each collection is loaded into a staging collection, its entities are counted, and its indexes are built. Only when all
+are ready do they get their names (see `publication`). The progress is in the metadata store:
+
+    /restores/{restore id}/{position in the plan}       the id of the staging collection, and how many chunks it has
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Sequence
+from typing import Final, Literal, NamedTuple
+
+import msgspec
+from msgspec.structs import replace
+
+from themis_server._generated.urn import UrnPrefix
+from themis_server.backup import publication
+from themis_server.backup.chunks import decode_chunk
+from themis_server.backup.definitions import CollectionDefinition
+from themis_server.backup.errors import BackupError
+from themis_server.backup.plan import Plan, check_definitions, check_release
+from themis_server.backup.publication import conflict
+from themis_server.clock import Clock
+from themis_server.gateway.bulk_loader import BulkLoader
+from themis_server.gateway.catalog import CatalogChanges
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.features import Feature
+from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
+from themis_server.metadata import indexes
+from themis_server.metadata.catalog import Collection, TransactionExtras
+from themis_server.metadata.catalog_records import CollectionOptions, CollectionRecord, Uniqueness
+from themis_server.metadata.store import Delete, MetadataStore, Put, Value
+
+_ROOT: Final = "/restores/"
+_NAME_MAX: Final = 63
+
+
+class _Progress(msgspec.Struct, frozen=True):
+    """The progress of one collection. Stored."""
+
+    collection: int
+    chunks: int
+
+
+class RestoreStatus(NamedTuple):
+    """How far a restore is."""
+
+    state: Literal["loading", "indexing", "done"]
+    chunks: list[int]
+    """How many each collection has."""
+    indexed: float = 0.0
+    notes: Sequence[str] = ()
+
+
+_decode: Final = msgspec.json.Decoder(_Progress).decode
+
+
+class Restorer:
+    """Takes the steps of restores. Event loop only."""
+
+    def __init__(self, gateway: Gateway, changes: CatalogChanges, store: MetadataStore, clock: Clock) -> None:
+        self._gateway = gateway
+        self._catalog = gateway.catalog_sync.catalog
+        self._changes = changes
+        self._store = store
+        self._clock = clock
+        self._loader = BulkLoader(gateway)
+
+    async def advance(self, plan: Plan, *, overwrite: bool) -> RestoreStatus:
+        """Begin or resume a restore, and take it as far as it goes without waiting.
+
+        Raises:
+            ThemisServerError: restore_conflict, or the cluster is unavailable.
+            BackupError: the plan is invalid.
+        """
+        self._gateway.require(Feature.SNAPSHOTS)
+        check_release(plan.release, self._gateway.routing.topology.current.release)
+        check_definitions(plan)
+        prefix, definitions = f"{_ROOT}{plan.id}/", plan.definitions
+        stored = (await self._store.list(prefix)).values
+        await self._gateway.catalog_sync.confirm_all()
+        known = [stored.get(f"{prefix}{position}") for position in range(len(definitions.collections))]
+        own = {_decode(value.data).collection for value in known if value is not None}
+        publication.check_free(self._catalog, definitions, own, overwrite=overwrite)
+        for name, namespace in definitions.namespaces.items():
+            if name not in self._catalog.namespaces:
+                await self._catalog.create_namespace(name, namespace.options, namespace.created_ms)
+        progress = [await self._stage(plan, prefix, position, value) for position, value in enumerate(known)]
+        chunks, ids = [one.chunks for one in progress], [one.collection for one in progress]
+        if chunks != [expectation.chunks for expectation in plan.expectations]:
+            return RestoreStatus("loading", chunks)
+
+        fractions: list[float] = []
+        notes: list[str] = []
+        for number, definition, expectation in zip(ids, definitions.collections, plan.expectations, strict=True):
+            if self._collection(number).record.staged_for:
+                await self._check_count(number, definition, expectation.entities)
+                fractions += await self._build_indexes(number, definition, notes)
+        if any([fraction < 1 for fraction in fractions]):
+            return RestoreStatus("indexing", chunks, sum(fractions) / len(fractions))
+
+        staged = [self._collection(number) for number in ids]
+        notes += await publication.publish(self._gateway, self._changes, plan, staged, overwrite=overwrite)
+        keys = [f"{prefix}{position}" for position in range(len(ids))]
+        for start in range(0, len(keys), publication.OPERATIONS_MAX):
+            await self._store.transaction({}, list(map(Delete, keys[start : start + publication.OPERATIONS_MAX])))
+        return RestoreStatus("done", chunks, 1.0, notes)
+
+    async def load(self, restore_id: str, position: int, number: int, data: bytes) -> None:
+        """Load the chunk with a number, counted from 0, unless it was loaded before; raises as `advance`."""
+        chunk = await asyncio.to_thread(decode_chunk, data)
+        key = f"{_ROOT}{restore_id}/{position}"
+        value = await self._store.get(key)
+        if value is None:
+            raise conflict(f"restore {restore_id} is not loading a collection {position}; begin the restore again")
+        progress = _decode(value.data)
+        if number < progress.chunks:
+            return
+        if number > progress.chunks:
+            raise conflict(f"the next chunk of the collection is {progress.chunks}, not {number}")
+        if progress.collection not in self._catalog.by_id:
+            await self._gateway.catalog_sync.confirm_all()
+        handle = await self._handle(progress.collection)
+        if not handle.collection.record.staged_for:
+            raise conflict(f"{handle.collection.name!r} is restored already, and takes no more chunks")
+        try:
+            await self._loader.load(handle, f"restore {number}", chunk.deleted, chunk.entities, chunk.points)
+        except ValueError as error:
+            raise BackupError(f"not a chunk of a backup: {error}") from None
+        # A conflict means that another request has loaded the same chunk.
+        loaded = Put(key, msgspec.json.encode(replace(progress, chunks=number + 1)))
+        await self._store.transaction({key: value.revision}, [loaded])
+
+    async def _stage(self, plan: Plan, prefix: str, position: int, known: Value | None) -> _Progress:
+        """Return the progress of a collection; create its staging collection unless that exists."""
+        if known is not None and (progress := _decode(known.data)).collection in self._catalog.by_id:
+            return progress
+        definition, key = plan.definitions.collections[position], f"{prefix}{position}"
+
+        def record_progress(record: CollectionRecord) -> TransactionExtras:
+            put = Put(key, msgspec.json.encode(_Progress(record.id, 0)))
+            return TransactionExtras({key: 0 if known is None else known.revision}, (put,))
+
+        name = f"restoring_{prefix[len(_ROOT) :][:8]}_{position}_{definition.name}"[:_NAME_MAX]
+        options = CollectionOptions(f"An unfinished restore of {definition.name} from backup {plan.backup[:64]}.")
+        urn_prefix = UrnPrefix(definition.record.model, definition.namespace, name)
+        created = await self._catalog.create_collection(
+            urn_prefix, options, self._clock.unix_ms(), record_progress, staged_for=definition.name
+        )
+        return _Progress(created.id, 0)
+
+    async def _check_count(self, number: int, definition: CollectionDefinition, expected: int) -> None:
+        handle = await self._handle(number)
+        counts, _ = await self._gateway.scanner.count(handle)
+        if (found := sum(counts.values())) != expected:
+            raise conflict(
+                f"{definition.label} had {expected} entities, but its restore has {found}; nothing was replaced; "
+                f"drop {handle.collection.name} and restore again, or restore another backup"
+            )
+
+    async def _build_indexes(self, number: int, definition: CollectionDefinition, notes: list[str]) -> list[float]:
+        """Start the builds unless they run; return the built fraction of each index."""
+        if definition.indexes.indexes and number not in self._catalog.indexes:
+            await indexes.recreate(self._catalog, self._collection(number), definition.indexes)
+        handle = await self._handle(number)
+        built = await self._gateway.scanner.index_progress(handle)
+        current = {index.number: index for index in indexes.indexes_of(self._catalog, handle.collection)}
+        fractions = []
+        for original in definition.indexes.indexes:
+            if (index := current.get(original.number)) is None:
+                raise conflict(
+                    f"{handle.collection.name} has lost the index {original.name}; drop it and restore again"
+                )
+            if index.failure is None:
+                is_claiming = index.uniqueness not in (None, Uniqueness.HOLDS)
+                fractions.append(built.get(index.number, 0.0) / (2 if is_claiming else 1))
+                continue
+            problem = f"the unique index {index.name} of {definition.label} has failed: {index.failure.detail}"
+            if original.uniqueness == Uniqueness.HOLDS:
+                raise conflict(f"{problem}; nothing was replaced, and the rows are in {handle.collection.name}")
+            notes.append(f"{problem}; it was not ready in the backup either")
+        return fractions
+
+    def _collection(self, number: int) -> Collection:
+        if (collection := self._catalog.by_id.get(number)) is None:
+            raise conflict("a staging collection was dropped; run the restore again")
+        return collection
+
+    async def _handle(self, number: int) -> CollectionHandle:
+        collection = self._collection(number)
+        return await self._gateway.resolve(QualifiedName(collection.namespace, collection.name), Action.WRITE)

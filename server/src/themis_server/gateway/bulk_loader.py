@@ -1,0 +1,181 @@
+"""Writes rows from a backup exactly as they were stored, into a collection that has no schema or constraints yet."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Iterator, Sequence
+from hashlib import blake2b
+from itertools import zip_longest
+from typing import Final
+
+import msgspec
+import orjson
+
+from themis_server._generated.urn import uuid_from_bytes
+from themis_server.errors import ThemisServerError
+from themis_server.gateway.commands import outcome_error
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.resolve import CollectionHandle
+from themis_server.gateway.series.writer import MODEL, raw_points
+from themis_server.statemachine.command import SUCCEEDED, Mutate, PointRow, Status, Write, WriteOp
+from themis_server.storage.values import NAME_BYTES_MAX
+from themis_server.timeseries import rows
+from themis_server.timeseries.blocks import decode_block
+from themis_server.timeseries.merging import take_points
+from themis_server.timeseries.points import Points
+from themis_server.timeseries.times import TIME_MAX, TIME_MIN
+
+_WRITE_BYTES: Final = 64
+_NUMBER_BYTES: Final = 9
+_DIGEST_BYTES: Final = 16
+_YIELD_EVERY: Final = 500
+_APPLIED: Final = SUCCEEDED | {Status.NOT_FOUND, Status.APPENDED}
+
+
+class _Part:
+    """The contents of one command."""
+
+    def __init__(self) -> None:
+        self.writes: list[Write] = []
+        self.blocks = rows.RowBuilder()
+        self.rows: list[tuple[int, bytes]] = []
+        """They follow the blocks."""
+        self.size_bytes = 0
+
+
+class _Partition:
+    """The commands for each shard, in order."""
+
+    def __init__(self, gateway: Gateway) -> None:
+        self._shard_of = gateway.router.table.shard_for_uuid
+        self.bytes_max = gateway.writes.commands.limits.command_bytes_max
+        self.parts: dict[str, list[_Part]] = {}
+
+    def owner(self, uuid: bytes) -> str:
+        return self._shard_of(uuid_from_bytes(uuid))
+
+    def room(self, shard_id: str, size_bytes: int, *, for_block: bool = False) -> _Part:
+        parts = self.parts.setdefault(shard_id, [])
+        if not parts or parts[-1].size_bytes + size_bytes > self.bytes_max or (for_block and parts[-1].rows):
+            parts.append(_Part())
+        parts[-1].size_bytes += size_bytes
+        return parts[-1]
+
+
+class BulkLoader:
+    """Loads the chunks of a backup. Event loop only."""
+
+    def __init__(self, gateway: Gateway) -> None:
+        self._gateway = gateway
+
+    async def load(
+        self,
+        handle: CollectionHandle,
+        key: str,
+        deleted: Sequence[bytes],
+        entities: Sequence[tuple[bytes, str, bytes]],
+        points: Sequence[tuple[int, bytes, bytes]],
+    ) -> None:
+        """Delete entities, put entities (uuid, name, document), and append points (bucket, series, row or block).
+
+        A command is applied once per `key`, so a delayed duplicate cannot undo what a later call has written.
+
+        Raises:
+            ValueError: the rows are invalid; the message says why.
+            ThemisServerError: some rows may be missing; repeat the call.
+        """
+        collection, table_epoch = handle.collection.id, self._gateway.router.table_epoch
+        partition = _Partition(self._gateway)
+        for uuid in deleted:
+            write = Write(WriteOp.DELETE, collection, uuid, b"", None, False)
+            partition.room(partition.owner(uuid), _WRITE_BYTES).writes.append(write)
+        for count, (uuid, name, document) in enumerate(entities, 1):
+            if count % _YIELD_EVERY == 0:
+                await asyncio.sleep(0)
+            if type(orjson.loads(document)) is not dict or len(name.encode()) > NAME_BYTES_MAX:
+                raise ValueError(f"{uuid_from_bytes(uuid)} has no JSON object, or too long a name")
+            write = Write(WriteOp.PUT, collection, uuid, document, None, False, name)
+            partition.room(partition.owner(uuid), len(document) + len(name) + _WRITE_BYTES).writes.append(write)
+        if points:
+            if handle.collection.record.model != MODEL:
+                raise ValueError("only a time series collection can have points")
+            await asyncio.to_thread(_add_points, partition, points)
+        for wave, parts in enumerate(zip_longest(*partition.parts.values())):
+            commands = [
+                (shard_id, self._command(handle, f"{key} {wave}", part, table_epoch))
+                for shard_id, part in zip(partition.parts, parts, strict=True)
+                if part is not None
+            ]
+            await self._propose(handle, commands)
+
+    def _command(self, handle: CollectionHandle, key: str, part: _Part, table_epoch: int) -> Mutate:
+        builder, collection = self._gateway.writes.commands, handle.collection.id
+        points = tuple([PointRow(collection, bucket, row) for bucket, row in (*part.blocks.rows(), *part.rows)])
+        # The contents are part of the digest, because another token table would split the same chunk differently.
+        digest = blake2b(msgspec.msgpack.encode((key, part.writes, points)), digest_size=_DIGEST_BYTES).digest()
+        return Mutate(
+            tuple(part.writes),
+            builder.limits.document_bytes_max,
+            digest,
+            digest,
+            builder.now_ms() + builder.limits.idempotency_retention_ms,
+            builder.limits.idempotency_records_max,
+            table_epoch=table_epoch,
+            points=points,
+            catalog_revision=handle.catalog_revision,
+        )
+
+    async def _propose(self, handle: CollectionHandle, commands: Sequence[tuple[str, Mutate]]) -> None:
+        writes = self._gateway.writes
+        for proposed in await writes.propose(commands):
+            if isinstance(proposed, ThemisServerError):
+                raise proposed
+            for outcome in proposed[0].outcomes:
+                if outcome.status == Status.SERIES_MISSING:
+                    raise ValueError("it has points of a series that does not exist")
+                if outcome.status not in _APPLIED and (
+                    error := outcome_error(outcome, handle.collection, "", writes.commands.limits)
+                ):
+                    raise error
+
+
+def _add_points(partition: _Partition, points: Sequence[tuple[int, bytes, bytes]]) -> None:
+    try:
+        for bucket, series, stored in points:
+            if not rows.bucket_of(TIME_MIN) <= bucket <= rows.bucket_of(TIME_MAX):
+                raise ValueError(f"points cannot be in bucket {bucket}")
+            if series == rows.MULTI_SERIES:
+                _add_row(partition, bucket, stored)
+                continue
+            block = decode_block(stored)
+            if any([len(column.values) != len(block.times) for column in block.fields.values()]):
+                raise ValueError("a column's length differs from the number of timestamps")
+            for piece, size_bytes in _pieces(block, partition.bytes_max):
+                partition.room(partition.owner(series), size_bytes, for_block=True).blocks.add(
+                    series, raw_points(piece)
+                )
+    except (rows.CorruptPoints, msgspec.MsgspecError, IndexError) as error:
+        raise ValueError(str(error)) from None
+
+
+def _add_row(partition: _Partition, bucket: int, row: bytes) -> None:
+    rows.check(row)
+    owned: dict[str, set[bytes]] = {}
+    for series in rows.series_of(row):
+        owned.setdefault(partition.owner(series), set()).add(series)
+    for shard_id, wanted in owned.items():
+        share = rows.filter_row(row, frozenset(wanted))
+        partition.room(shard_id, len(share)).rows.append((bucket, share))
+
+
+def _pieces(points: Points, bytes_max: int) -> Iterator[tuple[Points, int]]:
+    """Yield points in pieces that fit into a command, each with its approximate size."""
+    count = len(points.times)
+    texts = [column.values for column in points.fields.values() if column.values.dtype.kind == "O"]
+    size_bytes = _WRITE_BYTES + _NUMBER_BYTES * count * (1 + len(points.fields) + 3 * len(texts))
+    size_bytes += sum([len(text.encode()) for column in texts for text in column.tolist() if isinstance(text, str)])
+    if size_bytes <= bytes_max or count <= 1:
+        yield points, size_bytes
+        return
+    yield from _pieces(take_points(points, slice(count // 2)), bytes_max)
+    yield from _pieces(take_points(points, slice(count // 2, count)), bytes_max)

@@ -1,0 +1,77 @@
+"""Scheduled backups, on a clock that the test moves."""
+
+from __future__ import annotations
+
+import asyncio
+from pathlib import Path
+
+from server.tests.unit.inprocess import InProcess
+from server.tests.unit.inprocess_cluster import put
+from themis_server.backup.repository import open_repository
+from themis_server.backup.schedule import BackupSchedule
+from themis_server.config import Backup
+from themis_server.observability.instruments import Instruments
+
+
+def _schedule(node: InProcess, folder: Path, name: str = "node-1") -> tuple[BackupSchedule, Instruments]:
+    config = Backup(destination=str(folder), interval_s=100, full_interval_s=300, retention_s=400)
+    metrics = Instruments("test")
+    return BackupSchedule(name, config, node.gateway, node.store, node.clock, metrics), metrics
+
+
+async def test_one_of_several_nodes_takes_each_backup_and_old_chains_expire(tmp_path: Path) -> None:
+    repository = open_repository(str(tmp_path))
+    async with InProcess() as node:
+        nodes = [_schedule(node, tmp_path, name) for name in ("a", "b", "c")]
+        start_ms = node.clock.unix_ms()
+        for number in range(17):
+            await put(node, number)
+            for _ in range(2):
+                await asyncio.gather(*[schedule.run_once() for schedule, _ in nodes])
+            node.clock.advance(50)
+        assert {metrics.backup_last_success.value for _, metrics in nodes} == {start_ms / 1000 + 800}
+    kept = {
+        (one.created_ms - start_ms) // 1000: repository.manifest(one).parent is None for one in repository.finished()
+    }
+    assert kept == {300: True, 400: False, 500: False, 600: True, 700: False, 800: False}
+    assert len(repository.finished()) == len(kept)
+
+
+async def test_a_failure_is_counted_and_retried_and_does_not_pass_for_a_backup(tmp_path: Path) -> None:
+    blocked = tmp_path / "backups"
+    blocked.write_text("a file where the folder should be")
+    async with InProcess() as node:
+        schedule, metrics = _schedule(node, blocked)
+        await put(node, 1)
+        await schedule.run_once()
+        assert await schedule.run_once() == 60
+        assert (metrics.backup_failures.value, metrics.backup_last_success.value) == (1, 0)
+        blocked.unlink()
+        node.clock.advance(60)
+        await schedule.run_once()
+        assert metrics.backup_last_success.value == node.clock.unix_ms() / 1000
+
+
+async def test_a_new_chain_begins_when_the_last_has_lost_a_manifest(tmp_path: Path) -> None:
+    repository = open_repository(str(tmp_path))
+    async with InProcess() as node:
+        schedule, _ = _schedule(node, tmp_path)
+        await put(node, 1)
+        for _ in range(2):
+            await schedule.run_once()
+            node.clock.advance(100)
+        repository.storage.delete(f"manifests/{repository.finished()[0]}")
+        await schedule.run_once()
+    assert repository.manifest(repository.finished()[-1]).parent is None
+
+
+async def test_a_new_cluster_leaves_the_backups_of_the_lost_one_alone(tmp_path: Path) -> None:
+    async with InProcess() as lost, InProcess() as new:
+        await put(lost, 1)
+        await _schedule(lost, tmp_path)[0].run_once()
+        (last,) = open_repository(str(tmp_path)).finished()
+        schedule, _ = _schedule(new, tmp_path)
+        for _ in range(2):
+            new.clock.advance(1000)
+            await schedule.run_once()
+    assert open_repository(str(tmp_path)).finished() == [last]

@@ -1,0 +1,66 @@
+"""Backups and restores between nodes in the test's process."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import closing
+
+from server.tests.unit.inprocess import InProcess
+from themis_server.backup.capture import capture
+from themis_server.backup.manifest import BackupId, Manifest
+from themis_server.backup.plan import Selection, plan_restore
+from themis_server.backup.repository import Repository
+from themis_server.backup.restore import Restorer
+from themis_server.backup.stream import Frame
+from themis_server.backup.writer import BackupWriter
+
+CHUNK_BYTES = 600
+EVERYTHING = Selection()
+
+
+async def frames_of(node: InProcess, previous: Manifest | None = None) -> list[Frame]:
+    """Return the frames of a backup with tiny chunks, taken a second after the last."""
+    node.clock.advance(1)
+    basis = None if previous is None else previous.basis
+    return [frame async for frame in capture(node.gateway, node.clock, basis, CHUNK_BYTES)]
+
+
+def store(repository: Repository, frames: list[Frame]) -> Manifest:
+    """Write a backup."""
+    with closing(BackupWriter(repository)) as writer:
+        for frame in frames:
+            writer.add(frame)
+        return writer.result()
+
+
+async def back_up(node: InProcess, repository: Repository, previous: Manifest | None = None) -> Manifest:
+    """Take a backup and write it."""
+    return store(repository, await frames_of(node, previous))
+
+
+def id_of(manifest: Manifest) -> BackupId:
+    """Return the id of a backup."""
+    backup = BackupId.parse(manifest.id)
+    assert backup is not None
+    return backup
+
+
+async def restore(
+    node: InProcess,
+    repository: Repository,
+    manifest: Manifest,
+    selection: Selection = EVERYTHING,
+    *,
+    overwrite: bool = False,
+    before_chunk: Callable[[], None] = lambda: None,
+) -> int:
+    """Restore a backup without indexes, or resume that; return how many chunks were sent."""
+    plan, chunks, _ = plan_restore(repository, id_of(manifest), selection)
+    restorer, sent = Restorer(node.gateway, node.changes, node.store, node.clock), 0
+    while (status := await restorer.advance(plan, overwrite=overwrite)).state != "done":
+        for position, (files, loaded) in enumerate(zip(chunks, status.chunks, strict=True)):
+            for number in range(loaded, len(files)):
+                before_chunk()
+                await restorer.load(plan.id, position, number, repository.read(*files[number]))
+                sent += 1
+    return sent
