@@ -244,7 +244,8 @@ class BankClient:
         work: _Work = partial(_transact, writes=writes, key=key, lease_ms=lease_ms, locks_first=locks_first)
         if is_plain:
             work = partial(_write_plainly, group=self._bank.accounts[accounts[0]].group, write=writes[0], key=key)
-        answer, is_in_doubt = None, False
+        answer: _Answer | None = None
+        is_in_doubt = False
         for _ in range(_ATTEMPTS_MAX):
             result = yield work
             if isinstance(result, ThemisServerError):

@@ -110,10 +110,10 @@ class Process:
         self._ticks = node.random.randrange(_MAINTENANCE_TICKS)
         self.loop: SimulatedLoop = SimulatedLoop(world, node.clock, self._stepped)  # type: ignore[abstract]
         self.calls: SimulatedCalls = SimulatedCalls(self.loop, self._identity, self._send_call, node.lives)
-        self.hosted = Replicas()
+        self.hosted: Replicas = Replicas()
         self.replicas = self.hosted.by_group
         self._log = Log(node.log)
-        self.pending = self.loop.inside(self._make_pending)
+        self.pending: PendingRequests = self.loop.inside(self._make_pending)
         self.transfers = self.loop.inside(lambda: make_transfers(self))
         self.calls.handlers.update(self.transfers.handlers())
         self.driver: Driver

@@ -327,15 +327,6 @@
   caught_by: &partial [a transaction is all or nothing, a transaction is applied once, a reported failure has no effect, an acknowledged commit is applied]
   needs: [stalling, late_commands]
 
-- name: commit ignores an abort record
-  about: A slow coordinator commits after recovery has aborted its transaction.
-  changes:
-    - function: themis_server.statemachine.transactions:Participant.commit
-      old: "overlay)) is not None:"
-      new: "overlay)) is not None and decided.status != StepStatus.ABORTED:"
-  caught_by: *partial
-  needs: [stalling, late_commands]
-
 - name: commit in doubt released
   about: A coordinator that does not know its outcome discards the intents.
   changes:
@@ -344,6 +335,15 @@
       new: participants
   caught_by: *partial
   needs: [lost_answers]
+
+- name: commit ignores an abort record
+  about: A slow coordinator commits after recovery has aborted its transaction.
+  changes:
+    - function: themis_server.statemachine.transactions:Participant.commit
+      old: "overlay)) is not None:"
+      new: "overlay)) is not None and decided.status != StepStatus.ABORTED:"
+  caught_by: *partial
+  needs: [stalling, late_commands]
 
 - name: expired record taken for an abort
   about: A coordinator that lost the answer to its commit finds no record, and runs the transaction again.
@@ -385,8 +385,8 @@
   about: A retry reports the conflict that its own first request has caused.
   changes:
     - function: themis_server.gateway.transactions.service:TransactionService._attempt
-      old: identity = _identity(request)
-      new: identity = None if is_failed else _identity(request)
+      old: is_failed and options.identity is not None
+      new: is_failed
   caught_by: [a reported failure has no effect, a repeated request gets the same answer]
   needs: [transactions]
 

@@ -38,6 +38,12 @@ def test_there_are_enough_of_them() -> None:
     assert len({mutant.name for mutant in MUTANTS}) == len(MUTANTS) >= 12
 
 
+@pytest.mark.parametrize("mutant", MUTANTS, ids=lambda mutant: mutant.name.replace(" ", "-"))
+def test_every_fault_still_fits_the_source_even_if_only_a_sample_is_hunted(mutant: Mutant) -> None:
+    with planted(mutant):
+        pass
+
+
 def test_the_unharmed_code_is_back_afterwards() -> None:
     before = Log.sync.__code__
 
