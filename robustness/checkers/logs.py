@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
+from itertools import takewhile
 
 from robustness.checkers import Verdict, verdict
 
@@ -23,14 +24,23 @@ def check(said: Mapping[str, str], expected: Collection[str]) -> Verdict:
     """
     problems = []
     for node_id, text in said.items():
-        for line in text.splitlines():
+        lines = text.splitlines()
+        for at, line in enumerate(lines):
             event = _event(line)
             if event is None:
                 if line.startswith("Traceback"):
-                    problems.append(f"{node_id} wrote a traceback past its logger")
+                    problems.append(
+                        f"{node_id} wrote a traceback past its logger: {_end_of_traceback(lines[at + 1 :])}"
+                    )
             elif event.get("level") in ("error", "critical") and event.get("event") not in expected:
                 problems.append(f"{node_id}: {line[:_LINE_MAX]}")
     return verdict(NAME, problems, len(said))
+
+
+def _end_of_traceback(lines: Sequence[str]) -> str:
+    """Return the innermost frames and the exception, which is the first line that is not indented."""
+    frames = list(takewhile(lambda line: line.startswith(" "), lines))
+    return " ".join(line.strip() for line in lines[: len(frames) + 1])[-2 * _LINE_MAX :]
 
 
 def _event(line: str) -> dict[str, object] | None:

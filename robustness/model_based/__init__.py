@@ -5,6 +5,8 @@ Real nodes and a model in plain Python get the same random writes, and must give
     model/         the expected behaviour; it imports only the standard library
     data.py        the collections, their indexes and the awkward values in them
     builder.py     random expressions; queries.py and searches.py make queries of them, writes.py writes
+    related.py     the collections with constraints; catalog.py changes those, scenario.py has their steps
+    transactions.py  writes to several collections; feed.py follows the change feed
     oracle.py      whether the model allows a result
     nodes.py       the cluster and its faults; client.py speaks to it
     session.py     carries out one read or write on both sides; run.py schedules them

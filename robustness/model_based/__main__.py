@@ -6,7 +6,7 @@ import argparse
 import sys
 from pathlib import Path
 
-from robustness.model_based.coverage import PLANTED_FAULTS
+from robustness.model_based.coverage import ALL_FAULTS
 from robustness.model_based.run import LENGTHS, Failure, Options, run
 from tools.cluster.state import ClusterError
 
@@ -19,7 +19,7 @@ def main() -> int:
     parser.add_argument("--length", choices=LENGTHS, default="short", help="how much is done (default: short)")
     server = parser.add_mutually_exclusive_group()
     server.add_argument("--program", type=Path, help="another themis-server to test; coverage is then not measured")
-    server.add_argument("--plant", choices=PLANTED_FAULTS, help="plant a fault in the nodes, which must be found")
+    server.add_argument("--plant", choices=ALL_FAULTS, help="plant a fault in the nodes, which must be found")
     given = parser.parse_args()
     try:
         print(run(Options(given.seed, given.nodes, given.length, given.program, given.plant)))

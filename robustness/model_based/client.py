@@ -12,6 +12,7 @@ from robustness.model_based.data import NAMESPACE, Collection
 from robustness.model_based.oracle import shown
 
 COLLECTIONS: Final = f"/namespaces/{NAMESPACE}/collections"
+IDEMPOTENCY_KEY: Final = "Idempotency-Key"
 _TIMEOUT_S: Final = 120.0
 _RESPELLED_MAX: Final = 1 << 20
 

@@ -2,6 +2,7 @@
 
 There are three kinds of evidence: a probe on a function of the server that has returned something (probes/), a counter
 in `/metrics`, and the rules in the profile of a query that was judged.
+A run must also have judged each of the `OUTCOMES`.
 """
 
 from __future__ import annotations
@@ -10,6 +11,7 @@ import json
 import re
 import shlex
 from collections.abc import Iterable, Mapping
+from itertools import product
 from pathlib import Path
 from typing import Any, Final, Literal, NamedTuple
 
@@ -88,11 +90,42 @@ PATHS: Final = (
 OTHER_RULES: Final = frozenset({"change-by-key", "read-used-attributes"})
 """The first reads nothing. Profiles do not name the second; the probe of projection pushdown shows it."""
 
+_PUTS: Final = (
+    *("put", "patch", "batch_put", "transaction", "aql_insert", "aql_update", "aql_replace", "aql_upsert"),
+    *("aql_by_key", "aql_statement", "aql_upsert_by_value"),
+)
+_DELETES: Final = ("delete", "batch_delete", "transaction", "aql_remove", "aql_statement")
+WRITE_OUTCOMES: Final = (
+    *product(_PUTS, ("done", "unique_violation", "foreign_key_violation")),
+    *product(_DELETES, ("foreign_key_violation", "cascade", "set_null", "edge removal")),
+    *product(["conditional_transaction"], ("done", "transaction_conflict", "entity_not_found")),
+    ("delete", "cascade in one collection"),
+    ("swap", "done"),
+)
+"""Kinds of writes, each with something that it must have met."""
+OUTCOMES: Final = (
+    *dict.fromkeys(f"{kind}: {outcome}" for kind, outcome in WRITE_OUTCOMES),
+    *("replay: /transactions", "replay: /query/aql", "replay: /batch/put", "replay: failure"),
+    *("unique build: ready", "unique build: failed", "unique index dropped"),
+    *("schema: valid", "schema: violated", "graph: valid", "graph: violated"),
+    *("drop: done", "drop: required_by_constraint", "snapshot: query", "snapshot: cursor"),
+    *("feed: put", "feed: delete", "feed: leave", "feed: position_expired"),
+)
+
 PLANTED_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
     "stale-files": {"themis_server.derived.registry:_Entry.changed_keys": []},
     "incomplete-index": {"themis_server.worker.secondary_indexes:IndexReader.lookup_keys": []},
 }
 """Faults that the tester must find: functions of the server, with what they return instead."""
+PLANTED_WRITE_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
+    "unclaimed-values": {"themis_server.gateway.unique.constraint:_Ledger.apply": []},
+    "forgotten-children": {"themis_server.gateway.foreign_keys.constraint:_Enforcement._by_key": []},
+    "applied-twice": {"themis_server.gateway.transactions.service:_identity": None},
+    "silent-feed": {"themis_server.shard.feed_reads:_item": None},
+    "moving-snapshot": {"themis_server.api.consistency:level_of": 0},
+}
+"""Those that a run without the families of queries finds."""
+ALL_FAULTS: Final = {**PLANTED_FAULTS, **PLANTED_WRITE_FAULTS}
 
 
 class Coverage:
@@ -109,7 +142,7 @@ class Coverage:
         self._hits.touch()
         settings, program = self._directory / "probes.json", self._directory / "themis-server"
         probes = [path.evidence for path in PATHS if path.kind == "probe"]
-        faults = PLANTED_FAULTS[planted] if planted else {}
+        faults = ALL_FAULTS[planted] if planted else {}
         settings.write_text(json.dumps({"hits": str(self._hits), "probes": probes, "faults": faults}), encoding="utf-8")
         variables = (f"PYTHONPATH={Path(__file__).parent / 'probes'}", f"ROBUSTNESS_PROBES={settings}")
         command = shlex.join(["env", *variables, str(tree.VENV / "bin" / "themis-server")])
@@ -120,6 +153,14 @@ class Coverage:
     def add_rules(self, rules: Iterable[str]) -> None:
         """Note the rules in a profile."""
         self._seen.update(rules)
+
+    def add_outcome(self, outcome: str) -> None:
+        """Note something that the nodes have done as the model has."""
+        self._seen.add(outcome)
+
+    def missing_outcomes(self) -> list[str]:
+        """Return the outcomes that have not occurred so far."""
+        return [outcome for outcome in OUTCOMES if outcome not in self._seen]
 
     def add_metrics(self, exposition: str) -> None:
         """Note the counters of a node that are above zero."""

@@ -121,12 +121,17 @@ class Collection:
     vertices: tuple[Collection, int] | None = None
     """For edges: between how many of the documents of which collection they run."""
     is_table: bool = False
-    """Whether it has a schema with the primary key `id`."""
+    """Whether it has a schema with a primary key."""
 
     @property
     def model(self) -> str:
         """Its data model."""
         return "graph" if self.vertices else "relational" if self.is_table else "document"
+
+    @property
+    def primary_key(self) -> tuple[str, ...]:
+        """The attributes that its keys are made of."""
+        return ("id",) if self.is_table else ()
 
     @property
     def fields(self) -> list[str]:
@@ -167,12 +172,22 @@ class Collection:
 
     def document(self, random: Random, key: str) -> Document:
         """Return a new document for a key."""
-        names = [name for name in self.attributes if name in _ALWAYS_THERE or random.random() < 0.9]
-        made = {name: self.value(random, name) for name in names}
+        made = self._attributes(random)
         if self.vertices:
             return made | {"_from": self.any_end(random), "_to": self.any_end(random)}
         if self.is_table:
             return made | {"id": key if int(key) % 2 else int(key)}
+        return made
+
+    def _attributes(self, random: Random) -> Document:
+        names = [name for name in self.attributes if name in _ALWAYS_THERE or random.random() < 0.9]
+        return {name: self.value(random, name) for name in names}
+
+    def some_attributes(self, random: Random) -> Document:
+        """Return a patch."""
+        made = {name: self.value(random, name) for name in random.sample(self.attributes, random.randint(1, 3))}
+        if self.vertices and random.random() < 0.5:
+            made[random.choice(("_from", "_to"))] = self.any_end(random)
         return made
 
     def filling(self, random: Random) -> dict[str, Document]:

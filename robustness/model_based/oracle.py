@@ -4,21 +4,47 @@ from __future__ import annotations
 
 import json
 import math
+import unicodedata
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Final, Protocol
 
+from robustness.model_based.model.constraints import UNIQUE, Violation
 from robustness.model_based.model.values import Key, identity, order_key
 
 _TOLERANCE: Final = 1e-6
 _SHOWN_MAX: Final = 1500
+_REPORTED_MAX: Final = 256
 
 
 def shown(value: Any) -> str:
     """Return a value as JSON, cut to what a person reads."""
     text = json.dumps(value, ensure_ascii=False)
     return text if len(text) <= _SHOWN_MAX else f"{text[:_SHOWN_MAX]} ... ({len(text)} characters)"
+
+
+def is_reported_as(value: Key, reported: Sequence[Any]) -> bool:
+    """Whether an error has the fields of a value, given by their `order_key`; it cuts long strings."""
+    return len(value) == len(reported) and all(
+        order_key(part) == key or (_is_cut(part) and str(key[-1]).startswith(part.removesuffix("...")))
+        for key, part in zip(value, reported, strict=True)
+    )
+
+
+def _is_cut(part: Any) -> bool:
+    return isinstance(part, str) and len(part) > _REPORTED_MAX and part.endswith("...")
+
+
+def names_violation(problem: Mapping[str, Any], violation: Violation) -> bool:
+    """Whether an error describes a violation."""
+    if problem.get("code") != violation.code:
+        return False
+    if violation.code == UNIQUE:
+        is_named = (problem.get("index"), problem.get("existing_key")) == (violation.constraint, violation.other)
+        return is_named and is_reported_as(violation.value, problem.get("values", ()))
+    named = problem.get("constraint"), problem.get("child"), unicodedata.normalize("NFC", problem.get("parent", ""))
+    return named == (violation.constraint, violation.subject, violation.other)
 
 
 class Expectation(Protocol):

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import tempfile
 import time
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -20,15 +20,20 @@ from robustness.cluster import StartFailed
 from robustness.model_based import nodes as cluster
 from robustness.model_based.builder import AQL, Builder, Query
 from robustness.model_based.coverage import PATHS, Coverage
-from robustness.model_based.data import ITEMS, LABELS, LINKS, NOTES, Collection, Index
+from robustness.model_based.data import ITEMS, LABELS, LINKS, NOTES, TABLE, Collection, Index
 from robustness.model_based.families import FAMILIES, LARGE_FAMILIES, LONG_RUN_FAMILIES, SMALL_FAMILIES, Family
+from robustness.model_based.feed import Follower
 from robustness.model_based.nodes import Fault, Nodes
+from robustness.model_based.related import RELATED, UNIQUE_INDEXES
+from robustness.model_based.scenario import Scenario, Step
 from robustness.model_based.session import Mismatch, Session
-from robustness.model_based.writes import Write, Writes, put_many
+from robustness.model_based.transactions import Transactions
+from robustness.model_based.writes import Write, put_many
 from tools import tree
 
 _BATCH: Final = 5000
 _EXTRA_ROUNDS_MAX: Final = 100
+_SMALL: Final = (ITEMS, NOTES, LABELS, LINKS, TABLE)
 _RULES: Final = [path.evidence for path in PATHS if path.kind == "rule"] + ["read-used-attributes", "all"]
 
 
@@ -38,14 +43,16 @@ class Length(NamedTuple):
     rounds: int
     large_families: Mapping[str, Family]
     large_every: int = 1
+    small_families: Mapping[str, Family] = SMALL_FAMILIES
 
 
 LENGTHS: Final = {
     "small": Length(3, {}),
     "short": Length(2, LARGE_FAMILIES, 2),
     "long": Length(10, {**LARGE_FAMILIES, **LONG_RUN_FAMILIES}, 4),
+    "writes": Length(10, {}, small_families={}),
 }
-"""`small` has no large collections, so it cannot reach every path."""
+"""`small` has no large collections, so it cannot reach every path. `writes` has no families of queries."""
 
 
 @dataclass(frozen=True)
@@ -81,21 +88,25 @@ class Recipe(NamedTuple):
     node: int
 
 
-Step = Callable[[Random], None]
-
-
 class Run:
     """The steps of a run."""
 
     def __init__(self, options: Options, nodes: Nodes, coverage: Coverage) -> None:
-        self.session = Session(nodes, coverage)
         self.steps_done = 0
         self._seed = options.seed
         self._length = LENGTHS[options.length]
         self._nodes = nodes
         self._coverage = coverage
-        self._families = {**SMALL_FAMILIES, **self._length.large_families}
-        self._collections = list(dict.fromkeys(one for family in self._families.values() for one in family.collections))
+        self._families = {**self._length.small_families, **self._length.large_families}
+        queried = [one for family in self._families.values() for one in family.collections]
+        self._collections = list(dict.fromkeys([*_SMALL, *queried, *RELATED]))
+        self.session = Session(nodes, coverage, self._collections)
+        self._scenario = Scenario(self.session)
+        self._followers = [
+            Follower(self.session, collection, is_filtered=is_filtered)
+            for collection in (NOTES, LABELS, TABLE, *RELATED)
+            for is_filtered in (False, True)
+        ]
         self._indexes: set[tuple[Collection, Index]] = set()
         self._recent: list[Recipe] = []
 
@@ -105,10 +116,21 @@ class Run:
             self._do(partial(self._fill, collection))
         for collection in (ITEMS, LINKS):
             self._do(partial(self._build_indexes, collection))
+        for step in self._scenario.beginning():
+            self._do(step)
         for number in range(self._length.rounds):
             for step in self._round(number):
                 self._do(step)
             self._nodes.heal()
+            self._do(self._catch_up)
+
+    def reach_missing_outcomes(self) -> None:
+        """Take further steps for the outcomes that chance has left out."""
+        for _ in range(_EXTRA_ROUNDS_MAX):
+            if not (missing := self._coverage.missing_outcomes()):
+                return
+            for step in (*self._scenario.reach(missing), self._follow):
+                self._do(step)
 
     def reach_missing_paths(self) -> None:
         """Run further queries for the paths that chance or timing has left out."""
@@ -126,13 +148,16 @@ class Run:
         """Compare every document at the end."""
         for collection in self._collections:
             self.session.check_contents(collection)
+        self._scenario.verify()
+        self._do(self._catch_up)
 
     def _round(self, number: int) -> list[Step]:
-        families = self._families if number % self._length.large_every == 0 else SMALL_FAMILIES
+        families = self._families if number % self._length.large_every == 0 else self._length.small_families
         steps: list[Step] = [partial(self._query, name) for name, one in families.items() for _ in range(one.weight)]
         indexed = [one for one in self._collections if one.indexes]
         steps += [partial(self._toggle_index, one) for one in (ITEMS, *indexed)]
         steps += [*[self._revisit] * 8, *[self._write] * 8, self._insert, self._recreate]
+        steps += [*self._scenario.round(), *[self._follow] * 6]
         random = Random(f"{self._seed}/round/{number}")
         random.shuffle(steps)
         faults: list[Step] = [partial(self._interrupt_write, "kill")]
@@ -182,13 +207,25 @@ class Run:
     def _latest(self, collection: Collection, count: int) -> list[Recipe]:
         return [recipe for recipe in self._recent if recipe.collection is collection][-count:]
 
+    # The change feed
+
+    def _follow(self, random: Random) -> None:
+        for follower in random.sample(self._followers, 3):
+            follower.read_some(random)
+        random.choice(self._followers).catch_up()
+
+    def _catch_up(self, _: Random) -> None:
+        for follower in self._followers:
+            follower.catch_up()
+
     # Writes
 
     def _any_write(self, collection: Collection, random: Random) -> Write:
         builder = Builder(self.session.database, collection, Random(random.random()), Random(random.random()))
-        name, build = random.choice(list(Writes(builder, self.session.etag).kinds().items()))
-        self.session.counts[f"write {name}"] += 1
-        return build()
+        writes = Transactions(builder, self.session.etag, _SMALL)
+        kind = random.choice(list(writes.kinds()))
+        self.session.counts[f"write {kind}"] += 1
+        return writes.build(kind)
 
     def _write(self, random: Random) -> None:
         self.session.write(self._any_write(random.choice((ITEMS, NOTES, LABELS, LINKS)), random))
@@ -245,13 +282,14 @@ class Run:
     # Faults
 
     def _interrupt_write(self, fault: Fault, random: Random) -> None:
-        """Take a node down while a write is on its way."""
+        """Take a node down while two writes are on their way, of which the second meets constraints."""
         victim = self.session.node if random.random() < 0.6 else random.randrange(len(self._nodes.all))
         delay_s, pause_s = random.uniform(0, 0.01), random.uniform(0.5, 2.5) if fault == "pause" else 0
         collection = random.choice((ITEMS, NOTES))
         keys = [collection.any_key(random) for _ in range(1000)]
         many = put_many(collection, [(key, collection.document(random, key)) for key in keys])
         write = many if random.random() < 0.7 else self._any_write(collection, random)
+        constrained = self._scenario.any_write(random)
 
         def interrupt() -> None:
             time.sleep(delay_s)
@@ -260,7 +298,7 @@ class Run:
             self._nodes.heal()
 
         self._nodes.read_metrics()
-        self.session.write(write, interrupt)
+        self.session.write(write, partial(self.session.write, constrained, interrupt))
         self._ask_all_again()
 
     def _outage(self, fault: Fault, random: Random) -> None:
@@ -271,13 +309,23 @@ class Run:
         for _ in range(4):
             self._write(random)
             self._revisit(random)
+            self._scenario.write(random)
+        self._follow(random)
         self._nodes.heal()
         self._ask_all_again()
 
     def _restart(self, random: Random) -> None:
+        """Stop and start a node, if possible while it builds a unique index."""
+
+        def restart() -> None:
+            self._take_down(random.randrange(len(self._nodes.all)), "stop")
+            self._nodes.heal()
+
         self._nodes.read_metrics()
-        self._take_down(random.randrange(len(self._nodes.all)), "stop")
-        self._nodes.heal()
+        if absent := [index for index in UNIQUE_INDEXES if index not in self.session.database.unique_indexes]:
+            self._scenario.build_unique(random.choice(absent), random, restart)
+        else:
+            restart()
         self._ask_all_again()
 
     def _take_down(self, number: int, fault: Fault) -> None:
@@ -294,11 +342,13 @@ def _variants(query: Query, random: Random, batch_sizes: Sequence[int]) -> list[
     """Return other ways to run a query, none of which may change its rows."""
     if query.path != AQL:
         return []
-    options = {
+    options: dict[str, Any] = {
         "cache": random.random() < 0.5,
         "full_count": query.is_limited and random.random() < 0.4,
         "optimizer": {"rules": [f"-{rule}" for rule in random.sample(_RULES, random.choice((0, 0, 1, 6)))]},
     }
+    if random.random() < 0.3:
+        options["consistency"] = "snapshot"
     return [{"options": {"profile": True}}, {"options": options, "batch_size": random.choice(batch_sizes)}]
 
 
@@ -309,6 +359,7 @@ def run(options: Options) -> str:
         coverage = Coverage(Path(name), options.nodes)
         program = options.program or coverage.instrumented_server(options.planted)
         is_covered = options.program is None and bool(LENGTHS[options.length].large_families)
+        needs_outcomes = is_covered and (options.nodes == 1 or options.length == "long")  # Too slow for CI otherwise.
         directory, lease_reads = Path(name) / "cluster", options.seed % 2 == 1
         with cluster.started(directory, options.nodes, program, coverage, lease_reads=lease_reads) as nodes:
             steps = Run(options, nodes, coverage)
@@ -316,6 +367,8 @@ def run(options: Options) -> str:
                 steps.rounds()
                 if is_covered:
                     steps.reach_missing_paths()
+                if needs_outcomes:
+                    steps.reach_missing_outcomes()
                 steps.compare_contents()
             except (Mismatch, StartFailed, TimeoutError) as error:
                 raise _failure(options, steps.steps_done, str(error)) from error
@@ -328,6 +381,8 @@ def run(options: Options) -> str:
             return report
         if coverage.missing():
             raise _failure(options, steps.steps_done, f"not every fast path was reached:\n{coverage.report()}")
+        if needs_outcomes and (missing := coverage.missing_outcomes()):
+            raise _failure(options, steps.steps_done, f"not every outcome has occurred: {'; '.join(missing)}")
         return f"{coverage.report()}\n{report}"
 
 

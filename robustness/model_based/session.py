@@ -4,25 +4,30 @@ from __future__ import annotations
 
 import json
 import time
-from collections import Counter
+from collections import Counter, deque
 from collections.abc import Callable, Mapping, Sequence
 from http import HTTPStatus
+from random import Random
 from typing import Any, Final
 
 from robustness.model_based.builder import Query
-from robustness.model_based.client import COLLECTIONS, Request, Response, entity_path, send
+from robustness.model_based.client import COLLECTIONS, IDEMPOTENCY_KEY, Request, Response, entity_path, send
 from robustness.model_based.coverage import Coverage
 from robustness.model_based.data import Collection, Index, vertex_ids
 from robustness.model_based.model.database import Database
+from robustness.model_based.model.draft import Draft, Edits
 from robustness.model_based.model.values import Document, identity
 from robustness.model_based.nodes import Nodes
-from robustness.model_based.oracle import Expectation, Rows, shown
-from robustness.model_based.writes import Write
+from robustness.model_based.oracle import Expectation, Rows, names_violation, shown
+from robustness.model_based.related import related_ids
+from robustness.model_based.transactions import TRANSACTIONS
+from robustness.model_based.writes import Prediction, Write
 from robustness.processes import wait_for
 
-_PATIENCE_S: Final = 90.0
+PATIENCE_S: Final = 90.0
 _RETRY_S: Final = 0.1
 _NO_SUCH_COLLECTION: Final = 1203
+_REPLAYABLE_MAX: Final = 40
 
 
 class Mismatch(Exception):
@@ -40,28 +45,38 @@ class Mismatch(Exception):
 class Session:
     """Keeps the model in step with the nodes. `node` is the number of the node that requests go to."""
 
-    def __init__(self, nodes: Nodes, coverage: Coverage) -> None:
-        self.database = Database(vertex_ids())
+    def __init__(self, nodes: Nodes, coverage: Coverage, collections: Sequence[Collection]) -> None:
+        self.database = Database(vertex_ids() | related_ids())
         self.counts: Counter[str] = Counter()
         self.node = 0
         self._nodes = nodes
         self._coverage = coverage
+        self._collections = {collection.name: collection for collection in collections}
+        self._replayable: deque[tuple[Write, Response]] = deque(maxlen=_REPLAYABLE_MAX)
+
+    def note(self, outcome: str) -> None:
+        """Add to the coverage something that the nodes have done as the model has."""
+        self._coverage.add_outcome(outcome)
 
     # Reads
 
-    def check(self, query: Query, variants: Sequence[Mapping[str, Any]]) -> None:
+    def check(
+        self, query: Query, variants: Sequence[Mapping[str, Any]], between_pages: Callable[[], None] = lambda: None
+    ) -> None:
         """Run a query once for each variant, which is added to its body, and judge every answer."""
         expected, accepted = query.expected(), ""
         for variant in variants:
             request = Request("POST", query.path, {**query.body, **variant})
-            rows, last = self._all_rows(request, query)
+            rows, last = self._all_rows(request, query, between_pages)
             if (text := json.dumps(rows)) != accepted:  # Large answers take long to judge.
-                _judge(request, rows, expected)
+                judge(request, rows, expected)
                 accepted = text
             extra = last.get("extra", {})
             if variant.get("options", {}).get("full_count") and extra["stats"].get("full_count") != expected.total:
                 raise Mismatch("full_count is wrong", request, extra["stats"], expected.total)
             self._coverage.add_rules(extra.get("plan", {}).get("rules", ()))
+            if variant.get("options", {}).get("consistency") == "snapshot":
+                self.note("snapshot: query")
             self.counts["answers"] += 1
             self.counts["answers with rows"] += bool(rows)
 
@@ -82,7 +97,19 @@ class Session:
                 break
             page = self.demand(Request("GET", f"{first.path}&cursor={page['cursor']}")).body
         keys = self.database.documents(collection.name)
-        _judge(first, found, Rows([[[key, self.database.stored(collection.name, key)] for key in keys]]))
+        judge(first, found, Rows([[[key, self.database.stored(collection.name, key)] for key in keys]]))
+
+    def check_documents(self, ids: Sequence[str]) -> None:
+        """Compare some documents, or their absence."""
+        request, found = self._read(ids)
+        model = Draft(self.database)
+        judge(request, [list(item) for item in found.items()], Rows([[[one, model.get(one)]] for one in ids]))
+
+    def _read(self, ids: Sequence[str]) -> tuple[Request, Edits]:
+        urns = [self._collections[name].urn(key) for name, _, key in (one.partition("/") for one in ids)]
+        request = Request("POST", "/batch/get", {"urns": urns})
+        items = self.demand(request).body["items"]
+        return request, {one: item.get("doc") for one, item in zip(ids, items, strict=True)}
 
     def etag(self, collection: Collection, key: str) -> str | None:
         """Read a document, judge it, and return its ETag."""
@@ -90,14 +117,15 @@ class Session:
         response = self.demand(request, HTTPStatus.NOT_FOUND if stored is None else HTTPStatus.OK)
         if stored is None:
             return None
-        _judge(request, [response.body], Rows([[stored]]))
+        judge(request, [response.body], Rows([[stored]]))
         return response.etag
 
-    def _all_rows(self, request: Request, query: Query) -> tuple[list[Any], Any]:
+    def _all_rows(self, request: Request, query: Query, between_pages: Callable[[], None]) -> tuple[list[Any], Any]:
         """Return the rows of all pages, and the last page. Each page is fetched from another node."""
         page = self.demand(request).body
         rows, node = query.rows(page), self.node
         while page.get("cursor"):
+            between_pages()
             node += 1
             page = self.demand(Request("POST", f"/query/cursor/{page['cursor']}", {}), node=node, origin=request).body
             rows += query.rows(page)
@@ -107,38 +135,78 @@ class Session:
     # Writes
 
     def write(self, write: Write, meanwhile: Callable[[], None] = lambda: None) -> None:
-        """Send a write once. If its outcome is unknown, heal the cluster and read what has become of it."""
+        """Send a write. If its outcome is unknown, heal the cluster; then retry it under its key, or read."""
+        prediction, has_key = write.predict(self.database), IDEMPOTENCY_KEY in write.request.headers
+        status = HTTPStatus.CONFLICT if prediction.violations else write.status
         response = send(self._nodes.endpoint(self.node), write.request, meanwhile)
         self.counts["writes"] += 1
         if response.is_transient:
             self.counts["writes with an unknown outcome"] += 1
             self._nodes.heal()
-            self._resolve(write)
-            return
-        if response.status != write.status:
-            raise Mismatch(f"the status is {response.status}", write.request, response.body, write.status)
-        if write.expected is not None:
-            _judge(write.request, write.rows(response.body), write.expected)
-        self.database.apply(write.collection.name, dict(write.changes))
+            if not has_key:
+                self._resolve(write, prediction)
+                return
+            response = self.demand(write.request, status)
+        if response.status != status:
+            raise Mismatch(
+                f"the status is {response.status}", write.request, response.body, [status, *prediction.violations]
+            )
+        self._judge_answer(write, prediction, response)
+        self._apply(prediction.edits)
+        for outcome in prediction.outcomes & {response.body["code"]} if prediction.violations else prediction.outcomes:
+            self.note(f"{write.kind}: {outcome}")
+        if has_key and (status < HTTPStatus.BAD_REQUEST or write.request.path == TRANSACTIONS):
+            self._replayable.append((write, response))
 
-    def _resolve(self, write: Write) -> None:
-        """Each document must be as it was, or as one of the write's changes left it."""
-        collection = write.collection
-        allowed = {key: [self.database.stored(collection.name, key)] for key, _ in write.changes}
-        for key, document in write.changes:
-            allowed[key].append(document)
-        if not allowed:
+    def _judge_answer(self, write: Write, prediction: Prediction, response: Response) -> None:
+        if prediction.violations:
+            problem = response.body | {"parent": self.database.vertex(response.body.get("parent", ""))}
+            if not any(names_violation(problem, violation) for violation in prediction.violations):
+                raise Mismatch("the error names another violation", write.request, problem, [*prediction.violations])
+        elif response.status >= HTTPStatus.BAD_REQUEST:
+            judge(write.request, [response.body["code"]] * len(write.errors), Rows([write.errors]))
+        elif write.expected is not None:
+            judge(write.request, write.rows(response.body), write.expected)
+
+    def replay(self, random: Random) -> None:
+        """Repeat an earlier write under its key, whatever has happened since: it must only give its first answer."""
+        if not self._replayable:
             return
-        items = self.demand(Request("POST", "/batch/get", {"urns": list(map(collection.urn, allowed))})).body["items"]
-        for (key, states), item in zip(allowed.items(), items, strict=True):
-            if identity(item.get("doc")) not in map(identity, states):
-                raise Mismatch(f"after an unknown outcome {key!r} is neither old nor new", write.request, item, states)
-            self.database.apply(collection.name, {key: item.get("doc")})
+        write, first = random.choice(self._replayable)
+        again = self.demand(write.request, first.status)
+        judge(write.request, [_replayed_part(again.body)], Rows([[_replayed_part(first.body)]]))
+        if ids := list(dict.fromkeys(one for edits in write.transactions for one in edits)):
+            self.check_documents(ids)
+        self.note(f"replay: {'failure' if first.status >= HTTPStatus.BAD_REQUEST else write.request.path}")
+
+    def _resolve(self, write: Write, prediction: Prediction) -> None:
+        """An atomic write has made all of its edits or none; of a batch, each document is in one of its states."""
+        if not prediction.edits:
+            return
+        model, found = Draft(self.database), self._read(list(prediction.edits))[1]
+        before = {one: model.get(one) for one in found}
+        if write.is_atomic and identity(found) not in (identity(before), identity(prediction.edits)):
+            problem = "after an unknown outcome the write is neither undone nor complete"
+            raise Mismatch(problem, write.request, found, [before, prediction.edits])
+        states = {one: [before[one], prediction.edits[one]] for one in found}
+        for edits in write.transactions:
+            for one, document in edits.items():
+                states[one].append(document)
+        for one, document in found.items():
+            if identity(document) not in map(identity, states[one]):
+                problem = f"after an unknown outcome {one!r} is neither old nor new"
+                raise Mismatch(problem, write.request, document, states[one])
+        self._apply(found)
+
+    def _apply(self, edits: Edits) -> None:
+        for identifier, document in edits.items():
+            collection, _, key = identifier.partition("/")
+            self.database.apply(collection, {key: document})
 
     def insert(self, collection: Collection, document: Document, idempotency_key: str) -> None:
         """Insert a document under a key that the server chooses; the request is repeated, and must count once."""
         path = f"{COLLECTIONS}/{collection.name}/entities"
-        request = Request("POST", path, document, {"Idempotency-Key": idempotency_key})
+        request = Request("POST", path, document, {IDEMPOTENCY_KEY: idempotency_key})
         urn, again = (self.demand(request, HTTPStatus.CREATED).body["urn"] for _ in range(2))
         if urn != again:
             raise Mismatch("a repeated insert made another document", request, again, urn)
@@ -153,13 +221,14 @@ class Session:
         self.demand(request, HTTPStatus.CREATED, HTTPStatus.CONFLICT)
         if collection.is_table:
             path = f"{COLLECTIONS}/{collection.name}/schema"
-            self.demand(Request("PUT", path, {"schema": {"type": "object"}, "primary_key": ["id"]}))
-            wait_for(lambda: self.demand(Request("GET", path)).body["state"] == "valid", "a valid schema", _PATIENCE_S)
+            self.demand(Request("PUT", path, {"schema": {"type": "object"}, "primary_key": collection.primary_key}))
+            wait_for(lambda: self.demand(Request("GET", path)).body["state"] == "valid", "a valid schema", PATIENCE_S)
 
     def drop(self, collection: Collection) -> None:
         """Drop a collection."""
         self.demand(Request("DELETE", f"{COLLECTIONS}/{collection.name}"), HTTPStatus.OK, HTTPStatus.NOT_FOUND)
         self.database.drop(collection.name)
+        self._replayable.clear()  # Keys belong to their collection.
         self.counts["drops"] += 1
 
     def create_index(self, collection: Collection, index: Index) -> None:
@@ -174,19 +243,19 @@ class Session:
         self.demand(Request("DELETE", f"{_indexes(collection)}/{index.name}"), HTTPStatus.OK, HTTPStatus.NOT_FOUND)
 
     def wait_for_indexes(self, collection: Collection) -> None:
-        """Wait until all indexes of a collection are built."""
+        """Wait until no index of a collection is being built."""
         listing = Request("GET", _indexes(collection))
         wait_for(
-            lambda: all(index["state"] == "ready" for index in self.demand(listing).body["items"]),
+            lambda: all(index["state"] != "building" for index in self.demand(listing).body["items"]),
             f"the indexes of {collection.name}",
-            _PATIENCE_S,
+            PATIENCE_S,
         )
 
     def demand(
         self, request: Request, *statuses: int, node: int | None = None, origin: Request | None = None
     ) -> Response:
         """Send a request until its answer is definite, which must have one of some statuses: by default 200."""
-        deadline_s, allowed = time.monotonic() + _PATIENCE_S, statuses or (HTTPStatus.OK,)
+        deadline_s, allowed = time.monotonic() + PATIENCE_S, statuses or (HTTPStatus.OK,)
         while True:
             response = send(self._nodes.endpoint(self.node if node is None else node), request)
             if not response.is_transient or time.monotonic() > deadline_s:
@@ -202,7 +271,13 @@ def _indexes(collection: Collection) -> str:
     return f"{COLLECTIONS}/{collection.name}/indexes"
 
 
-def _judge(request: Request, rows: Sequence[Any], expected: Expectation) -> None:
+def _replayed_part(body: Any) -> Any:
+    """Return what a replay must repeat: not the ids of the request, nor the statistics of a query."""
+    return {name: value for name, value in body.items() if name not in ("request_id", "query_id", "extra")}
+
+
+def judge(request: Request, rows: Sequence[Any], expected: Expectation) -> None:
+    """Raise `Mismatch` unless the model allows some rows."""
     objection = expected.objection(rows)
     if objection is not None:
         raise Mismatch(f"wrong answer: {objection}", request, rows, expected.example())

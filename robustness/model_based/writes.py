@@ -3,16 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from http import HTTPStatus
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from robustness.model_based.builder import AQL, Builder
-from robustness.model_based.client import Request, entity_path
+from robustness.model_based.client import IDEMPOTENCY_KEY, Request, entity_path
 from robustness.model_based.data import Collection, is_uuid
 from robustness.model_based.model import clauses
 from robustness.model_based.model.clauses import Clause
-from robustness.model_based.model.database import as_queried, content
+from robustness.model_based.model.constraints import FOREIGN_KEY, UNIQUE, Violation
+from robustness.model_based.model.database import Database, as_queried, content
+from robustness.model_based.model.draft import Draft, Edits
 from robustness.model_based.model.expressions import Expression, field, object_of
 from robustness.model_based.model.values import Document, merged
 from robustness.model_based.oracle import Rows
@@ -25,12 +27,26 @@ ETags = Callable[[Collection, str], str | None]
 _MERGE_PATCH: Final = {"Content-Type": "application/merge-patch+json"}
 
 
+class Prediction(NamedTuple):
+    """What a write does: its edits with their cascades, or else the violations of which its error names one.
+
+    Attributes:
+        outcomes: For the coverage: the codes of its errors or else "done", and the actions of constraints.
+    """
+
+    edits: Edits
+    violations: set[Violation]
+    outcomes: set[str]
+
+
 @dataclass(frozen=True)
 class Write:
-    """A request, the changes that it makes in their order, and its answer.
+    """A request, the changes that it asks for in their order, and its answer unless a constraint refuses it.
 
     Attributes:
         expected: The rows of the answer, where it has any; `rows` takes them from its body.
+        further: Its changes in any collection, besides `changes`.
+        errors: The code of its error, or those of the items that fail, which are not among the changes.
     """
 
     collection: Collection
@@ -39,6 +55,26 @@ class Write:
     status: int = HTTPStatus.OK
     expected: Rows | None = None
     rows: Callable[[Any], list[Any]] = lambda answer: list(answer["results"])
+    further: Edits | None = None
+    errors: Sequence[str] = ()
+    is_atomic: bool = True
+    kind: str = "fill"
+
+    @property
+    def transactions(self) -> list[Edits]:
+        """The changes that are made together."""
+        edits = [(f"{self.collection.name}/{key}", document) for key, document in self.changes]
+        return [{**dict(edits), **(self.further or {})}] if self.is_atomic else [dict([edit]) for edit in edits]
+
+    def predict(self, database: Database) -> Prediction:
+        """Return what it does to the model in its present state."""
+        draft = Draft(database)
+        for edits in self.transactions:
+            if violations := draft.commit(edits):
+                assert self.is_atomic, violations
+                return Prediction({}, violations, {violation.code for violation in violations})
+        is_done = bool(draft.edits) and not self.errors
+        return Prediction(draft.edits, set(), {*self.errors, *draft.actions, *["done"] * is_done})
 
 
 def put_many(collection: Collection, documents: Sequence[tuple[str, Document]]) -> Write:
@@ -58,6 +94,8 @@ def _batch(collection: Collection, request: Request, changes: Sequence[Change], 
         changes,
         expected=Rows([[outcome] for outcome in outcomes]),
         rows=lambda answer: [item["error"]["code"] if "error" in item else "ok" for item in answer["items"]],
+        errors=[outcome for outcome in outcomes if outcome != "ok"],
+        is_atomic=False,
     )
 
 
@@ -70,7 +108,7 @@ class Writes:
         self._collection = build.collection
         self._random = build.values
         self._changes: list[Change] = []
-        self._pending: dict[str, Document | None] = {}
+        self._draft = Draft(build.database)
 
     def kinds(self) -> Mapping[str, Callable[[], Write]]:
         """Return what builds each kind of write, by name; only one of them may be called."""
@@ -80,6 +118,22 @@ class Writes:
             self.aql_failing,
         )
         return {kind.__name__: kind for kind in kinds}
+
+    def build(self, kind: str) -> Write:
+        """Return a write of some kind, often with an idempotency key.
+
+        A batch that meets constraints always has one, since its items depend on each other: only a retry tells what
+        an unknown outcome was.
+        """
+        write, database = replace(self.kinds()[kind](), kind=kind), self._build.database
+        if self._random.random() < 0.6 and (write.is_atomic or not database.is_constrained(self._name)):
+            return write
+        return self.with_key(write)
+
+    def with_key(self, write: Write) -> Write:
+        """Return a write with an idempotency key."""
+        headers = {**write.request.headers, IDEMPOTENCY_KEY: f"write-{self._random.getrandbits(64)}"}
+        return replace(write, request=write.request._replace(headers=headers))
 
     # Single documents
 
@@ -127,26 +181,54 @@ class Writes:
 
     # Batches
 
-    def batch_put(self) -> Write:
+    def batch_put(self, keys: Sequence[str] = ()) -> Write:
         """A batch in which keys recur, and some items must not exist yet. A large one outdates files of columns."""
-        items, outcomes = [], []
-        for key in self._keys(self._random.choice((3, 10, 30, min(self._collection.size // 2, 1500)))):
-            document, only_new = self._document(key), self._random.random() < 0.2
-            items.append(_item(self._collection, key, document) | ({"if_match": 0} if only_new else {}))
+        keys = keys or self._keys(self._random.choice((3, 10, 30, min(self._collection.size // 2, 1500))))
+        items, outcomes, changes = [], [], [(key, self._document(key)) for key in keys]
+        for at, (key, document) in enumerate(changes):
+            only_new = self._random.random() < 0.2
             is_refused = only_new and self._current(key) is not None
-            outcomes.append("precondition_failed" if is_refused else "ok")
-            if not is_refused:
-                self._change(key, document)
+            if outcome := "precondition_failed" if is_refused else self._attempt(changes, at, (FOREIGN_KEY,)):
+                items.append(_item(self._collection, key, document) | ({"if_match": 0} if only_new else {}))
+                outcomes.append(outcome)
+        if not items:
+            return self.put()
         return _batch(self._collection, Request("POST", "/batch/put", {"items": items}), self._changes, outcomes)
 
     def batch_delete(self) -> Write:
-        """A batch of deletions."""
-        keys, outcomes = self._keys(5), []
-        for key in keys:
-            outcomes.append("entity_not_found" if self._current(key) is None else "ok")
-            self._change(key, None)
-        request = Request("POST", "/batch/delete", {"urns": [self._collection.urn(key) for key in keys]})
-        return _batch(self._collection, request, self._changes, outcomes)
+        """A batch of deletions. None is of a document that an earlier one has cascaded to: it may come first."""
+        urns, outcomes, changes = [], [], [(key, None) for key in self._keys(5)]
+        for at, (key, _) in enumerate(changes):
+            if self._current(key) is not None:
+                outcome = self._attempt(changes, at)
+            else:
+                is_cascaded = self._build.database.stored(self._name, key) and (key, None) not in self._changes
+                outcome = None if is_cascaded else "entity_not_found"
+            if outcome:
+                urns.append(self._collection.urn(key))
+                outcomes.append(outcome)
+        if not urns:
+            return self.delete()
+        return _batch(self._collection, Request("POST", "/batch/delete", {"urns": urns}), self._changes, outcomes)
+
+    def _attempt(
+        self, changes: Sequence[Change], at: int, deferred: Sequence[str] = (FOREIGN_KEY, UNIQUE)
+    ) -> str | None:
+        """Make one of some changes that fail on their own, and return "ok" or the code of its error.
+
+        None means that the manual leaves this open, so the change must not be sent: it has two reasons to fail, or its
+        error is one that may be `deferred`, and the later changes would remove the reason.
+        """
+        key, document = changes[at]
+        edit = {f"{self._name}/{key}": document}
+        violations = self._draft.commit(edit)
+        if not violations:
+            self._changes.append((key, document))
+            return "ok"
+        code, *others = {violation.code for violation in violations}
+        together = {f"{self._name}/{later}": new for later, new in changes[at:]} | edit
+        is_open = others or (code in deferred and violations.isdisjoint(self._draft.violations(together)))
+        return None if is_open else code
 
     # AQL
 
@@ -179,9 +261,9 @@ class Writes:
     def aql_replace(self) -> Write:
         """REPLACE of what a filter chooses."""
         members: dict[str, Expression] = {
-            name: self._build.parameter(value) for name, value in self._document("0").items()
+            name: self._build.parameter(value) for name, value in self._document(self._collection.key(0)).items()
         }
-        new = object_of(members | {name: field("d", name) for name in ("n", "id") if name in members})
+        new = object_of(members | {name: field("d", name) for name in ("n", *self._collection.primary_key)})
         return self._for_chosen(f"REPLACE d WITH {new.text} IN {self._name}", lambda old: new.evaluate({"d": old}))
 
     def aql_remove(self) -> Write:
@@ -201,14 +283,17 @@ class Writes:
         return self._aql(f"FOR x IN {given} {upsert} RETURN NEW", [self._queried(*one) for one in self._changes])
 
     def aql_by_key(self) -> Write:
-        """UPDATE or REMOVE of keys, of which those that do not exist are ignored."""
+        """UPDATE or REMOVE of keys, of which those that do not exist or violate a constraint are ignored."""
         keys, patch, removes = self._keys(4), self._some_attributes(), self._build.chance(0.3)
-        for key in keys:
-            if (old := self._current(key)) is not None:
-                self._change(key, None if removes else merged(old, patch, keep_null=True))
+        found = [(key, old) for key in keys if (old := self._current(key)) is not None]
+        changes = [(key, None if removes else merged(old, patch, keep_null=True)) for key, old in found]
+        outcomes = [self._attempt(changes, at) for at in range(len(changes))]
+        if None in outcomes:
+            return Writes(self._build, self._etags).aql_by_key()
         given = self._build.parameter(keys).text
         change = "REMOVE k" if removes else f"UPDATE k WITH {self._build.parameter(patch).text}"
-        return self._aql(f"FOR k IN {given} {change} IN {self._name} OPTIONS {{ignoreErrors: true}}")
+        write = self._aql(f"FOR k IN {given} {change} IN {self._name} OPTIONS {{ignoreErrors: true}}")
+        return replace(write, errors=[outcome for outcome in outcomes if outcome and outcome != "ok"])
 
     def aql_failing(self) -> Write:
         """UPSERT or REMOVE of some keys in a query that then fails, and so changes nothing."""
@@ -250,18 +335,14 @@ class Writes:
         return self._collection.document(self._random, key)
 
     def _some_attributes(self) -> Document:
-        names = self._random.sample(self._collection.attributes, self._random.randint(1, 3))
-        made = {name: self._collection.value(self._random, name) for name in names}
-        if self._collection.vertices and self._random.random() < 0.5:
-            made[self._random.choice(("_from", "_to"))] = self._collection.any_end(self._random)
-        return made
+        return self._collection.some_attributes(self._random)
 
     def _current(self, key: str) -> Document | None:
-        return self._pending[key] if key in self._pending else self._build.database.stored(self._name, key)
+        return self._draft.get(f"{self._name}/{key}")
 
     def _change(self, key: str, document: Document | None) -> None:
         self._changes.append((key, document))
-        self._pending[key] = document
+        self._draft.edits[f"{self._name}/{key}"] = document
 
     def _queried(self, key: str, document: Document | None) -> Document | None:
         return None if document is None else as_queried(self._name, key, document)

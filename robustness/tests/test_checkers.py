@@ -319,7 +319,7 @@ def test_an_error_that_nothing_explains() -> None:
 
 
 def test_a_traceback_past_the_logger() -> None:
-    assert condemned(logs.check({"n1": "Traceback (most recent call last):\n  boom"}, ()), "past its logger")
+    assert condemned(logs.check({"n1": "Traceback (most recent call last):\n  at\nBoom\nmore"}, ()), "logger: at Boom")
 
 
 # all

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from robustness.model_based.coverage import PLANTED_FAULTS
+from robustness.model_based.coverage import PLANTED_FAULTS, PLANTED_WRITE_FAULTS
 from robustness.model_based.run import Failure, Options, run
 from tools import matrices
 
@@ -27,3 +27,9 @@ def test_a_planted_fault_is_reported_with_the_command_that_replays_it(fault: str
     text = str(failure.value)
     assert all(f"\n  {part}: " in text for part in ("request", "server", "model"))
     assert text.endswith(f"python -m robustness.model_based --seed {SEED} --nodes 1 --length small --plant {fault}")
+
+
+@pytest.mark.parametrize("fault", matrices.sample(list(PLANTED_WRITE_FAULTS)))
+def test_a_fault_in_transactions_constraints_snapshots_or_the_feed_is_found(fault: str) -> None:
+    with pytest.raises(Failure, match=r"\n  model: "):
+        run(Options(SEED, length="writes", planted=fault))

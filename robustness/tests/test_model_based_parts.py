@@ -14,9 +14,11 @@ import pytest
 
 from robustness.model_based import model
 from robustness.model_based.builder import Builder
-from robustness.model_based.coverage import OTHER_RULES, PATHS, PLANTED_FAULTS, Coverage
+from robustness.model_based.coverage import ALL_FAULTS, OTHER_RULES, PATHS, Coverage
 from robustness.model_based.families import FAMILIES
+from robustness.model_based.model.constraints import ForeignKey, UniqueIndex
 from robustness.model_based.model.database import Database
+from robustness.model_based.model.draft import Draft
 from robustness.model_based.model.values import merged, order_key
 from robustness.model_based.oracle import Ranking, Rows
 from themis_server.query.optimizer import enabled_rules
@@ -45,6 +47,36 @@ def test_the_model_patches_as_rfc_7396_does() -> None:
     old = {"a": {"b": "c"}, "d": [1], "e": 1}
     patch = {"a": {"b": "d", "c": None}, "d": {"x": {"y": None}}, "e": None}
     assert merged(old, patch, keep_null=False) == {"a": {"b": "d"}, "d": {"x": {}}}
+
+
+def test_the_model_checks_unique_values_at_the_commit() -> None:
+    database = Database({})
+    database.apply("users", {"a": {"email": 1}, "b": {}})
+    database.unique_indexes.append(UniqueIndex("users", "email", ("email",)))
+    draft = Draft(database)
+    assert {one.other for one in draft.commit({"users/c": {"email": 1.0}})} == {"a"}
+    assert {one.other for one in draft.commit({"users/c": {"email": None}})} == {"b"}
+    assert not draft.edits
+    assert not draft.commit({"users/a": {}, "users/b": {"email": 1}, "users/c": {"email": True}})
+
+
+@pytest.mark.parametrize(
+    ("on_delete", "edits"),
+    [
+        ("restrict", {}),
+        ("cascade", {"users/1": None, "users/2": None, "users/3": None}),
+        ("set_null", {"users/1": None, "users/2": {}}),
+    ],
+)
+def test_the_model_deletes_a_parent_as_the_manual_says(on_delete: str, edits: dict[str, Any]) -> None:
+    database = Database({})
+    database.apply("users", {"1": {}, "2": {"boss": 1}, "3": {"boss": "2"}, "orphan": {"boss": 9}})
+    database.foreign_keys.append(ForeignKey("users", "boss", ("boss",), ("users",), on_delete))
+    draft = Draft(database)
+    assert not draft.violations({"users/orphan": {"boss": 9, "n": 1}})
+    assert draft.violations({"users/4": {"boss": 9}})
+    assert bool(draft.commit({"users/1": None})) == (on_delete == "restrict")
+    assert draft.edits == edits
 
 
 @pytest.mark.parametrize(
@@ -105,7 +137,7 @@ def test_every_rule_of_the_optimizer_has_to_be_reached() -> None:
 
 def test_probes_and_faults_name_functions_of_the_server() -> None:
     probes = [path.evidence for path in PATHS if path.kind == "probe"]
-    faults = [target for fault in PLANTED_FAULTS.values() for target in fault]
+    faults = [target for fault in ALL_FAULTS.values() for target in fault]
     assert all(callable(pkgutil.resolve_name(target)) for target in (*probes, *faults))
     assert {path.family for path in PATHS} <= FAMILIES.keys()
 
@@ -119,3 +151,10 @@ def test_a_path_is_missing_until_a_node_has_shown_it(tmp_path: Path) -> None:
     assert {"result cache", "hash join", "rule count-groups"} <= missing
     assert missing.isdisjoint({"inline execution", "rule ask-once", "distributed fragments"})
     assert "NOT REACHED result cache" in coverage.report()
+
+
+def test_an_outcome_is_missing_until_it_has_been_judged(tmp_path: Path) -> None:
+    coverage = Coverage(tmp_path, nodes=1)
+    coverage.add_outcome("delete: cascade")
+    assert "delete: set_null" in coverage.missing_outcomes()
+    assert "delete: cascade" not in coverage.missing_outcomes()

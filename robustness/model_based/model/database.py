@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Mapping
 
+from robustness.model_based.model.constraints import ForeignKey, UniqueIndex
 from robustness.model_based.model.values import Document
 
 Changes = dict[str, Document | None]
@@ -22,13 +23,16 @@ def as_queried(collection: str, key: str, document: Document) -> Document:
 
 
 class Database:
-    """All collections. `version` grows with every change."""
+    """All collections, and the constraints that hold for them. `version` grows with every change."""
 
     def __init__(self, ids: Mapping[str, str]) -> None:
         """Begin empty; `ids` has the `_id` of each URN that an edge may name."""
         self._ids = ids
         self._collections: defaultdict[str, dict[str, Document]] = defaultdict(dict)
         self.version = 0
+        self.drops: Counter[str] = Counter()
+        self.unique_indexes: list[UniqueIndex] = []
+        self.foreign_keys: list[ForeignKey] = []
 
     def documents(self, collection: str) -> Mapping[str, Document]:
         """Return the documents of a collection by key, as queries see them."""
@@ -58,7 +62,22 @@ class Database:
             else:
                 documents[key] = as_queried(collection, key, document)
 
+    def is_constrained(self, collection: str) -> bool:
+        """Whether a write to a collection may meet a constraint."""
+        is_related = any(collection in (key.collection, *key.parents) for key in self.foreign_keys)
+        return is_related or any(index.collection == collection for index in self.unique_indexes)
+
+    def is_required(self, collection: str) -> bool:
+        """Whether a graph with integrity, or a foreign key of another collection, prevents a drop."""
+        return any(
+            collection in (key.collection, *key.parents) if key.ids else collection in {*key.parents} - {key.collection}
+            for key in self.foreign_keys
+        )
+
     def drop(self, collection: str) -> None:
-        """Forget all documents of a collection."""
+        """Forget all documents of a collection, and its constraints."""
         self.version += 1
+        self.drops[collection] += 1
+        self.unique_indexes = [index for index in self.unique_indexes if index.collection != collection]
+        self.foreign_keys = [key for key in self.foreign_keys if key.collection != collection]
         self._collections[collection].clear()
