@@ -97,7 +97,7 @@ class Instruments:
         self.ready: Final = gauge(definitions.READY).labels()
         self.event_loop_lag_seconds: Final = histogram(definitions.EVENT_LOOP_LAG).labels()
         self.points_dropped: Final = counter(definitions.POINTS_DROPPED)
-        self.ttl_refused: Final = counter(definitions.TTL_REFUSED)
+        self.ttl_refused: Final = counter(definitions.TTL_REFUSED).labels()
         self.queries: Final = counter(definitions.QUERIES)
         self.query_seconds: Final = histogram(definitions.QUERY_SECONDS).labels()
         self.queries_now: Final = gauge(definitions.QUERIES_NOW)
