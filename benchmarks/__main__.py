@@ -17,6 +17,7 @@ from benchmarks.load import flights, wrk
 from benchmarks.machine import examine
 from benchmarks.report import Outcome
 from benchmarks.scenarios import (
+    backup,
     batch,
     cluster_changes,
     cluster_failover,
@@ -92,7 +93,14 @@ _QUERY: dict[str, Scenario] = {
     "query-beside": query_beside.run,
     "query-limits": query_limits.run,
 }
-_ALL: dict[str, Scenario] = {**_SCENARIOS, "peers": peers.run, "transfers": transfers.run, **_QUERY, **_CLUSTER}
+_ALL: dict[str, Scenario] = {
+    **_SCENARIOS,
+    "peers": peers.run,
+    "transfers": transfers.run,
+    "backup": backup.run,
+    **_QUERY,
+    **_CLUSTER,
+}
 _GROUPS = {"query": tuple(_QUERY), "cluster": tuple(_CLUSTER)}
 _STORED = 100_000
 _STORED_QUICK = 20_000

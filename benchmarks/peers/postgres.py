@@ -108,6 +108,10 @@ class Server:
             f"\\copy {rows.name} FROM '{rows.file}' WITH ({form})",
         )
 
+    def dump(self, file: Path) -> None:
+        """Write everything to a compressed file with pg_dump; raises `PeerMissingError` if that fails."""
+        install([_program("pg_dump", self.programs), "-Fc", "-f", str(file), *self.connect], self.home)
+
     def asking(self, text: str, among: int) -> Contender:
         """Return what asks one question by pgbench, with a prepared statement and a number below `among` for `:i`."""
         script = f"\\set i random(0, {among - 1})\n{text};\n"
