@@ -55,7 +55,8 @@ class Operator:
         self, what: str, transition: Transition, then: Callable[[Topology], None] = lambda topology: None
     ) -> None:
         process = self._process()
-        if process is None or self.resting:
+        # The upgrade goes on at rest, because the bank's last audit needs it.
+        if process is None or (self.resting and transition is not transitions.raise_release):
             return
         self._world.note(process.id, "operator", what)
 
