@@ -17,9 +17,11 @@ from server.tests.unit.gateway.references import (
 from server.tests.unit.inprocess import refused, uuid
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.errors import ErrorCode
+from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.expiry import ExpiryWriter
 from themis_server.gateway.foreign_keys import constraint, validation
 from themis_server.gateway.transactions import transaction
+from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import IndexRecord
@@ -223,6 +225,24 @@ async def test_a_broken_chain_in_a_batch_fails_in_one_attempt(shop):
     assert not await shop.batch({**chain, "posts/0": {}, "posts/200": {"parent": 199}})
     assert await shop.batch(dict.fromkeys(chain)) == dict.fromkeys(chain, VIOLATION)
     assert len(attempts) == 3
+
+
+async def test_a_violation_that_follows_from_a_stale_read_is_reported_as_the_conflict(shop):
+    await orders_of_customers(shop)
+    seen = await shop.put("orders/o1", customer="bob")
+    keys = shop.node.gateway.transaction_service.constraints[0]
+
+    async def overtaken(attempt):
+        del keys.enforce
+        await shop.transact({"orders/o1": None, "customers/bob": None})
+        await keys.enforce(attempt)
+
+    keys.enforce = overtaken
+    operations = [
+        TransactionItem(WriteOp.CHECK, "".join(address("orders/o1")[:2]), expect=(seen.version,)),
+        TransactionItem(WriteOp.PUT, "".join(address("orders/o2")[:2]), b'{"customer":"bob"}'),
+    ]
+    await refused(shop.node.gateway.transactions.execute(BACKGROUND, operations, None), ErrorCode.TRANSACTION_CONFLICT)
 
 
 async def test_a_refused_delete_is_final_for_its_idempotency_key(shop):

@@ -292,6 +292,7 @@ class TransactionService:
         if not request.options.independent and not any(map(is_conflict, request.failures.values())):
             await self.driver.release(transaction.coordinator)  # the reads would wait for its own intents
             expected = {at: item for at, item in enumerate(request.items) if item.write.expect is not None}
+            transaction.forget_reads()  # the failure may come from a commit after them
             found = await transaction.read([item.entity_key for item in expected.values()])
             for (at, item), stored in zip(expected.items(), found, strict=True):
                 version = 0 if stored is None else values.version_of(stored)

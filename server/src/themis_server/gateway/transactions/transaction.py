@@ -181,6 +181,10 @@ class Transaction:
                 raise too_large("replaces more bytes than it may read", _READ_BYTES_MAX)
         return [self._stored[key] for key in entity_keys]
 
+    def forget_reads(self) -> None:
+        """Make `read` return current versions again. Only for an attempt that will not commit."""
+        self._stored, self._read_bytes = {}, 0
+
     async def lock(self, entity_keys: Iterable[bytes]) -> None:
         """Lock entities exclusively until the transaction ends. Reads, its own and others', do not wait for locks."""
         checks = [Write(WriteOp.CHECK, int.from_bytes(key[:4]), key[4:], b"") for key in sorted(set(entity_keys))]
