@@ -100,7 +100,7 @@ WRITE_OUTCOMES: Final = (
     *product(_DELETES, ("foreign_key_violation", "cascade", "set_null", "edge removal")),
     *product(["conditional_transaction"], ("done", "transaction_conflict", "entity_not_found")),
     ("delete", "cascade in one collection"),
-    ("swap", "done"),
+    *product(("swap", "batch_of_family"), ["done"]),
 )
 """Kinds of writes, each with something that it must have met."""
 OUTCOMES: Final = (

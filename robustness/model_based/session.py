@@ -52,7 +52,7 @@ class Session:
         self._nodes = nodes
         self._coverage = coverage
         self._collections = {collection.name: collection for collection in collections}
-        self._replayable: deque[tuple[Write, Response]] = deque(maxlen=_REPLAYABLE_MAX)
+        self._replayable: deque[tuple[Write, Response, set[str]]] = deque(maxlen=_REPLAYABLE_MAX)
 
     def note(self, outcome: str) -> None:
         """Add to the coverage something that the nodes have done as the model has."""
@@ -156,7 +156,7 @@ class Session:
         for outcome in prediction.outcomes & {response.body["code"]} if prediction.violations else prediction.outcomes:
             self.note(f"{write.kind}: {outcome}")
         if has_key and (status < HTTPStatus.BAD_REQUEST or write.request.path == TRANSACTIONS):
-            self._replayable.append((write, response))
+            self._replayable.append((write, response, self.database.constrained))
 
     def _judge_answer(self, write: Write, prediction: Prediction, response: Response) -> None:
         if prediction.violations:
@@ -172,7 +172,9 @@ class Session:
         """Repeat an earlier write under its key, whatever has happened since: it must only give its first answer."""
         if not self._replayable:
             return
-        write, first = random.choice(self._replayable)
+        write, first, constrained = random.choice(self._replayable)
+        if not write.is_atomic and constrained != self.database.constrained:
+            return  # The manual excludes this.
         again = self.demand(write.request, first.status)
         judge(write.request, [_replayed_part(again.body)], Rows([[_replayed_part(first.body)]]))
         if ids := list(dict.fromkeys(one for edits in write.transactions for one in edits)):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
 from http import HTTPStatus
 from typing import Any, Final
 
@@ -11,7 +12,8 @@ from robustness.model_based.client import Request
 from robustness.model_based.data import Collection, is_uuid
 from robustness.model_based.model.values import Document, merged, order_key
 from robustness.model_based.oracle import Rows
-from robustness.model_based.writes import ETags, Write, Writes
+from robustness.model_based.related import KNOWS, ORDERS, TEAMS, USERS
+from robustness.model_based.writes import ETags, Write, Writes, batch_item, batch_write
 
 TRANSACTIONS: Final = "/transactions"
 _NEW_VERSION: Final = "a new version"
@@ -28,7 +30,7 @@ class Transactions(Writes):
         """Return what builds each kind of write, by name; only one of them may be called."""
         kinds = [self.transaction, self.conditional_transaction, self.aql_statement]
         if "email" in self._collection.attributes:
-            kinds += [self.swap, self.aql_upsert_by_value]
+            kinds += [self.swap, self.aql_upsert_by_value, self.batch_of_family]
         return {**super().kinds(), **{kind.__name__: kind for kind in kinds}}
 
     def transaction(self) -> Write:
@@ -51,6 +53,26 @@ class Transactions(Writes):
             operations.append(_operation("put", collection, key, document))
             self._changes.append((key, document))
         return Write(collection, Request("POST", TRANSACTIONS, {"operations": operations}), self._changes)
+
+    def batch_of_family(self) -> Write:
+        """A batch with a team, a user in it, an order by that user and an edge between the first two."""
+        random, items, outcomes, edits = self._random, [], [], {}
+        team, user = TEAMS.any_key(random), USERS.any_key(random)
+        region, number = team.split(",")
+        for collection, key, references in (
+            (TEAMS, team, {}),
+            (USERS, user, {"team_region": region, "team_number": number, "favorite": None}),
+            (ORDERS, ORDERS.any_key(random), {"buyer": user}),
+            (KNOWS, KNOWS.any_key(random), {"_from": f"users/{user}", "_to": f"teams/{team}"}),
+        ):
+            edit = {f"{collection.name}/{key}": (document := collection.document(random, key) | references)}
+            codes = {violation.code for violation in self._draft.commit(edit)}
+            if len(codes) <= 1:
+                items.append(batch_item(collection, key, document))
+                edits |= {} if codes else edit
+                outcomes.append(min(codes, default="ok"))
+        write = batch_write(self._collection, Request("POST", "/batch/put", {"items": items}), [], outcomes)
+        return self.with_key(replace(write, further=edits))
 
     def aql_statement(self) -> Write:
         """One INSERT or REMOVE for each of several collections."""

@@ -64,7 +64,8 @@ class Write:
     def transactions(self) -> list[Edits]:
         """The changes that are made together."""
         edits = [(f"{self.collection.name}/{key}", document) for key, document in self.changes]
-        return [{**dict(edits), **(self.further or {})}] if self.is_atomic else [dict([edit]) for edit in edits]
+        edits += (self.further or {}).items()
+        return [dict(edits)] if self.is_atomic else [dict([edit]) for edit in edits]
 
     def predict(self, database: Database) -> Prediction:
         """Return what it does to the model in its present state."""
@@ -79,15 +80,17 @@ class Write:
 
 def put_many(collection: Collection, documents: Sequence[tuple[str, Document]]) -> Write:
     """Return a batch of unconditional puts."""
-    items = [_item(collection, key, document) for key, document in documents]
-    return _batch(collection, Request("POST", "/batch/put", {"items": items}), documents, ["ok"] * len(items))
+    items = [batch_item(collection, key, document) for key, document in documents]
+    return batch_write(collection, Request("POST", "/batch/put", {"items": items}), documents, ["ok"] * len(items))
 
 
-def _item(collection: Collection, key: str, document: Document) -> dict[str, Any]:
+def batch_item(collection: Collection, key: str, document: Document) -> dict[str, Any]:
+    """Return an item of a batch of puts."""
     return {"urn": collection.urn(key), "doc": document} | ({} if is_uuid(key) else {"name": key})
 
 
-def _batch(collection: Collection, request: Request, changes: Sequence[Change], outcomes: Sequence[str]) -> Write:
+def batch_write(collection: Collection, request: Request, changes: Sequence[Change], outcomes: Sequence[str]) -> Write:
+    """Return a batch whose items end with some outcomes: "ok", or the code of an error."""
     return Write(
         collection,
         request,
@@ -126,7 +129,7 @@ class Writes:
         an unknown outcome was.
         """
         write, database = replace(self.kinds()[kind](), kind=kind), self._build.database
-        if self._random.random() < 0.6 and (write.is_atomic or not database.is_constrained(self._name)):
+        if self._random.random() < 0.6 and (write.is_atomic or self._name not in database.constrained):
             return write
         return self.with_key(write)
 
@@ -189,11 +192,11 @@ class Writes:
             only_new = self._random.random() < 0.2
             is_refused = only_new and self._current(key) is not None
             if outcome := "precondition_failed" if is_refused else self._attempt(changes, at, (FOREIGN_KEY,)):
-                items.append(_item(self._collection, key, document) | ({"if_match": 0} if only_new else {}))
+                items.append(batch_item(self._collection, key, document) | ({"if_match": 0} if only_new else {}))
                 outcomes.append(outcome)
         if not items:
             return self.put()
-        return _batch(self._collection, Request("POST", "/batch/put", {"items": items}), self._changes, outcomes)
+        return batch_write(self._collection, Request("POST", "/batch/put", {"items": items}), self._changes, outcomes)
 
     def batch_delete(self) -> Write:
         """A batch of deletions. None is of a document that an earlier one has cascaded to: it may come first."""
@@ -209,7 +212,7 @@ class Writes:
                 outcomes.append(outcome)
         if not urns:
             return self.delete()
-        return _batch(self._collection, Request("POST", "/batch/delete", {"urns": urns}), self._changes, outcomes)
+        return batch_write(self._collection, Request("POST", "/batch/delete", {"urns": urns}), self._changes, outcomes)
 
     def _attempt(
         self, changes: Sequence[Change], at: int, deferred: Sequence[str] = (FOREIGN_KEY, UNIQUE)

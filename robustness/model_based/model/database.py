@@ -62,10 +62,11 @@ class Database:
             else:
                 documents[key] = as_queried(collection, key, document)
 
-    def is_constrained(self, collection: str) -> bool:
-        """Whether a write to a collection may meet a constraint."""
-        is_related = any(collection in (key.collection, *key.parents) for key in self.foreign_keys)
-        return is_related or any(index.collection == collection for index in self.unique_indexes)
+    @property
+    def constrained(self) -> set[str]:
+        """The collections in which a write may meet a constraint."""
+        related = {name for key in self.foreign_keys for name in (key.collection, *key.parents)}
+        return related | {index.collection for index in self.unique_indexes}
 
     def is_required(self, collection: str) -> bool:
         """Whether a graph with integrity, or a foreign key of another collection, prevents a drop."""

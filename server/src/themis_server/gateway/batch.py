@@ -14,6 +14,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, batch_response_li
 from themis_server.gateway.commands import outcome_error
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.features import Feature
+from themis_server.gateway.foreign_keys.write_order import in_stages
 from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.resolve import Action, CollectionHandle, Resolver
 from themis_server.gateway.router import Router
@@ -369,11 +370,14 @@ class Batches:
         results: dict[int, ItemResult] = {}
         groups = await self._group(context, op, items, results)
         provenance, options = Provenance(self._me), WriteOptions(key, independent=True)
-        written = await asyncio.gather(
-            *[self._writes.write(group.handle, group.mutations, options, provenance) for group in groups]
-        )
+        by_id = {group.handle.collection.id: group for group in groups}
+        written: list[tuple[_WriteGroup, list[Applied | ThemisServerError]]] = []
+        for stage in in_stages(self._resolver.foreign_keys, list(by_id), deletes=op is WriteOp.DELETE):
+            together = [by_id[collection] for collection in stage]
+            writes = [self._writes.write(group.handle, group.mutations, options, provenance) for group in together]
+            written += zip(together, await asyncio.gather(*writes), strict=True)
         replayed, limits = list[bool](), self._writes.commands.limits
-        for group, outcomes in zip(groups, written, strict=True):
+        for group, outcomes in written:
             for (position, urn), result in zip(group.items, outcomes, strict=True):
                 if isinstance(result, Applied):
                     error = outcome_error(result.outcome, result.collection, urn, limits, result.write)

@@ -13,6 +13,7 @@ from themis_server.errors import ThemisServerError
 from themis_server.gateway.catalog_sync import STALE_CATALOG_ERRORS, CatalogSync
 from themis_server.gateway.context import RequestContext
 from themis_server.metadata.catalog import Collection
+from themis_server.metadata.foreign_keys import ForeignKeys
 
 
 class Action(Enum):
@@ -61,6 +62,11 @@ class Resolver:
     def may_be_stale(self) -> bool:
         """Whether another node can have changed the catalog without this one knowing yet."""
         return not self._catalog_sync.is_current
+
+    @property
+    def foreign_keys(self) -> ForeignKeys:
+        """The foreign keys in this node's catalog."""
+        return self._catalog.foreign_keys
 
     def resolve_cached(self, context: RequestContext, name: CollectionName, action: Action) -> CollectionHandle | None:
         """Resolve without waiting; None if this node's catalog does not have the name."""

@@ -61,6 +61,25 @@ async def test_a_child_needs_its_parent_in_every_kind_of_write(shop):
     assert await shop.rows("orders") == {"o1": {"customer": "ann"}, "o6": {"customer": None}, "o7": {}}
 
 
+@pytest.mark.parametrize("order", [1, -1])
+async def test_a_batch_writes_parents_before_their_children_and_deletes_them_afterwards(shop, order):
+    await shop.define("orders", foreign_key("customer", "customers"))
+    await shop.define("lines", foreign_key("order", "orders", CASCADE))
+    family = [("customers/ann", {}), ("orders/o1", {"customer": "ann"}), ("lines/l1", {"order": "o1"})][::order]
+    assert await shop.batch(dict(family)) == {}
+    assert await shop.rows("lines") == {"l1": {"order": "o1"}}
+    assert await shop.batch(dict.fromkeys(dict(family))) == {}
+    assert await shop.rows("customers") == {}
+
+
+@pytest.mark.parametrize(("first", "second"), [("customers", "orders"), ("orders", "customers")])
+async def test_a_batch_writes_collections_that_refer_to_each_other_in_its_own_order(shop, first, second):
+    await shop.define("orders", foreign_key("other", "customers"))
+    await shop.define("customers", foreign_key("other", "orders"))
+    assert await shop.batch({f"{first}/a": {}, f"{second}/b": {"other": "a"}}) == {}
+    assert await shop.batch({f"{second}/b": None, f"{first}/a": None}) == {}
+
+
 @pytest.mark.parametrize("value", [True, 1.5, [], ["ann"], {}, "", "customers/ann", "a" * 300, 1e300])
 async def test_a_value_that_cannot_be_a_key_is_a_violation_without_a_parent(shop, value):
     await orders_of_customers(shop)
