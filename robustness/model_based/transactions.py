@@ -130,7 +130,7 @@ class Transactions(Writes):
                     errors.add("transaction_conflict")
             if op == "patch" and old is None:
                 errors.add("entity_not_found")
-            if op != "check":
+            elif op != "check":
                 new = merged(old or {}, given, keep_null=False) if op == "patch" else given
                 edits[f"{collection.name}/{key}"] = None if op == "delete" else new
             operations.append(operation)
@@ -138,6 +138,8 @@ class Transactions(Writes):
         request = Request("POST", TRANSACTIONS, {"operations": operations})
         if "transaction_conflict" in errors:
             return Write(self._collection, request, [], HTTPStatus.CONFLICT, errors=["transaction_conflict"])
+        if errors and self._draft.violations(edits):  # Either may be reported.
+            return self._transaction(has_condition)
         if errors:
             return Write(self._collection, request, [], HTTPStatus.NOT_FOUND, errors=["entity_not_found"])
 
