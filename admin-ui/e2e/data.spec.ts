@@ -203,6 +203,6 @@ test("foreign keys show on both sides, and survive a change of the schema", asyn
   await user.confirm("Set");
   await expect(user.cells("Foreign keys")).toHaveText(["fk_owner", "owner", "people", "_key", "restrict", "yes"]);
   await user.press("people", "link");
-  await expect(user.cells("Referenced by")).toContainText(["knows", "graph social", "pets", "fk_owner"]);
+  await expect(user.rows("Referenced by")).toContainText(["graph social", "graph social", "fk_owner"]);
   expect(await user.barriers()).toEqual([]);
 });
