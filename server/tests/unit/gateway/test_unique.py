@@ -177,6 +177,19 @@ async def test_an_item_that_lost_against_an_earlier_one_is_written_if_that_one_f
         assert await check(node) == {1: 9, 2: 1}
 
 
+async def test_a_transaction_that_loses_a_value_to_the_rival_that_changed_its_read_gets_a_conflict():
+    async with InProcess() as node:
+        await unique(node, "v", sparse=True)
+        counter = await write(node, 1, next=7)
+        rival = Interleaved(node, lambda: commit(node, (PUT, 1, {"next": 8}), (PUT, 2, {"v": 7})))
+        rival.constraints.insert(0, rival.constraints.pop())  # before the claims are read
+        stale = [
+            TransactionItem(PUT, urn(1), b'{"next":8}', (counter.version,)),
+            TransactionItem(PUT, urn(3), b'{"v":7}'),
+        ]
+        await refused(node.gateway.transactions.execute(BACKGROUND, stale, None), ErrorCode.TRANSACTION_CONFLICT)
+
+
 @pytest.mark.parametrize(
     ("fields", "sparse", "first", "second", "collides"),
     [
