@@ -3753,6 +3753,28 @@ paths:
                 set:
                   value: {replicas: 3, epoch: 58}
   /api/admin/backups:
+    get:
+      operationId: adminBackupSchedule
+      tags: [Administration]
+      summary: Describe the backup schedule.
+      description: Lists the last ten scheduled backups. `themis-admin backup list` shows what a destination has now.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: operator, scope: cluster}
+      x-themis-errors: [$every, not_ready, no_leader, metadata_unavailable]
+      responses:
+        '200':
+          description: The schedule.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/BackupSchedule'}
+              examples:
+                one:
+                  value:
+                    interval_s: 60
+                    items:
+                      - {backup_id: 20261223T130000.125Z-1a2b3c4d, began_at: '2026-12-23T13:00:00.102Z', full: true, size_bytes: 48213}
     post:
       operationId: adminBackUp
       tags: [Administration]
@@ -6521,6 +6543,26 @@ components:
     BackupData:
       type: string
       description: Bytes that `themis-admin backup` exchanges with a node.
+    BackupSchedule:
+      type: object
+      description: The state of the scheduled backups.
+      required: [items]
+      properties:
+        interval_s: {type: integer, format: int32, minimum: 1, maximum: 31622400, description: The time between backups; absent if this node has no schedule.}
+        failure: {type: string, description: 'The node and the reason, if the last attempt failed.'}
+        items:
+          type: array
+          description: The last backups, newest first. Some may have expired.
+          items: {$ref: '#/components/schemas/ScheduledBackup'}
+    ScheduledBackup:
+      type: object
+      description: A backup that the schedule has taken.
+      required: [backup_id, began_at, full, size_bytes]
+      properties:
+        backup_id: {type: string, description: Its id.}
+        began_at: {type: string, format: date-time, description: When it began.}
+        full: {type: boolean, description: False if it is incremental.}
+        size_bytes: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: The size of its files.}
     RestoreStatus:
       type: object
       description: How far a restore is.

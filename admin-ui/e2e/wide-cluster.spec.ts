@@ -55,6 +55,7 @@ test("200 shards: every page, and a replica replaced, a node drained", async ({ 
   await user.sees(/It owns 0\.\d+ % of all hashes/);
   await user.confirm("Close");
   await user.sees("No replica is being moved.");
+  await user.sees("This node has no backup schedule");
   await user.press("Replace replica of shard_200");
   const source = await user.the("combobox", "From").inputValue();
   const [moved] = await Promise.all([user.page.waitForResponse("**/replace-replica"), user.confirm("Replace")]);

@@ -255,6 +255,9 @@ def test_object_storage(
         admin.json(target, "restore", url)
         assert _dump(target) == source.states[1]
         wait_for(lambda: "backup.expired" in target.output(), "a scheduled backup to expire", 60)
+        with _client(target) as client:
+            schedule = send(client, "GET", "/api/admin/backups")
+        assert (schedule["interval_s"], bool(schedule["items"]), schedule.get("failure")) == (1, True, None)
         assert target.stop() == 0
         assert seaweed.SECRET not in target.output()
         admin.json(None, "verify", scheduled)

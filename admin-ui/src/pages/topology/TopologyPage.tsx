@@ -6,6 +6,7 @@ import { RemoteData } from "@/ui/RemoteData";
 import { Hint, Row } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
 import { abbreviate, counted } from "@/values/format";
+import { Backups } from "./Backups";
 import { Nodes } from "./Nodes";
 import { Shards } from "./Shards";
 
@@ -49,6 +50,7 @@ export default function TopologyPage() {
                     data between them.
                 </Hint>
             </Panel>
+            <Backups />
         </Stack>
     );
 }

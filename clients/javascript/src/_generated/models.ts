@@ -2978,6 +2978,33 @@ export interface JoinTokenList {
   readonly items: readonly JoinToken[];
 }
 
+/** A backup that the schedule has taken. */
+export interface ScheduledBackup {
+  /** Its id. */
+  readonly backup_id: string;
+
+  /** When it began. */
+  readonly began_at: string;
+
+  /** False if it is incremental. */
+  readonly full: boolean;
+
+  /** The size of its files. */
+  readonly size_bytes: number;
+}
+
+/** The state of the scheduled backups. */
+export interface BackupSchedule {
+  /** The time between backups; absent if this node has no schedule. */
+  readonly interval_s?: number;
+
+  /** The node and the reason, if the last attempt failed. */
+  readonly failure?: string;
+
+  /** The last backups, newest first. Some may have expired. */
+  readonly items: readonly ScheduledBackup[];
+}
+
 /** How far a restore is. */
 export interface RestoreStatus {
   /** The same for the same plan. */

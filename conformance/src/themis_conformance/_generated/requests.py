@@ -105,6 +105,7 @@ REQUESTS: Final[dict[str, tuple[str, str]]] = {
     "adminTransferLeader": ("POST", "/api/admin/shards/{shard_id}/transfer-leader"),
     "adminReplaceReplica": ("POST", "/api/admin/shards/{shard_id}/replace-replica"),
     "adminSetReplicas": ("PUT", "/api/admin/replicas"),
+    "adminBackupSchedule": ("GET", "/api/admin/backups"),
     "adminBackUp": ("POST", "/api/admin/backups"),
     "adminRestore": ("POST", "/api/admin/restores"),
     "adminRestoreChunk": ("POST", "/api/admin/restores/{restore_id}/chunks"),

@@ -8,7 +8,7 @@ UNSET, never empty: empty bytes would be written as they are.
 from __future__ import annotations
 
 import datetime
-from typing import Annotated, Literal, TypeAlias
+from typing import Annotated, Any, Literal, TypeAlias
 
 import msgspec
 
@@ -17,6 +17,7 @@ __all__ = [
     "AdminMetrics",
     "AdminShard",
     "AdminTopology",
+    "BackupSchedule",
     "BatchDeleteRequest",
     "BatchGetRequest",
     "BatchItem",
@@ -162,6 +163,7 @@ __all__ = [
     "SampledField",
     "SavedQuery",
     "SavedQueryList",
+    "ScheduledBackup",
     "SeriesFound",
     "SeriesToAppend",
     "Shard",
@@ -2905,6 +2907,35 @@ class JoinTokenList(msgspec.Struct, kw_only=True, frozen=True):
 
     items: list[JoinToken]
     """The tokens, in creation order."""
+
+
+class ScheduledBackup(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """A backup that the schedule has taken."""
+
+    backup_id: str
+    """Its id."""
+
+    began_at: datetime.datetime
+    """When it began."""
+
+    full: bool
+    """False if it is incremental."""
+
+    size_bytes: int
+    """The size of its files."""
+
+
+class BackupSchedule(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """The state of the scheduled backups."""
+
+    interval_s: int | None = None
+    """The time between backups; absent if this node has no schedule."""
+
+    failure: str | None = None
+    """The node and the reason, if the last attempt failed."""
+
+    items: list[ScheduledBackup]
+    """The last backups, newest first. Some may have expired."""
 
 
 class RestoreStatus(msgspec.Struct, kw_only=True, frozen=True):

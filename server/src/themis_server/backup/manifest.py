@@ -113,6 +113,11 @@ class Manifest(msgspec.Struct, kw_only=True):
         return [self.definitions, *[chunk for collection in self.collections for chunk in collection.chunks]]
 
     @property
+    def size_bytes(self) -> int:
+        """The size of its files."""
+        return sum([file.size_bytes for file in self.files])
+
+    @property
     def basis(self) -> Basis:
         """The basis for the next incremental backup."""
         return Basis(self.id, self.shards, frozenset([collection.identity for collection in self.collections]))

@@ -5,6 +5,7 @@ The credentials, region and endpoint come from where the AWS tools look for them
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from typing import Final
@@ -17,6 +18,8 @@ from themis_server.backup.errors import BackupError
 
 _CREDENTIALS: Final = "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE"
 _DENIED: Final = (401, 403)
+_USER_INFO: Final = re.compile(r"(?<=//)[^/\s]*@")
+"""An error may quote the URL of an endpoint or a proxy, with its password."""
 
 
 class S3Storage:
@@ -70,4 +73,4 @@ class S3Storage:
             remedy = f"; check the credentials ({_CREDENTIALS}) and their permissions" if is_denied else ""
             raise BackupError(f"{what}: the server answered {code}{remedy}") from None
         except (BotoCoreError, ValueError) as error:
-            raise BackupError(f"{what}: {error}") from None
+            raise BackupError(f"{what}: {_USER_INFO.sub('', str(error))}") from None

@@ -1,7 +1,7 @@
 """Scheduled backups. Every node with a destination runs this; a lease lets one of them take each backup.
 
 /backups/lock       the node that is taking a backup, under its lease
-/backups/state      when the last attempt began, and the last backup that succeeded
+/backups/state      ScheduleState
 """
 
 from __future__ import annotations
@@ -11,6 +11,7 @@ from contextlib import aclosing, suppress
 from typing import Final
 
 import msgspec
+from msgspec.structs import replace
 
 from themis_server.backup.capture import capture
 from themis_server.backup.definitions import describe
@@ -34,16 +35,38 @@ _RENEW_S: Final = 3.0
 _POLL_S: Final = 5.0
 _BUSY_S: Final = 1.0
 _RETRY_MS: Final = 60_000
+_RECENT: Final = 10
 
 _log = get_logger(__name__)
 
 
-class _State(msgspec.Struct, frozen=True):
-    """Stored."""
+class TakenBackup(msgspec.Struct, frozen=True):
+    """A backup that the schedule has taken."""
+
+    id: str
+    began_ms: int
+    is_full: bool
+    size_bytes: int
+
+
+class ScheduleState(msgspec.Struct, frozen=True):
+    """What the nodes know of the schedule. Stored."""
 
     attempted_ms: int = 0
     succeeded_ms: int = 0
     """When the last attempt that succeeded began."""
+    failure: str = ""
+    """Why the last attempt that ended has failed, if it did."""
+    recent: tuple[TakenBackup, ...] = ()
+    """Newest first."""
+
+
+async def schedule_state(store: MetadataStore) -> tuple[ScheduleState, int]:
+    """Return the state of the schedule, and its revision."""
+    value = await store.get(_STATE)
+    if value is None:
+        return ScheduleState(), 0
+    return msgspec.json.decode(value.data, type=ScheduleState), value.revision
 
 
 class BackupSchedule:
@@ -74,8 +97,7 @@ class BackupSchedule:
 
     async def run_once(self) -> float:
         """Take a backup if one is due and no other node is at it; return how many seconds to wait."""
-        value = await self._store.get(_STATE)
-        state = _State() if value is None else msgspec.json.decode(value.data, type=_State)
+        state, previous = await schedule_state(self._store)
         self._last_success.set(state.succeeded_ms / 1000)
         now_ms, pause_ms = self._clock.unix_ms(), self._config.interval_s * 1000
         if state.succeeded_ms != state.attempted_ms:
@@ -87,50 +109,59 @@ class BackupSchedule:
             return _BUSY_S
         lease = await self._store.grant_lease(_LEASE_S)
         try:
-            puts = [Put(_LOCK, self._node_id.encode(), lease), _put(_State(now_ms, state.succeeded_ms))]
-            revision = await self._store.transaction({_LOCK: 0, _STATE: 0 if value is None else value.revision}, puts)
-            if revision is not None:
-                await self._while_leased(lease, now_ms, revision)
+            state = replace(state, attempted_ms=now_ms)
+            puts = [Put(_LOCK, self._node_id.encode(), lease), _put(state)]
+            if (revision := await self._store.transaction({_LOCK: 0, _STATE: previous}, puts)) is not None:
+                state = await self._while_leased(lease, state)
+                await self._store.transaction({_STATE: revision}, [_put(state)])
+                self._last_success.set(state.succeeded_ms / 1000)
         finally:
             with suppress(ThemisServerError, TimeoutError):  # it expires anyway
                 await asyncio.wait_for(self._store.end_lease(lease), _BUSY_S)
         return 0
 
-    async def _while_leased(self, lease: int, began_ms: int, revision: int) -> None:
-        work = asyncio.create_task(self._attempt(began_ms, revision), name="backup")
+    async def _while_leased(self, lease: int, state: ScheduleState) -> ScheduleState:
+        """Make an attempt, and return the state after it."""
+        work = asyncio.create_task(self._attempt(state), name="backup")
         try:
             while not (await asyncio.wait([work], timeout=_RENEW_S))[0]:
                 if not await self._store.keep_lease(lease, _LEASE_S):
                     raise BackupError("this node lost its lease, so another takes over")
-            work.result()
+            return work.result()
         except (BackupError, ThemisServerError) as error:
-            self._failures.inc()
-            _log.warning("backup.failed", why=str(error))
+            return self._failed(state, str(error))
         finally:
             work.cancel()
             await asyncio.wait([work])
 
-    async def _attempt(self, began_ms: int, revision: int) -> None:
+    async def _attempt(self, state: ScheduleState) -> ScheduleState:
+        began_ms = state.attempted_ms
+        succeeded = replace(state, succeeded_ms=began_ms, failure="")
         await self._gateway.catalog_sync.confirm_all()
         definitions = describe(self._gateway.catalog_sync.catalog)
         if not definitions.collections and not definitions.queries:
             # A new cluster may be waiting for its restore: an empty backup must not become the newest one.
-            await self._record_success(began_ms, revision)
-            return
+            return succeeded
         if self._repository is None:
             self._repository = await asyncio.to_thread(open_repository, self._config.destination)
         repository = self._repository
         manifest = await self._write(repository, await asyncio.to_thread(self._basis, repository, began_ms))
-        await self._record_success(began_ms, revision)
         _log.info("backup.taken", backup=manifest.id, parent=manifest.parent)
-        if self._config.retention_s:
-            expired = await asyncio.to_thread(repository.expire, began_ms - self._config.retention_s * 1000)
-            if expired:
+        taken = TakenBackup(manifest.id, began_ms, manifest.parent is None, manifest.size_bytes)
+        succeeded = replace(succeeded, recent=(taken, *state.recent)[:_RECENT])
+        if not self._config.retention_s:
+            return succeeded
+        try:
+            if expired := await asyncio.to_thread(repository.expire, began_ms - self._config.retention_s * 1000):
                 _log.info("backup.expired", backups=len(expired))
+        except BackupError as error:
+            return self._failed(succeeded, f"the backup was taken, but old ones were not deleted: {error}")
+        return succeeded
 
-    async def _record_success(self, began_ms: int, revision: int) -> None:
-        await self._store.transaction({_STATE: revision}, [_put(_State(began_ms, began_ms))])
-        self._last_success.set(began_ms / 1000)
+    def _failed(self, state: ScheduleState, why: str) -> ScheduleState:
+        self._failures.inc()
+        _log.warning("backup.failed", why=why)
+        return replace(state, failure=f"{self._node_id}: {why}")
 
     def _basis(self, repository: Repository, now_ms: int) -> Basis | None:
         """Return what the next backup builds on; None if it must be a full one."""
@@ -138,7 +169,8 @@ class BackupSchedule:
         if not finished:
             return None
         full: BackupId = next(backup for backup in finished if backup.chain == finished[-1].chain)
-        if now_ms - full.created_ms >= self._config.full_interval_s * 1000:
+        # Rounded to the nearest backup, since an id is a little later than the start of its attempt.
+        if (now_ms - full.created_ms) / 1000 + self._config.interval_s / 2 >= self._config.full_interval_s:
             return None
         try:
             if repository.manifest(full).parent is None:
@@ -161,5 +193,5 @@ class BackupSchedule:
             await asyncio.to_thread(writer.close)
 
 
-def _put(state: _State) -> Put:
+def _put(state: ScheduleState) -> Put:
     return Put(_STATE, msgspec.json.encode(state))

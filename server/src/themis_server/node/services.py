@@ -257,7 +257,9 @@ def build_services(components: Components) -> Services:
         ),
         AgentHandlers(gateway, appending, reading, clock, dropped),
         InfluxqlHandlers(components.freshness, clock, auto_create_collections=config.catalog.auto_create_collections),
-        BackupHandlers(gateway, Restorer(gateway, changes, components.store, clock), clock),
+        BackupHandlers(
+            gateway, Restorer(gateway, changes, components.store, clock), components.store, config.backup, clock
+        ),
         ClusterHandlers(me, config.node.cluster, operations, components.tokens, strict_json=limits.strict_json),
     )
     handlers = {operation: handler for family in families for operation, handler in family.handlers().items()}

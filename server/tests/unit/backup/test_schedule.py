@@ -8,7 +8,7 @@ from pathlib import Path
 from server.tests.unit.inprocess import InProcess
 from server.tests.unit.inprocess_cluster import put
 from themis_server.backup.repository import open_repository
-from themis_server.backup.schedule import BackupSchedule
+from themis_server.backup.schedule import BackupSchedule, schedule_state
 from themis_server.config import Backup
 from themis_server.observability.instruments import Instruments
 
@@ -46,10 +46,13 @@ async def test_a_failure_is_counted_and_retried_and_does_not_pass_for_a_backup(t
         await schedule.run_once()
         assert await schedule.run_once() == 60
         assert (metrics.backup_failures.value, metrics.backup_last_success.value) == (1, 0)
+        assert (await schedule_state(node.store))[0].failure.startswith(f"node-1: cannot list {blocked}")
         blocked.unlink()
         node.clock.advance(60)
         await schedule.run_once()
         assert metrics.backup_last_success.value == node.clock.unix_ms() / 1000
+        state, _ = await schedule_state(node.store)
+        assert (state.failure, [backup.is_full for backup in state.recent]) == ("", [True])
 
 
 async def test_a_new_chain_begins_when_the_last_has_lost_a_manifest(tmp_path: Path) -> None:

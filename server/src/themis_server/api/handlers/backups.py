@@ -12,6 +12,7 @@ from aiohttp.http import HttpVersion11
 
 from themis_server._generated import models
 from themis_server.api.call import Call
+from themis_server.api.catalog import time_of
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.backup.capture import capture
@@ -20,24 +21,50 @@ from themis_server.backup.errors import BackupError
 from themis_server.backup.manifest import Basis
 from themis_server.backup.plan import Plan
 from themis_server.backup.restore import Restorer
+from themis_server.backup.schedule import schedule_state
 from themis_server.backup.stream import Failure, encode_frame
 from themis_server.clock import Clock
+from themis_server.config import Backup
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
+from themis_server.metadata.store import MetadataStore
 
 
 class BackupHandlers:
     """Serves backups and restores."""
 
-    def __init__(self, gateway: Gateway, restorer: Restorer, clock: Clock) -> None:
+    def __init__(
+        self, gateway: Gateway, restorer: Restorer, store: MetadataStore, config: Backup, clock: Clock
+    ) -> None:
+        self._store = store
+        self._config = config
         self._gateway = gateway
         self._restorer = restorer
         self._clock = clock
 
     def handlers(self) -> Mapping[str, Handler]:
         """Return operationId -> handler."""
-        return {"adminBackUp": self.back_up, "adminRestore": self.restore, "adminRestoreChunk": self.load}
+        return {
+            "adminBackupSchedule": self.schedule,
+            "adminBackUp": self.back_up,
+            "adminRestore": self.restore,
+            "adminRestoreChunk": self.load,
+        }
+
+    async def schedule(self, call: Call) -> Response:
+        """Describe the schedule and its last backups."""
+        call.query()
+        state, _ = await schedule_state(self._store)
+        items = [
+            models.ScheduledBackup(
+                backup_id=one.id, began_at=time_of(one.began_ms), full=one.is_full, size_bytes=one.size_bytes
+            )
+            for one in state.recent
+        ]
+        interval_s = self._config.interval_s if self._config.destination else None
+        body = models.BackupSchedule(interval_s=interval_s, failure=state.failure or None, items=items)
+        return Response(200, msgspec.json.encode(body))
 
     async def back_up(self, call: Call) -> Response:
         """Stream a backup."""

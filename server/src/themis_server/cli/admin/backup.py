@@ -233,7 +233,7 @@ def _describe(manifest: Manifest) -> dict[str, Any]:
         "release": manifest.release,
         "collections": len(manifest.collections),
         "entities": sum([collection.entities for collection in manifest.collections]),
-        "size_bytes": sum([file.size_bytes for file in manifest.files]),
+        "size_bytes": manifest.size_bytes,
     }
 
 

@@ -1380,6 +1380,20 @@ public enum Operation {
       Routing.LEADER,
       true),
 
+  /** Describe the backup schedule. */
+  ADMIN_BACKUP_SCHEDULE(
+      "adminBackupSchedule",
+      "GET",
+      "/api/admin/backups",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
   /** Stream a backup. */
   ADMIN_BACK_UP(
       "adminBackUp",
