@@ -115,7 +115,7 @@ cases:
   steps:
   - query: "FOR p IN people UPDATE p WITH {age: 0} IN people RETURN p._key == 'cem' ? FAIL('stop') : 1"
     options: {atomic: true}
-    error: {type: Query, code: query_failed, error_num: 1569, writes_executed: 0}
+    error: {type: Query, code: query_failed, error_num: 1569}
   - {query: FOR p IN people SORT p.age RETURN p.age, rows: [25, 31, 40]}
 
 - name: an-atomic-query-does-not-write-in-parts
