@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import asyncio
 import math
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Sequence
 from contextlib import suppress
 from contextvars import ContextVar
 from dataclasses import dataclass
@@ -153,27 +153,27 @@ class FaultyShards(Shards):
         self._random = random
 
     async def transact(
-        self, commands: Mapping[int, TransactionCommand], timeout_s: float = math.inf
-    ) -> dict[int, _Result]:
+        self, commands: Sequence[tuple[int, TransactionCommand]], timeout_s: float = math.inf
+    ) -> list[_Result]:
         """Send commands as `Shards.transact` does, unless a fault intervenes."""
         await self._die_or_stall()
-        delayed = [group for group in commands if self._strikes("late_commands", _DELAYED)]
-        for group in delayed:
-            self._send_later(group, commands[group])
-        sent = {group: command for group, command in commands.items() if group not in delayed}
-        self._world.note(self._process.id, "transact", sent)
-        results = await super().transact(sent, timeout_s) if sent else {}
-        for group, command in sent.items():
-            if _may_recur(command, results[group]) and self._strikes("late_commands", _DUPLICATES):
+        delayed = [at for at in range(len(commands)) if self._strikes("late_commands", _DELAYED)]
+        for at in delayed:
+            self._send_later(*commands[at])
+        sent = {at: step for at, step in enumerate(commands) if at not in delayed}
+        self._world.note(self._process.id, "transact", list(sent.values()))
+        results = dict(zip(sent, await super().transact(list(sent.values()), timeout_s), strict=True)) if sent else {}
+        for at, (group, command) in sent.items():
+            if _may_recur(command, results[at]) and self._strikes("late_commands", _DUPLICATES):
                 self._send_later(group, command)
             if isinstance(command, Commit) and command.intents and self._strikes("early_expiry", _OVERSLEPT):
-                results[group] = outcome_unknown("the answer was lost")
+                results[at] = outcome_unknown("the answer was lost")
                 await asyncio.sleep(max(_DELAYS) * self._world.plan.lease_ms / 1000)
             elif self._strikes("lost_answers", _LOST_ANSWERS):
-                results[group] = outcome_unknown("the answer was lost")
+                results[at] = outcome_unknown("the answer was lost")
                 await asyncio.sleep(self._random.choice((0, self._delay_s())))
         await self._die_or_stall()
-        return results | {group: outcome_unknown("the command is delayed") for group in delayed}
+        return [results.get(at) or outcome_unknown("the command is delayed") for at in range(len(commands))]
 
     def _strikes(self, fault: str, probability: float) -> bool:
         world = self._world
@@ -201,7 +201,7 @@ class FaultyShards(Shards):
             if gateways := running_gateways(self._world):
                 self._world.note(0, "late", f"g{group}", command)
                 self._random.choice(gateways).serve(
-                    lambda gateway: Shards.transact(gateway.shards, {group: command}), lambda _: None
+                    lambda gateway: Shards.transact(gateway.shards, [(group, command)]), lambda _: None
                 )
 
         self._world.after(int(self._delay_s() * 1_000_000), send)

@@ -286,7 +286,7 @@
   about: A write outside a transaction changes an entity that has an intent.
   changes:
     - function: themis_server.statemachine.data:DataMachine._mutate
-      old: conflicting(self._transactions.intents, locks_of(command))
+      old: self._transactions.is_blocked(command)
       new: "False"
   caught_by: [no update is lost, the history is strictly serializable]
   needs: [transactions]
@@ -331,8 +331,8 @@
   about: A coordinator that does not know its outcome discards the intents.
   changes:
     - function: themis_server.gateway.transactions.coordinator:Coordinator.release
-      old: participants and self.phase is not Phase.IN_DOUBT
-      new: participants
+      old: self.phase is Phase.IN_DOUBT
+      new: "False"
   caught_by: *partial
   needs: [lost_answers]
 

@@ -267,43 +267,44 @@ class Shards:
         return [_written(job) for job in jobs]
 
     async def transact(
-        self, commands: Mapping[int, TransactionCommand], timeout_s: float = math.inf
-    ) -> dict[int, tuple[StepResult, str] | ThemisServerError]:
-        """Send transaction commands to Raft groups concurrently; return each result with the node that led.
+        self, commands: Sequence[tuple[int, TransactionCommand]], timeout_s: float = math.inf
+    ) -> list[tuple[StepResult, str] | ThemisServerError]:
+        """Send transaction commands to Raft groups concurrently; return each result, in order, with the node that led.
 
         A command whose error is not outcome_unknown had no effect.
         """
         results: dict[int, tuple[StepResult, str] | ThemisServerError] = {}
 
-        async def run_local(replica: Replica) -> None:
+        async def run_local(at: int, replica: Replica) -> None:
             try:
-                results[replica.group] = await replica.transact(commands[replica.group]), self.routing.me
+                results[at] = await replica.transact(commands[at][1]), self.routing.me
             except ThemisServerError as error:
                 if isinstance(error, Rejected) or error.code == ErrorCode.DISK_FULL:
-                    await run_remote([replica.group])  # nothing happened, and another node may lead soon
+                    await run_remote([at])  # nothing happened, and another node may lead soon
                 else:
-                    results[replica.group] = error
+                    results[at] = error
 
-        async def run_remote(groups: list[int]) -> None:
+        async def run_remote(positions: list[int]) -> None:
+            subset = [commands[at] for at in positions]
             jobs: list[Job[MutatePart, StepResult]] = [
-                Job(self.routing.placement(shard_name(group)), MutatePart(group, encode_command(commands[group])))
-                for group in groups
+                Job(self.routing.placement(shard_name(group)), MutatePart(group, encode_command(command)))
+                for group, command in subset
             ]
             # The caller must learn that a commit is in doubt: it may still succeed after a repeat has failed.
-            repeatable = not any([isinstance(commands[group], Commit) for group in groups])
+            repeatable = not any([isinstance(command, Commit) for _, command in subset])
             await self._dispatcher.dispatch(
                 jobs, Operation(_transact, read=False, repeatable=repeatable, timeout_s=timeout_s)
             )
-            for job in jobs:
-                results[job.part.group] = job.error or (_response(job), job.node_id)
+            for at, job in zip(positions, jobs, strict=True):
+                results[at] = job.error or (_response(job), job.node_id)
 
-        by_group = self._replicas.by_group
-        led = {group: by_group[group] for group in commands if group in by_group and by_group[group].view.is_leader}
-        runs = [run_local(replica) for replica in led.values()]
+        replicas = [self._replicas.by_group.get(group) for group, _ in commands]
+        led = {at: replica for at, replica in enumerate(replicas) if replica is not None and replica.view.is_leader}
+        runs = [run_local(at, replica) for at, replica in led.items()]
         if len(led) < len(commands):
-            runs.append(run_remote([group for group in commands if group not in led]))
+            runs.append(run_remote([at for at in range(len(commands)) if at not in led]))
         await (runs[0] if len(runs) == 1 else asyncio.gather(*runs))
-        return results
+        return [results[at] for at in range(len(commands))]
 
     async def await_intents(self) -> None:
         """Wait until every write intent that exists now, in any shard, is resolved.

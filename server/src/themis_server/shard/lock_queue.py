@@ -19,7 +19,7 @@ from themis_server.errors import lock_timeout
 from themis_server.shard.apply_notifier import ApplyNotifier
 from themis_server.shard.read_guard import View
 from themis_server.statemachine.command import Commit, Locked, Mutate, Prepare, Result
-from themis_server.statemachine.intents import Locks, conflicting, locks_of
+from themis_server.statemachine.intents import Locks, locks_of
 
 _WAIT_WITHOUT_LOCKS_S: Final = 0.5
 """Below the dispatcher's first timeout, so that a remote caller gets a definite answer."""
@@ -87,7 +87,9 @@ class LockQueue:
     def _blockers(self, waiter: _Waiter) -> Iterator[bytes]:
         """Yield the priorities of the lock holders and of the older waiters that a waiter conflicts with."""
         intents = self._view.intents
-        yield from [intent.priority for intent in conflicting(intents, waiter.locks, waiter.transaction)]
+        for intent in intents:
+            if intent.transaction != waiter.transaction and intent.locks.conflict_with(waiter.locks):
+                yield intent.priority
         # A transaction with locks here goes ahead, as the queue may be waiting for it.
         if waiter.takes_locks and not any(intent.transaction == waiter.transaction for intent in intents):
             for other in self._waiters:

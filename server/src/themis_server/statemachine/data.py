@@ -52,7 +52,7 @@ from themis_server.statemachine.command import (
 from themis_server.statemachine.entities import EntityWriter
 from themis_server.statemachine.events import EventWriter
 from themis_server.statemachine.indexes import BackfillProgress, IndexMaintainer
-from themis_server.statemachine.intents import Intent, conflicting, locks_of
+from themis_server.statemachine.intents import Intent
 from themis_server.statemachine.machine import load_state, save_state
 from themis_server.statemachine.ownership import OwnedRanges
 from themis_server.statemachine.points import PointWriter
@@ -191,7 +191,7 @@ class DataMachine:
             return WrongShard(self._owned.epoch)
         if self._schemas.fences and (fence := self._schemas.required_fence(command.writes)) > command.catalog_revision:
             return StaleSchema(fence)
-        if self._transactions.intents and conflicting(self._transactions.intents, locks_of(command)):
+        if self._transactions.is_blocked(command):
             return Locked()
         if command.points and self._points.has_missing_series(command.points, command.writes, overlay):
             return MutateResult((Outcome(Status.SERIES_MISSING, 0),) * (len(command.writes) + 1))

@@ -6,7 +6,8 @@ so applying it later cannot fail. Whether it is applied is decided by the transa
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
+from itertools import chain
 from typing import NamedTuple
 
 import msgspec
@@ -30,6 +31,35 @@ class Locks(NamedTuple):
             and self.exclusive.isdisjoint(other.shared)
             and self.shared.isdisjoint(other.exclusive)
         )
+
+
+class LockTable:
+    """The locks that the intents of a shard hold, by entity."""
+
+    def __init__(self) -> None:
+        self._exclusive: dict[bytes, list[bytes]] = {}
+        """The holding transaction, once for each of its intents."""
+        self._shared: dict[bytes, list[bytes]] = {}
+
+    def acquire(self, transaction: bytes, locks: Locks) -> None:
+        """Record the locks of a new intent."""
+        for holders, entity_keys in zip((self._exclusive, self._shared), locks, strict=True):
+            for key in entity_keys:
+                holders.setdefault(key, []).append(transaction)
+
+    def release(self, transaction: bytes, locks: Locks) -> None:
+        """Remove the locks of a resolved intent."""
+        for holders, entity_keys in zip((self._exclusive, self._shared), locks, strict=True):
+            for key in entity_keys:
+                holders[key].remove(transaction)
+                if not holders[key]:
+                    del holders[key]
+
+    def blocks(self, locks: Locks, transaction: bytes) -> bool:
+        """Whether another transaction holds a lock in conflict with `locks`."""
+        holders = [self._exclusive[key] for key in chain(*locks) if key in self._exclusive]
+        holders += [self._shared[key] for key in locks.exclusive if key in self._shared]
+        return any(holder != transaction for holder in chain(*holders))
 
 
 class Intent(NamedTuple):
@@ -110,8 +140,3 @@ def locks_of(command: Mutate | Prepare | Commit) -> Locks:
     if isinstance(command, Mutate):
         shared += [row.collection.to_bytes(4) + uuid for row in command.points for uuid in series_of(row.row)]
     return Locks(frozenset([write.entity_key for write in writes if write.op != WriteOp.CHECK]), frozenset(shared))
-
-
-def conflicting(intents: Iterable[Intent], locks: Locks, transaction: bytes = b"") -> list[Intent]:
-    """Return the intents of other transactions that hold a lock in conflict with `locks`."""
-    return [intent for intent in intents if intent.transaction != transaction and intent.locks.conflict_with(locks)]

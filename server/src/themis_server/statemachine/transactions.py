@@ -22,6 +22,7 @@ from themis_server.statemachine.command import (
     ExpireTransactions,
     KeyReused,
     Locked,
+    Mutate,
     Outcome,
     Prepare,
     Push,
@@ -38,7 +39,7 @@ from themis_server.statemachine.command import (
     started_us,
 )
 from themis_server.statemachine.entities import EntityWriter
-from themis_server.statemachine.intents import Intent, StoredIntent, TransactionRecord
+from themis_server.statemachine.intents import Intent, LockTable, StoredIntent, TransactionRecord
 from themis_server.statemachine.machine import MachineState
 from themis_server.statemachine.ownership import OwnedRanges
 from themis_server.statemachine.schemas import SchemaRevisions
@@ -93,6 +94,13 @@ class Participant:
             [stored.summary(version) for version, stored in intents.load_intents(reader, shard)]
         )
         """The unresolved intents, oldest first. Replaced on every change, so that it can be published as it is."""
+        self._locks = LockTable()
+        for intent in self.intents:
+            self._locks.acquire(intent.transaction, intent.locks)
+
+    def is_blocked(self, command: Mutate | Prepare | Commit, transaction: bytes = b"") -> bool:
+        """Whether a command needs a lock that another transaction holds."""
+        return bool(self.intents) and self._locks.blocks(intents.locks_of(command), transaction)
 
     def prepare(self, command: Prepare, proposed: int, overlay: Overlay) -> Result:
         """Validate writes, lock their entities and store them as an intent; all of them or none."""
@@ -118,7 +126,9 @@ class Participant:
             tuple([(msgspec.structs.replace(write, document=b""), after) for write, _, after, _ in changes]),
         )
         overlay.put(keys.intent(self._shard, version), intents.encode(stored))
-        self.intents = (*self.intents, stored.summary(version))
+        intent = stored.summary(version)
+        self.intents = (*self.intents, intent)
+        self._locks.acquire(intent.transaction, intent.locks)
         return self._prepared(version, stored)
 
     def _prepared(self, version: int, stored: StoredIntent) -> StepResult:
@@ -133,6 +143,7 @@ class Participant:
                 for write, after in self._load(intent, overlay).changes:
                     self._entities.store_prepared(write, after, proposed, overlay)
             overlay.delete(keys.intent(self._shard, intent.version))
+            self._locks.release(intent.transaction, intent.locks)
         self._entities.flush(overlay)
         self.intents = tuple([intent for intent in self.intents if intent.transaction != command.transaction])
         return StepResult(StepStatus.DONE, self._state.last_version)
@@ -212,7 +223,7 @@ class Participant:
             return WrongShard(owned.epoch)
         if (required := self._schemas.required_catalog(writes)) > write_set.catalog_revision:
             return StaleSchema(required)
-        if self.intents and intents.conflicting(self.intents, intents.locks_of(command), command.transaction):
+        if self.is_blocked(command, command.transaction):
             return Locked()
         return None
 

@@ -120,7 +120,7 @@ class Schedule:
         propose_when_free, blocking_intents = LockQueue.propose_when_free, replica.blocking_intents
 
         async def delayed_transact(shards, commands, *rest):
-            for command in commands.values():
+            for _, command in commands:
                 if (gate := self._commands.get(type(command))) is not None and not gate.reached.is_set():
                     await gate.pass_through()
             return await transact(shards, commands, *rest)

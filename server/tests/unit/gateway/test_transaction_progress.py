@@ -57,12 +57,12 @@ async def test_the_lease_is_doubled_only_after_an_attempt_that_outlasted_it(dura
         transact, prepared = node.shards.transact, []
 
         async def abort_first_attempt(commands, timeout_s):
-            ((group, command),) = commands.items()
+            ((group, command),) = commands
             if isinstance(command, Prepare):
                 prepared.append(command.lease_ms)
             elif isinstance(command, Commit) and len(prepared) == 1:
                 node.clock.advance(duration_s)
-                await transact({group: Push(command.transaction, abort=True)})
+                await transact([(group, Push(command.transaction, abort=True))])
             return await transact(commands, timeout_s)
 
         monkeypatch.setattr(node.shards, "transact", abort_first_attempt)

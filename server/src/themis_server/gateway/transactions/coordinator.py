@@ -4,8 +4,8 @@
     commit     the home shard validates and applies its own writes, and records the decision in the same entry
     release    the other shards apply or discard their intents
 
-Each method is a generator that yields commands by shard and receives the replies, so the server and the simulator run
-the same code. A coordinator keeps no durable state and may die at any point: `recover` finishes its work.
+A step is a generator that yields commands by shard and receives the replies, so the server and the simulator run the
+same code. A coordinator keeps no durable state and may die at any point: `recover` finishes its work.
 
 Source: Mohan, Lindsay and Obermarck, "Transaction Management in the R* Distributed Database Management System", 1986.
 """
@@ -105,24 +105,23 @@ class Coordinator:
         # EXPIRED proves nothing here: the record of a commit may have been deleted since.
         return outcome_unknown(f"the transaction may or may not have committed ({error.detail})")
 
-    def release(self) -> Exchange[None]:
-        """Resolve the intents. An active transaction is aborted; one in doubt is left to recovery, as are failures."""
+    def release(self) -> dict[int, Resolve]:
+        """Return the commands that resolve the intents. Their replies do not matter: recovery makes up for a failure.
+
+        An active transaction is aborted. One in doubt is left to recovery.
+        """
         if self.phase is Phase.ACTIVE:
             self.phase = Phase.ABORTED
         participants, self._participants = sorted(self._participants), set()
-        if participants and self.phase is not Phase.IN_DOUBT:
-            committed = self._intents if self.phase is Phase.COMMITTED else []
-            yield {shard: _resolve(self.transaction, shard, committed) for shard in participants}
+        if self.phase is Phase.IN_DOUBT:
+            return {}
+        committed = self._intents if self.phase is Phase.COMMITTED else []
+        return {shard: _resolve(self.transaction, shard, committed) for shard in participants}
 
     @property
     def is_aborted(self) -> bool:
         """Whether the transaction is certain never to commit."""
         return self.phase is Phase.ABORTED
-
-    @property
-    def holds_locks(self) -> bool:
-        """Whether `release` may have something to do."""
-        return bool(self._participants)
 
 
 def recover(shard: int, intent: Intent, *, abort: bool) -> Exchange[bool]:

@@ -35,6 +35,9 @@ class Driver:
         self._offset_us = 0
         self._last_us = 0
         self._releases: set[asyncio.Task[None]] = set()
+        self._unsent: list[tuple[int, TransactionCommand]] = []
+        self._next_release: asyncio.Task[None] | None = None
+        """The task that will send `_unsent`, until it starts."""
 
     def new_id(self) -> bytes:
         """Return the id of a transaction that starts now. The ids of one node increase."""
@@ -53,7 +56,7 @@ class Driver:
     ) -> dict[int, Reply]:
         """Send commands to shards; add the versions that they report to `provenance`."""
         replies: dict[int, Reply] = {}
-        for group, result in (await self._shards.transact(commands, timeout_s)).items():
+        for group, result in zip(commands, await self._shards.transact(list(commands.items()), timeout_s), strict=True):
             if isinstance(result, ThemisServerError):
                 replies[group] = result
                 continue
@@ -78,10 +81,20 @@ class Driver:
             await asyncio.wait([task], timeout=_ABORT_WAIT_S)
 
     def start_release(self, coordinator: Coordinator) -> asyncio.Task[None] | None:
-        """Start to release a transaction's locks; None if it has none."""
-        if not coordinator.holds_locks:
+        """Start to release a transaction's locks; None if there is nothing to send.
+
+        Commits complete in batches, so the releases of one event loop iteration share their requests.
+        """
+        commands = coordinator.release()
+        if not commands:
             return None
-        task = asyncio.create_task(self.run(coordinator.release(), None, _RELEASE_TIMEOUT_S), name="resolve-intents")
-        self._releases.add(task)
-        task.add_done_callback(self._releases.discard)
-        return task
+        self._unsent += commands.items()
+        if self._next_release is None:
+            self._next_release = task = asyncio.create_task(self._send_releases(), name="resolve-intents")
+            self._releases.add(task)
+            task.add_done_callback(self._releases.discard)
+        return self._next_release
+
+    async def _send_releases(self) -> None:
+        commands, self._unsent, self._next_release = self._unsent, [], None
+        await self._shards.transact(commands, _RELEASE_TIMEOUT_S)
