@@ -56,7 +56,7 @@ class Transactions(Writes):
 
     def batch_of_family(self) -> Write:
         """A batch with a team, a user in it, an order by that user and an edge between the first two."""
-        random, items, outcomes, edits = self._random, [], [], {}
+        random, items, outcomes, edits = self._random, [], [], dict[str, Document | None]()
         team, user = TEAMS.any_key(random), USERS.any_key(random)
         region, number = team.split(",")
         for collection, key, references in (
