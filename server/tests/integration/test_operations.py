@@ -95,6 +95,8 @@ NEEDS_OTHER_NODES = {
 # Batches answer these by item, with status 200; the specification keeps them for batches refused as a whole.
 BY_ITEM = {"disk_full", "too_many_requests", "json_too_deep"}
 DUPLICATES = "duplicate_key"
+OF_FOREIGN_KEYS = {"foreign_key_violation", "required_by_constraint", "transaction_too_large"}
+"""See test_foreign_keys.py, here and in unit/gateway."""
 QUERY_ENDS = {
     "query_syntax", "query_invalid", "query_unsupported", "query_stopped",
     "namespace_not_found", "collection_not_found",
@@ -111,6 +113,8 @@ ELSEWHERE = {
     "createExport": QUERY_ENDS,
     "sendImportPart": {"import_limit"},
     "createCollection": {"namespace_not_found"},
+    "createGraph": {"collection_not_found", "index_limit"},  # the first needs a concurrent drop
+    "setSchema": {"index_limit"},
     "vectorSearch": {"query_limit", "query_stopped"},
     "downsamplePoints": {"query_limit"},
     "queryPoints": {"query_limit"},
@@ -448,12 +452,29 @@ def test_the_table_is_complete() -> None:
     for operation, spec in operations().items():
         wanted = set() if operation in ENDLESS else spec.successes - NEEDS_A_CLUSTER.get(operation, set())
         assert succeeded[operation] >= wanted, f"{operation}: {spec.successes - succeeded[operation]}"
-        elsewhere = GENERIC | set(NOT_PROVOKED) | BY_ITEM | {DUPLICATES}
+        elsewhere = GENERIC | set(NOT_PROVOKED) | BY_ITEM | {DUPLICATES} | OF_FOREIGN_KEYS
         missing = set(spec.codes) - provoked[operation] - elsewhere
         missing -= ELSEWHERE.get(operation, set())
         if "{collection}" in spec.path:  # it is found by its name, and has the model that it has
             missing -= {"collection_model_mismatch"}
         assert not missing, f"{operation} declares what no case provokes: {missing}"
+
+
+def _without_room_for_an_index(stage: Stage) -> str:
+    made = name()
+    stage.client.call("createCollection", {"name": made, "model": "graph"}, namespace="spec", expect=201)
+    for number in range(64):
+        stage.client.call("createIndex", {"fields": [f"f{number}"]}, namespace="spec", collection=made, expect=202)
+    return made
+
+
+def test_foreign_keys_need_room_for_their_indexes(stage: Stage) -> None:
+    full = _without_room_for_an_index(stage)
+    schema = {"schema": {}, "foreign_keys": [{"fields": ["doc"], "references": "docs"}]}
+    stage.client.call("setSchema", schema, namespace="spec", collection=full, expect="index_limit")
+    edges = [{"collection": full, "from": ["docs"], "to": ["docs"]}]
+    graph = {"name": name(), "edge_definitions": edges, "integrity": True}
+    stage.client.call("createGraph", graph, namespace="spec", expect="index_limit")
 
 
 def test_a_patch_that_lets_a_document_grow_too_large(stage: Stage) -> None:
