@@ -16,7 +16,8 @@ from themis_server.gateway.features import Feature
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.records import identity_of
 from themis_server.gateway.resolve import Action, CollectionHandle
-from themis_server.gateway.transactions.service import LEASE_MS, Options, Report, is_conflict
+from themis_server.gateway.transactions.attempts import LEASE_MS
+from themis_server.gateway.transactions.service import Options, Report, is_conflict
 from themis_server.gateway.transactions.transaction import WRITES_MAX, Item, Transaction
 from themis_server.gateway.write import Applied, EntityWrite
 from themis_server.metadata.catalog import Collection

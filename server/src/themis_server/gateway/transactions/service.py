@@ -7,7 +7,6 @@ request may still be under way.
 
 from __future__ import annotations
 
-import asyncio
 from collections import Counter
 from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -25,6 +24,7 @@ from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.resolve import CollectionHandle, Resolver
 from themis_server.gateway.router import Router
 from themis_server.gateway.shards import Shards
+from themis_server.gateway.transactions.attempts import LEASE_MAX_MS, LEASE_MS, Attempts
 from themis_server.gateway.transactions.driver import Driver
 from themis_server.gateway.transactions.transaction import (
     Constraint,
@@ -44,13 +44,10 @@ T = TypeVar("T")
 _Entry = TypeVar("_Entry")
 
 ATTEMPT_RESULTS: Final = ("committed", "failed", "replayed", "retried", "error")
-LEASE_MS: Final = 1000
-"""How long a small transaction may hold locks before others abort it. Doubled whenever that happens."""
-_LEASE_MAX_MS: Final = 16_000
 _RETRY_S: Final = 10.0
 """No attempt begins after this long."""
-_BACKOFF_MIN_S: Final = 0.001
-_BACKOFF_MAX_S: Final = 0.05
+_BACKGROUND_RETRY_S: Final = 26.0
+"""Enough to reach the longest lease."""
 _CHUNK_ITEMS: Final = 500
 """Independent writes to a collection with constraints are committed this many at a time."""
 _ABORTED: Final = Outcome(Status.ABORTED, 0)
@@ -123,8 +120,6 @@ class _Request:
     """The final failures of items, by position."""
     displaced: set[int] = field(default_factory=set)
     """See `Transaction.displaced`."""
-    contended: set[bytes] = field(default_factory=set)
-    """Entities that changed under earlier attempts. Later ones lock them before they read them."""
 
     @property
     def anchor(self) -> bytes:
@@ -165,22 +160,18 @@ class TransactionService:
         self, context: RequestContext, anchor: bytes, entity_keys: Sequence[bytes], lease_ms: int
     ) -> Transaction | None:
         """Begin an attempt and lock entities, as its first step; None if they cannot be locked in time."""
-        lease_ms, backoff_s = min(lease_ms, _LEASE_MAX_MS), _BACKOFF_MIN_S
-        transaction = self.begin(context, anchor, lease_ms)
-        deadline_s = min(context.deadline_s, self._now_s() + _RETRY_S)
+        attempts = Attempts(self.begin(context, anchor, min(lease_ms, LEASE_MAX_MS)), self._now_s, _RETRY_S)
         while True:
             try:
-                await transaction.lock(entity_keys)
+                await attempts.current.lock(entity_keys)
             except (Retry, ThemisServerError) as problem:
-                await self.driver.release(transaction.coordinator)
-                is_busy = isinstance(problem, Retry) or problem.code == ErrorCode.LOCK_TIMEOUT
-                if not is_busy or self._now_s() > deadline_s:
+                await self.driver.release(attempts.current.coordinator)
+                if not _is_contention(problem) or attempts.is_out_of_time:
                     return None
+                await attempts.back_off(problem, self.driver.random.random())
             else:
-                return transaction
-            await asyncio.sleep(backoff_s * self.driver.random.random())
-            backoff_s = min(2 * backoff_s, _BACKOFF_MAX_S)
-            transaction = Transaction(self._environment, context, anchor, transaction.coordinator.priority, lease_ms)
+                return attempts.current
+            attempts.begin_next()
 
     async def run(
         self,
@@ -195,35 +186,28 @@ class TransactionService:
         Raises:
             ThemisServerError: nothing was written, or (outcome_unknown) everything may have been.
         """
-        request, backoff_s = _Request(items, options), _BACKOFF_MIN_S
-        transaction = begun or self.begin(context, request.anchor)
-        lease_ms = transaction.coordinator.lease_ms
-        deadline_s = min(context.deadline_s, self._now_s() + _RETRY_S)
+        request = _Request(items, options)
+        attempts = Attempts(begun or self.begin(context, request.anchor), self._now_s, _RETRY_S)
         has_key = options.idempotency_key is not None or options.identity is not None
         doubt: ThemisServerError | None = None
         stale = 0
         while True:
-            table_epoch, lease_end_s = self._router.table_epoch, self._now_s() + lease_ms / 1000
+            table_epoch = self._router.table_epoch
             try:
                 try:
-                    report = await self._attempt(transaction, request, provenance)
+                    report = await self._attempt(attempts, request, provenance)
                 finally:
-                    await self.driver.release(transaction.coordinator)
+                    await self.driver.release(attempts.current.coordinator)
                 if report is not None:
                     return report
             except (Retry, ThemisServerError) as problem:
                 error = _contention() if isinstance(problem, Retry) else problem
-                if isinstance(problem, Retry):
-                    request.contended |= problem.contended
-                    # Not for other aborts: readers wait out the lease of an intent that is left behind.
-                    if problem.was_aborted and self._now_s() >= lease_end_s:
-                        lease_ms = min(2 * lease_ms, _LEASE_MAX_MS)
-                elif error.code == ErrorCode.OUTCOME_UNKNOWN:
+                if error.code == ErrorCode.OUTCOME_UNKNOWN:
                     doubt = error
                 is_stale = error.code != ErrorCode.LOCK_TIMEOUT and is_rejection(error)
                 stale += is_stale
                 may_retry = is_rejection(error) or (error is doubt and has_key)
-                if not may_retry or stale > ATTEMPTS_MAX or self._now_s() > deadline_s:
+                if not may_retry or stale > ATTEMPTS_MAX or attempts.is_out_of_time:
                     self.attempts["error"] += 1
                     raise doubt or error from None
                 self.attempts["retried"] += 1
@@ -231,21 +215,19 @@ class TransactionService:
                     await self._refresh(request, error, table_epoch, doubt)
                     if options.keeps_schemas and error.code == ErrorCode.SCHEMA_CHANGED:
                         raise doubt or error from None
-                await asyncio.sleep(backoff_s * self.driver.random.random())
-                backoff_s = min(2 * backoff_s, _BACKOFF_MAX_S)
+                await attempts.back_off(problem, self.driver.random.random())
             if doubt is not None and request.failures and options.identity is not None:
                 raise doubt  # the failure will not be recorded, and may be the effect of the attempt in doubt
-            priority = transaction.coordinator.priority
-            transaction = Transaction(self._environment, context, request.anchor, priority, lease_ms)
+            attempts.begin_next()
 
-    async def _attempt(self, transaction: Transaction, request: _Request, provenance: Provenance) -> Report | None:
+    async def _attempt(self, attempts: Attempts, request: _Request, provenance: Provenance) -> Report | None:
         """Make one attempt; None if it found items that fail, which the next one leaves out or reports."""
-        items, options = request.items, request.options
+        transaction, items, options = attempts.current, request.items, request.options
         is_failed = bool(request.failures) and not options.independent
         positions = [] if is_failed else [at for at in range(len(items)) if at not in request.failures]
         if positions:
             transaction.is_independent = options.independent
-            await transaction.lock(request.contended)
+            await transaction.lock(attempts.contended)
             await transaction.write([items[at] for at in positions], positions)
             for constraint in self.constraints:
                 if transaction.changes and not transaction.failures:
@@ -383,27 +365,25 @@ class TransactionService:
         Raises:
             ThemisServerError: the caller tries again later. After outcome_unknown the writes may have been committed.
         """
-        transaction, contended, lease_ms = self.begin(BACKGROUND, anchor), set[bytes](), LEASE_MS
-        deadline_s = self._now_s() + _RETRY_S + _LEASE_MAX_MS / 1000
+        attempts = Attempts(self.begin(BACKGROUND, anchor), self._now_s, _BACKGROUND_RETRY_S)
         while True:
+            transaction = attempts.current
             try:
-                await transaction.lock(contended)
-                result = await body(transaction)
-                if transaction.writes:
-                    await transaction.commit(lambda _: None)
-                return result
-            except Retry as retry:
-                contended |= retry.contended
-                lease_ms = min(2 * lease_ms, _LEASE_MAX_MS) if retry.was_aborted else lease_ms
-            except ThemisServerError as error:
-                if error.code != ErrorCode.LOCK_TIMEOUT:
+                try:
+                    await transaction.lock(attempts.contended)
+                    result = await body(transaction)
+                    if transaction.writes:
+                        await transaction.commit(lambda _: None)
+                    return result
+                finally:
+                    await self.driver.release(transaction.coordinator)
+            except (Retry, ThemisServerError) as problem:
+                if not _is_contention(problem):
                     raise
-            finally:
-                await self.driver.release(transaction.coordinator)
-            if self._now_s() > deadline_s:
-                raise _contention()
-            await asyncio.sleep(_BACKOFF_MIN_S)
-            transaction = Transaction(self._environment, BACKGROUND, anchor, transaction.coordinator.priority, lease_ms)
+                if attempts.is_out_of_time:
+                    raise _contention() from None
+                await attempts.back_off(problem, self.driver.random.random())
+            attempts.begin_next()
 
     async def fence(self, collection: Collection, revision: int) -> None:
         """Make every later write to a collection come from a gateway that has seen a catalog revision. Idempotent.
@@ -461,6 +441,10 @@ def _results(
             write = msgspec.structs.replace(buffered, expect=write.expect)
         results.append(Applied(outcome, write, item.handle.collection, replayed))
     return results
+
+
+def _is_contention(problem: Retry | ThemisServerError) -> bool:
+    return isinstance(problem, Retry) or problem.code == ErrorCode.LOCK_TIMEOUT
 
 
 def _contention(what: str = "kept losing against concurrent writes") -> ThemisServerError:

@@ -133,6 +133,7 @@ class Transaction:
     ) -> None:
         """Begin an attempt whose home shard owns the uuid `anchor`; an empty `priority` marks a first attempt."""
         self._environment = environment
+        self._anchor = anchor
         self._limits = environment.commands.limits
         self._table_epoch = environment.router.table_epoch
         self._catalog_revision: int | None = None
@@ -156,6 +157,10 @@ class Transaction:
         """The failed items that lost only against other items. They are tried again if another item fails."""
         self.is_independent = False
         """Whether each requested item succeeds or fails on its own, as if they were written one after another."""
+
+    def successor(self, lease_ms: int) -> Transaction:
+        """Begin the next attempt of the same transaction."""
+        return Transaction(self._environment, self.context, self._anchor, self.coordinator.priority, lease_ms)
 
     # Reading and locking
 
