@@ -810,7 +810,7 @@ errors:
     remedy: Correct the document; getSchema returns the schema.
     retryable: "no"
     example:
-      detail: "The document does not conform to the schema of its collection: /price: -1 is less than the minimum of 0"
+      detail: "products/TEA-1 does not conform to the schema of its collection: /price: -1 is less than the minimum of 0"
       violations:
         - {column: price, pointer: /price, rule: minimum, message: -1 is less than the minimum of 0}
   - code: too_many_requests

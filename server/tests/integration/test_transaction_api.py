@@ -11,6 +11,7 @@ from server.tests.conformance import SpecClient
 from server.tests.integration.cases import urn
 from server.tests.integration.transaction_cases import put
 from server.tests.process import Fleet
+from themis import SchemaViolation, ThemisClient
 
 SAME = urn()
 
@@ -58,6 +59,19 @@ def test_each_operation_gets_its_version_in_request_order(client: SpecClient) ->
     expected = zip([checked, absent, *written], [version, 0, *stored], strict=True)
     assert reply.json()["items"] == [{"urn": each, "version": its} for each, its in expected]
     assert max(int(part.partition(":")[2]) for part in reply.header("themis-session").split(",")) >= max(stored)
+
+
+def test_a_schema_violation_says_which_document_it_is(client: SpecClient) -> None:
+    with ThemisClient(f"http://127.0.0.1:{client.port}", namespace="shop") as db:
+        db.put("document", "stock", "tea", {"n": 1})
+        db.set_schema("stock", {"properties": {"n": {"minimum": 0}}})
+        for write, subject in (
+            (lambda tx: tx.patch("document", "stock", "tea", {"n": -1}), "stock/tea"),
+            (lambda tx: tx.put("document", "stock", "rum", {"n": -1}), "stock/rum"),
+            (lambda tx: tx.insert("document", "stock", {"n": -1}), "a document of stock"),
+        ):
+            with pytest.raises(SchemaViolation, match=f"{subject} does not conform"):
+                db.run_transaction(write)
 
 
 def test_a_transaction_at_all_its_limits_commits(client: SpecClient) -> None:

@@ -46,6 +46,12 @@ def test_every_way_of_writing_raises_the_same_error(db):
     assert db.query("FOR u IN users SORT u.email RETURN u.email") == ["a", "b"]
 
 
+def test_a_duplicate_within_a_statement_names_both_documents(db):
+    with pytest.raises(UniqueViolation, match='users/x and users/y would both have email = "c"'):
+        db.query("FOR _key IN ['x', 'y'] INSERT {_key, email: 'c'} INTO users")
+    assert db.collection("users").count() == 2
+
+
 def test_concurrent_upserts_of_one_value_all_succeed_and_make_one_document(db):
     upsert = "UPSERT {email: 'c'} INSERT {email: 'c', n: 1} UPDATE {n: OLD.n + 1} IN users"
     with ThreadPoolExecutor(4) as pool:

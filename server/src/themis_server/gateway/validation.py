@@ -51,8 +51,8 @@ def validate_put(collection: Collection, write: Write, now_ms: int, bytes_max: i
     except TooLarge:
         raise _too_large(bytes_max) from None
     if len(violations) == 1 and violations[0].rule == PRIMARY_KEY and (key := schema.key(document)) is not None:
-        _raise_violations(violations, key=key.name or key.uuid)
-    _raise_violations(violations)
+        _raise_violations(violations, collection, write.name, key=key.name or key.uuid)
+    _raise_violations(violations, collection, write.name)
     if document is write.document and name == write.name:
         return write
     return msgspec.structs.replace(write, document=document, name=write.name or name)
@@ -76,7 +76,7 @@ def validate_patch(
         changes, violations = schema.prepare_patch(values.document_of(stored), write.document, uuid, bytes_max)
     except TooLarge:
         raise _too_large(bytes_max) from None
-    _raise_violations(violations)
+    _raise_violations(violations, collection, values.name_of(stored))
     validation = Validation(schema.revision, values.version_of(stored), requested=(write,))
     return msgspec.structs.replace(write, document=changes), validation
 
@@ -94,16 +94,17 @@ def _too_large(bytes_max: int) -> ThemisServerError:
     )
 
 
-def _raise_violations(violations: list[Violation], **fields: str) -> None:
+def _raise_violations(violations: list[Violation], collection: Collection, name: str, /, **fields: str) -> None:
     if not violations:
         return
+    subject = f"{collection.name}/{name}" if name else f"a document of {collection.name}"
     first = "; ".join(
         [f"{violation.pointer or 'the document'}: {violation.message}" for violation in violations[:_REPORTED_MAX]]
     )
     more = f", and {len(violations) - _REPORTED_MAX} more" if len(violations) > _REPORTED_MAX else ""
     raise ThemisServerError(
         ErrorCode.SCHEMA_VIOLATION,
-        f"the document does not conform to the schema of its collection: {first}{more}",
+        f"{subject} does not conform to the schema of its collection: {first}{more}",
         violations=[msgspec.structs.asdict(violation) for violation in violations],
         **fields,
     )

@@ -80,6 +80,15 @@ class IndexClaims:
         )
         return self.error(detail, shown, holder_key)
 
+    def collision(self, shown: Sequence[Any], first_key: str, second_key: str) -> ThemisServerError:
+        """Return the error for a transaction that gives one value to two documents, so that neither has it yet."""
+        name = self.collection.name
+        detail = (
+            f"{name}/{first_key} and {name}/{second_key} would both have {self.describe(shown)}, and the index "
+            f"{self.index.name} is unique; give them different values"
+        )
+        return self.error(detail, shown, first_key)
+
     def error(self, detail: str, shown: Sequence[Any], holder_key: str) -> ThemisServerError:
         """Return a unique_violation with the members that programs read."""
         return ThemisServerError(

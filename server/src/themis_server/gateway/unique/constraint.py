@@ -80,7 +80,11 @@ class _Ledger:
             for key, value in delta.added.items():
                 holder = changed.get(key, self.holders[key])
                 if holder is not None and holder.uuid != delta.holder.uuid:
-                    violations.append((delta.origin, key, value.claims.violation(value.shown, holder.key)))
+                    if key in changed:
+                        error = value.claims.collision(value.shown, holder.key, delta.holder.key)
+                    else:
+                        error = value.claims.violation(value.shown, holder.key)
+                    violations.append((delta.origin, key, error))
                     break
             else:
                 changed |= dict.fromkeys(delta.added, delta.holder)
