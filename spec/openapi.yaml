@@ -3822,6 +3822,13 @@ paths:
           description: Whether to replace collections, graphs and saved queries of the same names.
           schema: {type: boolean, default: false}
           example: true
+        - name: first
+          in: query
+          description: |
+            Whether this is the first request of a command. With `overwrite`, collections that an interrupted command has
+            already given their names are then loaded again, since they may have changed.
+          schema: {type: boolean, default: false}
+          example: true
       requestBody:
         description: The plan, with the definitions to restore.
         required: true

@@ -5510,7 +5510,10 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
         method="POST",
         path="/api/admin/restores",
         path_params=(),
-        query_params=(Param("overwrite", "boolean", default=False),),
+        query_params=(
+            Param("overwrite", "boolean", default=False),
+            Param("first", "boolean", default=False),
+        ),
         header_params=(Param("X-Request-Id", "string"),),
         request_media_types=("application/octet-stream",),
         request_body_required=True,

@@ -68,8 +68,10 @@ class Restorer:
         self._clock = clock
         self._loader = BulkLoader(gateway)
 
-    async def advance(self, plan: Plan, *, overwrite: bool) -> RestoreStatus:
+    async def advance(self, plan: Plan, *, overwrite: bool, is_first: bool = False) -> RestoreStatus:
         """Begin or resume a restore, and take it as far as it goes without waiting.
+
+        `is_first`: whether a command begins with this step, perhaps long after another was interrupted.
 
         Raises:
             ThemisServerError: restore_conflict, or the cluster is unavailable.
@@ -83,11 +85,14 @@ class Restorer:
         await self._gateway.catalog_sync.confirm_all()
         known = [stored.get(f"{prefix}{position}") for position in range(len(definitions.collections))]
         own = {_decode(value.data).collection for value in known if value is not None}
+        own &= self._catalog.by_id.keys()
+        if is_first and overwrite:  # what is published may have been written to since, so it is replaced again
+            own = {number for number in own if self._collection(number).record.staged_for}
         publication.check_free(self._catalog, definitions, own, overwrite=overwrite)
         for name, namespace in definitions.namespaces.items():
             if name not in self._catalog.namespaces:
                 await self._catalog.create_namespace(name, namespace.options, namespace.created_ms)
-        progress = [await self._stage(plan, prefix, position, value) for position, value in enumerate(known)]
+        progress = [await self._stage(plan, prefix, position, value, own) for position, value in enumerate(known)]
         chunks, ids = [one.chunks for one in progress], [one.collection for one in progress]
         if chunks != [expectation.chunks for expectation in plan.expectations]:
             return RestoreStatus("loading", chunks)
@@ -133,9 +138,9 @@ class Restorer:
         loaded = Put(key, msgspec.json.encode(replace(progress, chunks=number + 1)))
         await self._store.transaction({key: value.revision}, [loaded])
 
-    async def _stage(self, plan: Plan, prefix: str, position: int, known: Value | None) -> _Progress:
-        """Return the progress of a collection; create its staging collection unless that exists."""
-        if known is not None and (progress := _decode(known.data)).collection in self._catalog.by_id:
+    async def _stage(self, plan: Plan, prefix: str, position: int, known: Value | None, own: set[int]) -> _Progress:
+        """Return the progress of a collection; create its staging collection unless one of `own` is that."""
+        if known is not None and (progress := _decode(known.data)).collection in own:
             return progress
         definition, key = plan.definitions.collections[position], f"{prefix}{position}"
 

@@ -209,6 +209,25 @@ async def test_an_interrupted_restore_replaces_nothing_and_resumes_after_a_crash
         assert await _contents(node) == expected
 
 
+async def test_overwriting_replaces_what_an_interrupted_restore_has_published(
+    repository: Repository, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def interrupt(*_: object) -> None:
+        raise InterruptedError
+
+    async with SeriesNode() as node:
+        await _fill(node)
+        manifest, expected = await back_up(node, repository), await _contents(node)
+        with monkeypatch.context() as patch:
+            patch.setattr("themis_server.backup.publication._enforce", interrupt)
+            with pytest.raises(InterruptedError):
+                await restore(node, repository, manifest, overwrite=True)
+        await _fill(node, 40, b'{"live":true}')
+        await restore(node, repository, manifest, overwrite=True)
+        assert await _contents(node) == expected
+        assert not (await node.store.list("/restores/")).values
+
+
 async def test_a_name_that_is_taken_during_a_restore_is_not_overwritten(repository: Repository) -> None:
     async with InProcess() as node:
         await _fill(node, 1)

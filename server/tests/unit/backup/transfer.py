@@ -57,10 +57,12 @@ async def restore(
     """Restore a backup without indexes, or resume that; return how many chunks were sent."""
     plan, chunks, _ = plan_restore(repository, id_of(manifest), selection)
     restorer, sent = Restorer(node.gateway, node.changes, node.store, node.clock), 0
-    while (status := await restorer.advance(plan, overwrite=overwrite)).state != "done":
+    status = await restorer.advance(plan, overwrite=overwrite, is_first=True)
+    while status.state != "done":
         for position, (files, loaded) in enumerate(zip(chunks, status.chunks, strict=True)):
             for number in range(loaded, len(files)):
                 before_chunk()
                 await restorer.load(plan.id, position, number, repository.read(*files[number]))
                 sent += 1
+        status = await restorer.advance(plan, overwrite=overwrite)
     return sent

@@ -93,11 +93,12 @@ class BackupHandlers:
 
     async def restore(self, call: Call) -> Response:
         """Begin, resume or finish a restore."""
-        overwrite = call.query()["overwrite"] is True
+        query = call.query()
+        overwrite, is_first = query["overwrite"] is True, query["first"] is True
         raw = await call.body()
         with _checking_body():
             plan = await asyncio.to_thread(decode_json, raw, Plan)
-            status = await self._restorer.advance(plan, overwrite=overwrite)
+            status = await self._restorer.advance(plan, overwrite=overwrite, is_first=is_first)
         body = models.RestoreStatus(
             restore_id=plan.id, state=status.state, chunks=status.chunks, indexed=status.indexed, notes=[*status.notes]
         )

@@ -1414,7 +1414,7 @@ public enum Operation {
       "POST",
       "/api/admin/restores",
       List.of(),
-      List.of("overwrite"),
+      List.of("overwrite", "first"),
       List.of(),
       List.of("application/octet-stream"),
       "application/json",
