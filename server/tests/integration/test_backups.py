@@ -204,6 +204,15 @@ def test_a_damaged_backup_is_reported_and_its_restore_resumes_once_it_is_repaire
     assert "no complete backup" in admin.error(None, "verify", tmp_path / "nothing")
 
 
+def test_a_mistyped_folder_or_an_empty_newest_backup_is_an_error(
+    source: Source, fleet: Fleet, admin: Admin, tmp_path: Path
+) -> None:
+    assert "there is no backup at" in admin.error(None, "list", tmp_path / "mistyped")
+    target, folder = fleet.start(), shutil.copytree(source.folder, tmp_path / "copy")
+    assert "another cluster" in admin.run(target, "create", folder, "--incremental").err
+    assert "of an empty cluster" in admin.error(target, "restore", folder)
+
+
 def _contains(found: Any, expected: Any) -> bool:
     """Whether a response has what an earlier release's had; later releases may add members."""
     if isinstance(expected, dict):

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import argparse
+import re
 import sys
 import time
 from collections.abc import Sequence
-from contextlib import closing
+from contextlib import closing, suppress
 from datetime import UTC, datetime
 from typing import Any, Final
 
@@ -26,6 +27,8 @@ _RETRY_FOR_S: Final = 60.0
 _RETRY_S: Final = 1.0
 _POLL_S: Final = 0.1
 _POLL_MAX_S: Final = 2.0
+_TIME: Final = re.compile(r"\d{4}-\d\d-\d\d([ T]\d\d:\d\d(:\d\d([.,]\d+)?)? ?(Z|[+-]\d\d(:?\d\d)?)?)?")
+"""Stricter than `fromisoformat`, which reads 14.30 as 14:00:00.3, and the offset of a date as its time."""
 _COLUMNS: Final = (
     Column("BACKUP", lambda row: row["id"]),
     Column("TAKEN", lambda row: row["taken_at"]),
@@ -61,7 +64,10 @@ def create(client: Client, options: argparse.Namespace) -> int:
     except UnreachableError as error:
         raise AdminError(f"no backup was taken: {str(error).removesuffix('; the outcome is unknown')}") from error
     if options.incremental and manifest.parent is None:
-        _say("this is a full backup: there is no earlier one, or the cluster no longer has the changes since then")
+        why = "there is no earlier one"
+        if previous is not None:
+            why = f"{previous.id} is of another cluster or other collections, or the changes since then are gone"
+        _say(f"this is a full backup: {why}")
     row = _describe(manifest)
     _print(options, row, [row])
     return 0
@@ -84,6 +90,8 @@ def list_backups(options: argparse.Namespace) -> int:
     """List the backups at a destination, as their manifests describe them."""
     repository = open_repository(options.destination)
     finished, incomplete = repository.survey()
+    if not finished and not incomplete:
+        raise AdminError(f"there is no backup at {repository.storage.location}; check the destination")
     rows = {str(backup): _row(backup, "incomplete") for backup in incomplete}
     for backup in finished:
         try:
@@ -122,9 +130,13 @@ def restore(client: Client, options: argparse.Namespace) -> int:
     backup = _choose(_candidates(repository, options.backup), options)
     selection = Selection(options.collection, options.new_name, options.without_expiry)
     plan, chunks, notes = plan_restore(repository, backup, selection)
+    if options.backup is None and not plan.definitions.collections and not plan.definitions.queries:
+        raise AdminError(
+            f"backup {backup} is of an empty cluster; choose one from `themis-admin backup list` with --backup"
+        )
     path, body = f"/api/admin/restores?overwrite={str(options.overwrite).lower()}", encode_json(plan)
     client.get("/version")  # a wrong endpoint fails at once; from here on, a node that is down is waited for
-    status = _send(client, path, body)
+    status = _send(client, f"{path}&first=true", body)
     _say(f"{'resuming the restore of' if any(status['chunks']) else 'restoring'} backup {backup}")
     for note in notes:
         _say(f"note: {note}")
@@ -166,10 +178,15 @@ def restore(client: Client, options: argparse.Namespace) -> int:
 
 def parse_time(text: str) -> datetime:
     """Parse the value of --to; without an offset it is in the local time zone."""
-    try:
-        return datetime.fromisoformat(text).astimezone(UTC)
-    except (ValueError, OverflowError):
-        raise argparse.ArgumentTypeError(f'must be a time such as "2026-12-23 14:00", not {text!r}') from None
+    if _TIME.fullmatch(text):
+        with suppress(ValueError, OverflowError):
+            given = datetime.fromisoformat(text)
+            if given.tzinfo is None and given.timestamp() != given.replace(fold=1).timestamp():
+                raise argparse.ArgumentTypeError(
+                    f"the local clock repeats or skips {text!r}; add an offset, such as +02:00 or Z"
+                )
+            return given.astimezone(UTC)
+    raise argparse.ArgumentTypeError(f'must be a time such as "2026-12-23 14:00", not {text!r}')
 
 
 def _candidates(repository: Repository, wanted: str | None) -> list[BackupId]:
