@@ -163,6 +163,8 @@ def test_misuse_is_refused_and_sends_nothing() -> None:
             db.transaction().put("document", "things", "a", {})
         with pytest.raises(ConfigurationError, match="AsyncThemisClient"):
             db.run_transaction(coroutine)
+        with pytest.raises(ConfigurationError, match="generator"):
+            db.run_transaction(lambda tx: (yield tx.delete("document", "things", "a")))
         with pytest.raises(ConfigurationError, match="query_idempotency_key"):
             db.with_options(query_idempotency_key="once").transaction()
         with pytest.raises(ConfigurationError, match="max_attempts"):

@@ -114,6 +114,8 @@ class TransactionStarter(Methods):
         Raises:
             TransactionConflict: The last attempt allowed had a conflict too. Nothing was written.
         """
+        if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
+            raise ConfigurationError("a generator would run after its transaction has ended: return a list instead")
         policy = RerunPolicy(self._core, max_attempts, max_elapsed)
         while True:
             attempt = Attempt(self._core)
