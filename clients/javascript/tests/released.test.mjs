@@ -18,6 +18,7 @@ test("the released client is one that today's can stand for", () => {
 const ADDED =
   /; readonly (pointsRetentionDays|points_retention_days)\?: number\b|; readonly existOk\?: boolean\b| \| "snapshot"/g;
 const HISTORY = /; readonly (nodes|span)\?: string\b|readonly history\?: .*?step_ms: number \}; /g;
+const REFERRERS = /; readonly referenced_by\?: .*?on_delete: string \}>/g;
 
 test("released methods that are generated have exactly the types that they had", () => {
   const today = surface(program, index, "ThemisClient");
@@ -25,6 +26,6 @@ test("released methods that are generated have exactly the types that they had",
   const members = [...surface(program, released, "Released")].filter(([name]) => generated.has(name));
   assert.ok(members.length > 20);
   for (const [name, type] of members) {
-    assert.equal(today.get(name)?.replace(ADDED, "").replace(HISTORY, ""), type, name);
+    assert.equal(today.get(name)?.replace(ADDED, "").replace(HISTORY, "").replace(REFERRERS, ""), type, name);
   }
 });
