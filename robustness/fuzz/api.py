@@ -30,6 +30,8 @@ _CHECKS = (
     "not_a_server_error,status_code_conformance,content_type_conformance,response_schema_conformance,"
     "response_headers_conformance,unsupported_method,allow_header_conformance"
 )
+_CHANGES = "/namespaces/{namespace}/collections/{collection}/changes"
+_WAIT_MS = 20
 _EXAMPLES_A_ROUND = 100
 _REQUESTS_AN_EXAMPLE = 80
 """About how many requests a round sends for each example per operation: positive, negative and stateful."""
@@ -76,12 +78,13 @@ def _schema(node: Node, directory: Path) -> Path:
     """Write the node's own specification, with long polls cut short: a fuzzer would spend its time in them."""
     with urllib.request.urlopen(f"{node.endpoint}/openapi.json") as answer:
         document = json.load(answer)
-    for parameter in document["paths"]["/topology"]["get"]["parameters"]:
-        if parameter.get("name") == "wait_ms":
-            parameter["schema"]["maximum"] = 20
-            parameter["example"] = 20
-            for example in parameter.get("examples", {}).values():
-                example["value"] = 20
+    # The stream never ends, and has the parameters of the long poll.
+    del document["paths"][f"{_CHANGES}/stream"]
+    for path in ("/topology", _CHANGES):
+        (wait,) = [one for one in document["paths"][path]["get"]["parameters"] if one.get("name") == "wait_ms"]
+        wait["schema"]["maximum"] = wait["example"] = _WAIT_MS
+        for example in wait.get("examples", {}).values():
+            example["value"] = _WAIT_MS
     file = directory / "openapi.json"
     file.write_text(json.dumps(document))
     return file

@@ -71,7 +71,7 @@ def test_every_answer_of_a_replica_says_whose_and_up_to_which_version(spec: Spec
     for operation in (operation for operation in spec.api.operations if operation.tag != QUERIES):
         headers = {parameter.name for parameter in operation.parameters_in("header")}
         assert ("Themis-Session" in headers) == may_lag(operation), operation.operation_id
-        writes = "Idempotency-Key" in headers and operation.tag in ("Entities", "Batches")
+        writes = "Idempotency-Key" in headers and operation.tag in ("Entities", "Batches", "Transactions")
         for response in operation.responses:
             told = {"Themis-Node", "Themis-Role", "Themis-Session"} <= {header.name for header in response.headers}
             answered = not response.codes and (may_lag(operation) or writes)
