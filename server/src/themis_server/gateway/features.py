@@ -32,6 +32,7 @@ class Feature(Enum):
     FOREIGN_KEYS = "foreign keys and graphs with integrity", "0.4"
     TRANSACTIONS = "transactions", "0.4"
     UNIQUE_INDEXES = "unique indexes", "0.4"
+    RESHARDING = "new shards and rebalancing", "0.4"
 
 
 def is_enabled(feature: Feature, topology: Topology) -> bool:

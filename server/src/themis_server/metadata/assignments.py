@@ -43,6 +43,11 @@ def memberships_of(topology: Topology, node_id: str) -> dict[int, Membership]:
     }
 
 
+def founded_by(topology: Topology, node_id: str) -> frozenset[int]:
+    """Return the groups that a node must create if it does not have them: it has been their only member so far."""
+    return frozenset(shard.group for shard in topology.shards if shard.founder == node_id)
+
+
 def report_epoch(topology: Topology, led: Iterable[int]) -> int:
     """Return the epoch for a node's report: the latest one that changed a group it leads.
 
@@ -80,6 +85,9 @@ def removable_groups(
     done: set[int] = set()
     for group in hosted:
         if group in desired:
+            continue
+        if group in topology.deleted_shards:
+            done.add(group)
             continue
         since = topology.metadata_since if group == GROUP else shards[group].since if group in shards else 0
         others = [report for report in reports.values() if report.node_id != node_id]

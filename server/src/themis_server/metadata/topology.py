@@ -10,11 +10,14 @@ from __future__ import annotations
 
 import asyncio
 from typing import Final, Literal, TypeAlias
+from weakref import WeakValueDictionary
 
 import msgspec
 
 from themis_server._generated.placement import TokenTable, build_token_table
 from themis_server.metadata import releases
+from themis_server.metadata.shard_map import FIRST_EPOCH, ShardMap
+from themis_server.storage.hash_ranges import Ranges
 
 KEY: Final = "/topology"
 NODES: Final = "/nodes/"
@@ -23,6 +26,7 @@ NODES: Final = "/nodes/"
 NodeState: TypeAlias = Literal["joining", "up", "leaving"]
 NodeKind: TypeAlias = Literal["data", "read_replica"]
 Role: TypeAlias = Literal["voter", "learner"]
+MoveState: TypeAlias = Literal["copying", "committed", "canceling", "done", "canceled"]
 
 
 class Node(msgspec.Struct, frozen=True):
@@ -65,6 +69,10 @@ class Shard(msgspec.Struct, frozen=True):
     since: int = 0
     before: tuple[ReplicaPlacement, ...] = ()
     replacing: str = ""
+    ranges_since: int = FIRST_EPOCH
+    """The epoch that last changed its hash ranges."""
+    founder: str = ""
+    """The node that creates the Raft group of an added shard; empty once the replicas have changed."""
 
     @property
     def voters(self) -> frozenset[str]:
@@ -75,6 +83,39 @@ class Shard(msgspec.Struct, frozen=True):
     def node_ids(self) -> frozenset[str]:
         """The nodes that should hold a replica."""
         return frozenset(replica.node_id for replica in self.replicas)
+
+
+class Pace(msgspec.Struct, frozen=True):
+    """How fast a move works."""
+
+    gradual: bool = True
+    """Whether it yields to client requests on busy nodes."""
+    bytes_per_s: int = 0
+    """A limit on its transfer rate; 0 for none."""
+    paused: bool = False
+    """A paused move copies nothing. One that is committed or canceled still finishes."""
+
+
+class Move(msgspec.Struct, frozen=True):
+    """A transfer of hash ranges from one Raft group to another; `moves` has its life cycle."""
+
+    id: int
+    source: int
+    target: int
+    ranges: Ranges
+    pace: Pace
+    state: MoveState = "copying"
+    attempt: int = 1
+    """The only attempt at the cutover that may commit."""
+    committed_at: int = 0
+    """The epoch of its commit."""
+    error: str = ""
+    """Why it was canceled, unless an operator did that."""
+
+    @property
+    def is_active(self) -> bool:
+        """Whether its shards still have work to do."""
+        return self.state not in ("done", "canceled")
 
 
 class Topology(msgspec.Struct, frozen=True):
@@ -97,7 +138,10 @@ class Topology(msgspec.Struct, frozen=True):
     cluster: str = ""
     metadata_since: int = 0
     release: str = ""
-    tokens_since: int = 1
+    tokens_since: int = FIRST_EPOCH
+    moves: tuple[Move, ...] = ()
+    deleted_shards: tuple[int, ...] = ()
+    """The groups of shards that no longer exist."""
 
     @property
     def is_standalone(self) -> bool:
@@ -120,6 +164,10 @@ class Topology(msgspec.Struct, frozen=True):
     def shard(self, shard_id: str) -> Shard | None:
         """Return a shard by its name."""
         return next((shard for shard in self.shards if shard.shard_id == shard_id), None)
+
+    def move(self, move_id: int) -> Move | None:
+        """Return a move by its id."""
+        return next((move for move in self.moves if move.id == move_id), None)
 
 
 class NodeReport(msgspec.Struct, frozen=True):
@@ -227,18 +275,30 @@ class TopologyView:
     def __init__(self, topology: Topology) -> None:
         self._changed = asyncio.Event()
         self._released = False
+        self._maps: WeakValueDictionary[int, ShardMap] = WeakValueDictionary()
+        self._set_map(topology)
         self._set(topology)
 
     def _set(self, topology: Topology) -> None:
         self.current = topology
         self.epoch = topology.epoch
+        self.groups = {shard.shard_id: shard.group for shard in topology.shards}
+
+    def _set_map(self, topology: Topology) -> None:
         self.table_epoch = topology.tokens_since
         self.table = TokenTable.from_wire(topology.tokens)
-        self.groups = {shard.shard_id: shard.group for shard in topology.shards}
+        shards = [(shard.shard_id, shard.group, shard.ranges_since) for shard in topology.shards]
+        self.shard_map = self._maps[self.table_epoch] = ShardMap(self.table_epoch, self.table, shards)
+
+    def shard_map_at(self, table_epoch: int) -> ShardMap | None:
+        """Return the current shard map, or an earlier one that something on this node still uses."""
+        return self._maps.get(table_epoch)
 
     def update(self, topology: Topology) -> None:
         """Take a newer topology; an older one is ignored."""
         if topology.epoch > self.epoch:
+            if topology.tokens_since != self.table_epoch or topology.tokens != self.current.tokens:
+                self._set_map(topology)
             self._set(topology)
             self._wake()
 

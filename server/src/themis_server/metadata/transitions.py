@@ -209,7 +209,7 @@ def place(
             return shard
         reason = "" if replacing is None else replacing.get(shard.group, "")
         actual = shard.replicas if before is None else before.get(shard.group, shard.replicas)
-        return replace(shard, replicas=replicas, since=epoch, before=actual, replacing=reason)
+        return replace(shard, replicas=replicas, since=epoch, before=actual, replacing=reason, founder="")
 
     updated = replace(topology, epoch=epoch, shards=tuple(changed(shard) for shard in topology.shards))
     if metadata is not None and tuple(metadata) != topology.metadata:

@@ -74,8 +74,8 @@ class GroupFactory:
             for number in self._log.groups()
         ]
 
-    def bootstrap(self, numbers: range) -> list[Group]:
-        """Return the groups of a new cluster, of which this node is the only voter."""
+    def bootstrap(self, numbers: Iterable[int]) -> list[Group]:
+        """Return new groups, of which this node is the only voter."""
         return [Group(number, self._me, (self._me,), self.machine(number), None, self.timing) for number in numbers]
 
     def create_empty(self, number: int) -> Group:
@@ -116,6 +116,7 @@ class ReplicaManager:
         async with self._lock:
             members = assignments.memberships(topology)
             assigned = frozenset(assignments.memberships_of(topology, self._node_id))
+            founded = assignments.founded_by(topology, self._node_id)
             hosted = frozenset(self._thread.views)
             removable = assignments.removable_groups(topology, reports, self._node_id, hosted)
             others = frozenset(node.raft_id for node in topology.nodes if node.node_id != self._node_id)
@@ -128,7 +129,10 @@ class ReplicaManager:
                 added = []
                 for group in sorted(assigned - frozenset(driver.views)):
                     if not driver.is_removing(group):  # its data is still being deleted; retry in the next round
-                        driver.add_group(self._groups.create_empty(group))
+                        is_new = group in founded
+                        driver.add_group(
+                            self._groups.bootstrap([group])[0] if is_new else self._groups.create_empty(group)
+                        )
                         added.append(group)
                 for group, desired in members.items():
                     driver.set_members(group, Members(desired.voters, desired.learners), desired.epoch)

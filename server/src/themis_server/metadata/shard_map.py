@@ -1,0 +1,45 @@
+"""Which shard owns which keys, as of one token table."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Final
+
+from themis_server._generated.placement import TokenTable
+from themis_server.storage.hash_ranges import HashRanges
+
+FIRST_EPOCH: Final = 1
+"""The `ranges_since` of a shard that no move has changed."""
+
+
+class ShardMap:
+    """An immutable token table with the Raft groups of its shards.
+
+    A read of several shards must use one map throughout, or it could miss a range that moves meanwhile, or see it
+    twice. A shard serves it only while its own ranges are those of `ranges_since`.
+    """
+
+    __slots__ = ("__weakref__", "_ranges", "epoch", "groups", "ranges_since", "table")
+
+    def __init__(self, epoch: int, table: TokenTable, shards: Iterable[tuple[str, int, int]]) -> None:
+        """`shards` has the id, the group and `Shard.ranges_since` of each shard."""
+        owners = set(table.shard_ids())
+        owning = sorted([shard for shard in shards if shard[0] in owners])
+        self.epoch = epoch
+        self.table = table
+        self.groups: Mapping[str, int] = {shard_id: group for shard_id, group, _ in owning}
+        """The shards that own keys, in the order of their ids."""
+        self.ranges_since: Mapping[int, int] = {group: since for _, group, since in owning}
+        """By group, the epoch that last changed the shard's ranges."""
+        self._ranges: dict[str, HashRanges] = {}
+
+    def ranges(self, shard_id: str) -> HashRanges:
+        """Return the hashes that a shard owns."""
+        found = self._ranges.get(shard_id)
+        if found is None:
+            found = self._ranges[shard_id] = HashRanges(self.table.ranges(shard_id))
+        return found
+
+    def owners(self, ranges: HashRanges) -> list[str]:
+        """Return the shards that own some of these hashes."""
+        return [shard_id for shard_id in self.groups if self.ranges(shard_id) & ranges]

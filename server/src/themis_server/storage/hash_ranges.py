@@ -1,0 +1,61 @@
+"""Sets of key hashes, as shards own them and as moves transfer them."""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections.abc import Iterable
+from typing import TypeAlias
+
+from xxhash import xxh64_intdigest
+
+from themis_server._generated.placement import HASH_MAX
+from themis_server._generated.urn import uuid_from_bytes
+
+Ranges: TypeAlias = tuple[tuple[int, int], ...]
+"""Inclusive [start, end] pairs in ascending order."""
+
+
+class HashRanges:
+    """An immutable set of key hashes. `uuid in ranges` tests the hash of a uuid of 16 bytes."""
+
+    __slots__ = ("_ends", "_starts", "pairs")
+
+    def __init__(self, pairs: Iterable[tuple[int, int]] = ()) -> None:
+        """The pairs may be in any order and may overlap; raises ValueError for one that is no range of hashes."""
+        merged: list[tuple[int, int]] = []
+        for start, end in sorted(pairs):
+            if not 0 <= start <= end <= HASH_MAX:
+                raise ValueError(f"[{start}, {end}] is not a range of 64-bit hashes")
+            if merged and start <= merged[-1][1] + 1:
+                merged[-1] = merged[-1][0], max(merged[-1][1], end)
+            else:
+                merged.append((start, end))
+        self.pairs: Ranges = tuple(merged)
+        self._starts = [start for start, _ in merged]
+        self._ends = [end for _, end in merged]
+
+    def __contains__(self, uuid: bytes) -> bool:
+        value = xxh64_intdigest(uuid_from_bytes(uuid).encode())
+        at = bisect_left(self._ends, value)
+        return at < len(self._ends) and self._starts[at] <= value
+
+    def __bool__(self) -> bool:
+        return bool(self.pairs)
+
+    def __or__(self, other: HashRanges) -> HashRanges:
+        return HashRanges(self.pairs + other.pairs)
+
+    def __invert__(self) -> HashRanges:
+        gaps = zip([0, *[end + 1 for end in self._ends]], [*self._starts, HASH_MAX + 1], strict=True)
+        return HashRanges([(start, after - 1) for start, after in gaps if start < after])
+
+    def __sub__(self, other: HashRanges) -> HashRanges:
+        return ~(~self | other)
+
+    def __and__(self, other: HashRanges) -> HashRanges:
+        return self - ~other
+
+    @property
+    def share(self) -> float:
+        """The fraction of all hashes that it contains."""
+        return sum([end - start + 1 for start, end in self.pairs]) / (HASH_MAX + 1)
