@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import secrets
+from collections import deque
 from collections.abc import AsyncGenerator, AsyncIterator, Iterator, Mapping
 from contextlib import asynccontextmanager
 from typing import Final
@@ -35,6 +36,8 @@ CHUNK_BYTES: Final = 2 << 20
 _ENTITY_BYTES: Final = 64
 _POINT_BYTES: Final = 16
 """What a compressed point counts for, so that a chunk takes a bounded time to restore."""
+_ENCODING_MAX: Final = 2
+"""Chunks that are compressed in threads while the next is read."""
 _GET_KEYS: Final = 64
 _SEEN_MAX: Final = 50_000
 _ATTEMPTS: Final = 20
@@ -59,9 +62,14 @@ class _Packer:
             chunk = self._open[collection] = Chunk()
         return chunk
 
-    def add_entity(self, collection: int, uuid: bytes, stored: bytes) -> None:
-        _, name, start = values.parse_header(stored)
-        self.room(collection, len(stored) + _ENTITY_BYTES).entities.append((uuid, name, stored[start:]))
+    def add_entities(self, collection: int, pairs: list[tuple[bytes, bytes]]) -> None:
+        """Add (uuid, stored form) pairs, in as few steps as the size of a chunk allows."""
+        size_bytes = sum([len(stored) for _, stored in pairs]) + len(pairs) * _ENTITY_BYTES
+        if size_bytes > self.bytes_max // 2 and len(pairs) > 1:
+            self.add_entities(collection, pairs[: len(pairs) // 2])
+            self.add_entities(collection, pairs[len(pairs) // 2 :])
+        elif pairs:
+            self.room(collection, size_bytes).entities += values.unpack_all(pairs)
 
     def close(self) -> None:
         self.closed += self._open.items()
@@ -85,15 +93,29 @@ async def capture(
         yield Content(manifest.definitions, data)
         pairs = list(zip(definitions.collections, manifest.collections, strict=True))
         contents = {definition.record.id: one for definition, one in pairs}
-        packer, number = _Packer(chunk_bytes), 0
-        async for _ in _read(snapshot, pairs, {} if basis is None else basis.shards, packer):
-            if not packer.closed:
-                yield Heartbeat()
-            while packer.closed:
-                (collection, chunk), number = packer.closed.pop(0), number + 1
-                content = await asyncio.to_thread(_encode, number, chunk)
-                contents[collection].chunks.append(content.file)
-                yield content
+        packer, number, loop = _Packer(chunk_bytes), 0, asyncio.get_running_loop()
+        encoding: deque[tuple[int, asyncio.Future[Content]]] = deque()
+
+        async def oldest() -> Content:
+            collection, future = encoding.popleft()
+            content = await future
+            contents[collection].chunks.append(content.file)
+            return content
+
+        try:
+            async for _ in _read(snapshot, pairs, {} if basis is None else basis.shards, packer):
+                if not packer.closed:
+                    yield Heartbeat()
+                while packer.closed:
+                    (collection, chunk), number = packer.closed.pop(0), number + 1
+                    encoding.append((collection, loop.run_in_executor(None, _encode, number, chunk)))
+                    if len(encoding) > _ENCODING_MAX:
+                        yield await oldest()
+            while encoding:
+                yield await oldest()
+        finally:
+            for _, future in encoding:
+                future.cancel()
         yield End(manifest)
 
 
@@ -205,8 +227,7 @@ async def _read_entities(
     for shard_id in snapshot.versions:
         async for page in snapshot.entities(collection, shard_id):
             count += len(page)
-            for uuid, stored in page:
-                packer.add_entity(collection, uuid, stored)
+            packer.add_entities(collection, page)
             yield
     if count != contents.entities:
         raise BackupError(f"{contents.label} counts {contents.entities} entities, but {count} were read")
@@ -234,9 +255,8 @@ async def _read_changes(
             uuids = list(unique)
             for start in range(0, len(uuids), _GET_KEYS):
                 batch = uuids[start : start + _GET_KEYS]
-                for uuid, stored in zip(batch, await snapshot.get(collection, batch), strict=True):
-                    if stored is not None:
-                        packer.add_entity(collection, uuid, stored)
+                found = zip(batch, await snapshot.get(collection, batch), strict=True)
+                packer.add_entities(collection, [(uuid, stored) for uuid, stored in found if stored is not None])
                 yield
         yield
 

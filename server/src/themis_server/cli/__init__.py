@@ -4,6 +4,13 @@ Exit codes: 0 success, 1 the node did not start or a file was rejected (message 
 node's packages are imported only to start it, so that `--help` and `config check` return quickly.
 """
 
-from themis_server.cli.parser import main
+from collections.abc import Sequence
 
 __all__ = ["main"]
+
+
+def main(argv: Sequence[str] | None = None) -> int:
+    """Run one command; `argv` excludes the program name."""
+    from themis_server.cli import parser  # not above: `themis-admin` is in this package, and would load it too
+
+    return parser.main(argv)

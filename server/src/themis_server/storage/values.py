@@ -18,6 +18,7 @@ never reach a client as a document.
 from __future__ import annotations
 
 import struct
+from collections.abc import Iterable
 from typing import Final
 
 NAMED: Final = 0x01
@@ -81,6 +82,19 @@ def parse_header(value: bytes) -> tuple[int, str, int]:
     if flags & (DEFLATED | ENCRYPTED):
         raise _unreadable(flags)
     return _version(value)[0], name.decode(), document_at
+
+
+def unpack_all(pairs: Iterable[tuple[bytes, bytes]]) -> list[tuple[bytes, str, bytes]]:
+    """Return (key, name, document) for each (key, stored form); raises `UnreadableValue`."""
+    return [
+        (key, "", value[_HEADER_BYTES:]) if value[0] == _PLAIN and not value[1] else _unpack(key, value)
+        for key, value in pairs
+    ]
+
+
+def _unpack(key: bytes, value: bytes) -> tuple[bytes, str, bytes]:
+    _, name, document_at = parse_header(value)
+    return key, name, value[document_at:]
 
 
 def _unreadable(flags: int) -> UnreadableValue:

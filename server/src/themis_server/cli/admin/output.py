@@ -6,8 +6,6 @@ import json
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Literal, NamedTuple, TypeAlias
 
-import yaml
-
 __all__ = ["Column", "Format", "render", "table"]
 
 Format: TypeAlias = Literal["table", "wide", "json", "yaml"]
@@ -26,6 +24,8 @@ def render(document: Any, form: Format, draw: Callable[[bool], str]) -> str:
     if form == "json":
         return json.dumps(document, indent=2, ensure_ascii=False) + "\n"
     if form == "yaml":
+        import yaml  # slow to import
+
         return yaml.safe_dump(document, sort_keys=False, allow_unicode=True)
     return draw(form == "wide").rstrip() + "\n"
 
