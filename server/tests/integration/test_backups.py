@@ -195,7 +195,7 @@ def test_a_damaged_backup_is_reported_and_its_restore_resumes_once_it_is_repaire
     intact = chunk.read_bytes()
     chunk.write_bytes(intact[:-1] + bytes([intact[-1] ^ 1]))
     assert f"{chunk} is damaged" in admin.error(None, "verify", folder)
-    assert f"{chunk} is damaged" in admin.error(target, "restore", folder)
+    assert re.search(f"{chunk} is damaged.*--backup ID", admin.error(target, "restore", folder))
     with _client(target) as client:
         assert client.get(f"{SHOP}/collections/users/entities/u1").json()["code"] == "collection_not_found"
     chunk.write_bytes(intact)

@@ -5,7 +5,7 @@ only once it has all its rows and indexes. No request names a path or a host: `t
 and a node does so only at the destination in its own configuration.
 
     chunks, definitions, manifest   the format
-    capture                         in a node: reads a backup from a snapshot
+    capture, increments             in a node: reads a backup from a snapshot
     stream                          carries it to `themis-admin`
     storage, folder, s3             where the files are
     repository, writer              the backups at one destination

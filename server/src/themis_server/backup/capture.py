@@ -9,15 +9,16 @@ from __future__ import annotations
 import asyncio
 import secrets
 from collections import deque
-from collections.abc import AsyncGenerator, AsyncIterator, Iterator, Mapping
+from collections.abc import AsyncGenerator, AsyncIterator, Iterator
 from contextlib import asynccontextmanager
 from typing import Final
 
 from themis_server import __version__
+from themis_server.backup import increments
 from themis_server.backup.chunks import Chunk, encode_chunk, encode_json
 from themis_server.backup.definitions import CollectionDefinition, Definitions, describe
 from themis_server.backup.errors import BackupError
-from themis_server.backup.manifest import BackupId, Basis, CollectionContents, File, Manifest, ShardPosition
+from themis_server.backup.manifest import BackupId, Basis, CollectionContents, File, Manifest
 from themis_server.backup.stream import Begin, Content, End, Frame, Heartbeat
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
@@ -86,8 +87,13 @@ async def capture(
         BackupError: the basis is invalid.
     """
     async with _open(gateway) as (snapshot, definitions):
-        manifest = await _outline(snapshot, definitions, basis, clock.unix_ms())
-        yield Begin(manifest.id, sum([one.entities for one in manifest.collections if one.is_whole]))
+        now_ms = clock.unix_ms()
+        if why_full := "" if basis is None else await increments.obstacle(snapshot, basis):
+            basis = None
+        manifest = await _outline(snapshot, definitions, basis, now_ms)
+        if basis is not None and manifest.parent is None:
+            basis, why_full = None, "no collection of the last backup is left as it was defined"
+        yield Begin(manifest.id, sum([one.entities for one in manifest.collections if one.is_whole]), why_full)
         data = encode_json(definitions)
         manifest.definitions = File.of(0, data)
         yield Content(manifest.definitions, data)
@@ -103,7 +109,7 @@ async def capture(
             return content
 
         try:
-            async for _ in _read(snapshot, pairs, {} if basis is None else basis.shards, packer):
+            async for _ in _read(snapshot, pairs, basis, packer):
                 if not packer.closed:
                     yield Heartbeat()
                 while packer.closed:
@@ -142,7 +148,7 @@ async def _open(gateway: Gateway) -> AsyncIterator[tuple[Snapshot, Definitions]]
 
 async def _outline(snapshot: Snapshot, definitions: Definitions, basis: Basis | None, now_ms: int) -> Manifest:
     """Return the manifest without its files."""
-    continued = basis.identities if basis is not None and await _continues(snapshot, basis) else frozenset()
+    continued = frozenset() if basis is None else basis.identities
     collections = [
         CollectionContents(one.label, _identity(one), await snapshot.count(one.record.id), is_whole=True)
         for one in definitions.collections
@@ -154,15 +160,13 @@ async def _outline(snapshot: Snapshot, definitions: Definitions, basis: Basis | 
         if (previous := BackupId.parse(basis.id)) is None:
             raise BackupError(f"{basis.id[:64]!r} is not the id of a backup")
         backup_id, parent = BackupId(max(now_ms, previous.created_ms + 1), previous.chain), basis.id
-    shards = {
-        shard_id: ShardPosition(version, await _has_event(snapshot, shard_id, version))
-        for shard_id, version in snapshot.versions.items()
-    }
     return Manifest(
         id=str(backup_id),
         parent=parent,
         release=__version__,
-        shards=shards,
+        cluster=snapshot.topology.cluster,
+        shards=await increments.positions(snapshot),
+        deleted_shards=snapshot.topology.deleted_shards,
         definitions=File(0, 0, ""),
         collections=collections,
     )
@@ -174,36 +178,17 @@ def _identity(definition: CollectionDefinition) -> str:
     return f"{record.id}-{record.created_ms}-{record.options.points_retention_days}-{record.points_expired_ms or 0}"
 
 
-async def _continues(snapshot: Snapshot, basis: Basis) -> bool:
-    """Whether the events of the shards tell everything that has happened since a backup."""
-    if basis.shards.keys() != snapshot.versions.keys():
-        return False
-    for shard_id, since in basis.shards.items():
-        if not snapshot.has_events(shard_id, since.version):
-            return False
-        is_checkable = since.has_event and snapshot.has_events(shard_id, since.version - 1)
-        if is_checkable and not await _has_event(snapshot, shard_id, since.version):
-            return False
-    return True
-
-
-async def _has_event(snapshot: Snapshot, shard_id: str, version: int) -> bool:
-    if version and snapshot.has_events(shard_id, version - 1):
-        async for page in snapshot.events(shard_id, version - 1):
-            return page[0][0] == version
-    return False
-
-
 async def _read(
     snapshot: Snapshot,
     collections: list[tuple[CollectionDefinition, CollectionContents]],
-    since: Mapping[str, ShardPosition],
+    basis: Basis | None,
     packer: _Packer,
 ) -> AsyncIterator[None]:
     """Fill the packer, yielding after every page. A collection's entities come before its points."""
-    if changed := {definition.record.id for definition, contents in collections if not contents.is_whole}:
-        for shard_id, position in since.items():
-            async for _ in _read_changes(snapshot, shard_id, position.version, changed, packer):
+    if basis is not None:
+        changed = {definition.record.id for definition, contents in collections if not contents.is_whole}
+        for shard_id in snapshot.versions:
+            async for _ in _read_changes(snapshot, shard_id, increments.events_after(basis, shard_id), changed, packer):
                 yield
     for definition, contents in collections:
         collection = definition.record.id
@@ -211,9 +196,11 @@ async def _read(
             async for _ in _read_entities(snapshot, collection, contents, packer):
                 yield
         if definition.record.model == SERIES_MODEL:
-            for shard_id, last_version in snapshot.versions.items():
-                version = 0 if contents.is_whole else since[shard_id].version
-                if version < last_version:
+            for shard_id in snapshot.shard_map.groups:
+                version = 0
+                if basis is not None and not contents.is_whole:
+                    version = increments.points_after(snapshot, basis, shard_id)
+                if version < snapshot.versions[shard_id]:
                     async for _ in _read_points(snapshot, shard_id, version, collection, packer):
                         yield
     packer.close()
@@ -224,7 +211,7 @@ async def _read_entities(
     snapshot: Snapshot, collection: int, contents: CollectionContents, packer: _Packer
 ) -> AsyncIterator[None]:
     count = 0
-    for shard_id in snapshot.versions:
+    for shard_id in snapshot.shard_map.groups:
         async for page in snapshot.entities(collection, shard_id):
             count += len(page)
             packer.add_entities(collection, page)

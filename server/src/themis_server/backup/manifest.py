@@ -85,6 +85,8 @@ class ShardPosition(msgspec.Struct, frozen=True):
     version: Annotated[int, Meta(ge=0, lt=1 << 53)]
     has_event: bool
     """Whether a change event has this version. If the shard later lacks it, the shard has lost writes."""
+    ranges_since: int = 0
+    """The epoch that last changed its key ranges; 0 if it has none."""
 
 
 class Basis(msgspec.Struct, frozen=True):
@@ -93,6 +95,8 @@ class Basis(msgspec.Struct, frozen=True):
     id: str
     shards: dict[str, ShardPosition]
     identities: frozenset[str]
+    cluster: str = ""
+    deleted_shards: frozenset[int] = frozenset()
 
 
 class Manifest(msgspec.Struct, kw_only=True):
@@ -103,7 +107,11 @@ class Manifest(msgspec.Struct, kw_only=True):
     """The backup that an incremental one builds on."""
     release: str
     """Of the node that took it."""
+    cluster: str = ""
+    """The id of its cluster."""
     shards: dict[str, ShardPosition]
+    deleted_shards: tuple[int, ...] = ()
+    """The numbers of the shards that the cluster no longer had."""
     definitions: File
     collections: list[CollectionContents]
 
@@ -120,7 +128,8 @@ class Manifest(msgspec.Struct, kw_only=True):
     @property
     def basis(self) -> Basis:
         """The basis for the next incremental backup."""
-        return Basis(self.id, self.shards, frozenset([collection.identity for collection in self.collections]))
+        identities = frozenset([collection.identity for collection in self.collections])
+        return Basis(self.id, self.shards, identities, self.cluster, frozenset(self.deleted_shards))
 
 
 def encode_manifest(manifest: Manifest) -> bytes:

@@ -13,7 +13,7 @@ from themis_server import __version__
 from themis_server._generated.urn import InvalidUrn, UrnPrefix, parse_prefix
 from themis_server.backup.chunks import decode_json
 from themis_server.backup.definitions import CollectionDefinition, Definitions, Name
-from themis_server.backup.errors import BackupError
+from themis_server.backup.errors import BackupError, DamagedBackupError
 from themis_server.backup.manifest import BackupId, File
 from themis_server.backup.repository import Repository
 from themis_server.indexes.secondary.entries import InvalidField, parse_field
@@ -82,7 +82,10 @@ def plan_restore(repository: Repository, backup: BackupId, selection: Selection)
     if selection.collection is not None:
         pairs = [pair for pair in pairs if pair[0].label == selection.collection]
         if not pairs:
-            raise BackupError(f"backup {backup} has no collection {selection.collection}; give it as NAMESPACE/NAME")
+            raise BackupError(
+                f"backup {backup} has no collection {selection.collection}; give it as NAMESPACE/NAME, "
+                "or choose an earlier backup with --backup ID"
+            )
         ((definition, contents),) = pairs
         pairs = [
             (
@@ -101,7 +104,7 @@ def plan_restore(repository: Repository, backup: BackupId, selection: Selection)
     while True:
         found = [contents for contents in current.collections if contents.identity in unfinished]
         if len(found) != len(unfinished) or (current.parent is None and not all([one.is_whole for one in found])):
-            raise BackupError(f"backup {current.id} lacks a collection that {backup} builds on")
+            raise DamagedBackupError(f"backup {current.id} lacks a collection that {backup} builds on")
         for contents in found:
             newest_first[contents.identity] += [(current.id, file) for file in reversed(contents.chunks)]
         if not (unfinished := {contents.identity for contents in found if not contents.is_whole}):

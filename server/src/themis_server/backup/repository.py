@@ -7,13 +7,14 @@ data/ID/incomplete      exists while the backup is written or deleted, which tel
 
 from __future__ import annotations
 
+import random
 from collections import deque
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
-from typing import Final
+from typing import Final, TypeVar
 
-from themis_server.backup.errors import BackupError
+from themis_server.backup.errors import BackupError, DamagedBackupError
 from themis_server.backup.folder import FolderStorage
 from themis_server.backup.manifest import BackupId, File, Manifest, decode_manifest
 from themis_server.backup.storage import Storage
@@ -22,6 +23,9 @@ from themis_server.config.backup_sections import S3_URL
 TRANSFERS: Final = 4
 """Files read or written at a time."""
 _INCOMPLETE: Final = "incomplete"
+_SAMPLE: Final = 4
+
+T = TypeVar("T")
 
 
 def open_repository(destination: str) -> Repository:
@@ -51,6 +55,10 @@ def file_path(backup: BackupId | str, file: File) -> str:
 def marker_path(backup: BackupId | str) -> str:
     """Return the path of the file that marks a backup as incomplete."""
     return f"data/{backup}/{_INCOMPLETE}"
+
+
+def _sample(items: Sequence[T]) -> list[T]:
+    return random.sample(items, min(len(items), _SAMPLE))
 
 
 class Repository:
@@ -169,17 +177,32 @@ class Repository:
         self.storage.delete(marker_path(backup))
 
     def next_basis(self) -> Manifest | None:
-        """Return the newest backup, for an incremental one to build on; None if there is none."""
+        """Return the newest backup, for an incremental one to build on; None if there is none.
+
+        It reads every file that a restore of that backup needs.
+        """
         finished = self.finished()
         if not finished:
             return None
         try:
-            chain = self.chain(finished[-1])
-            newest = next(chain)
-            deque(chain, maxlen=0)
+            for manifest in self.chain(finished[-1]):
+                self._check([(manifest.id, file) for file in manifest.files])
+            return self.manifest(finished[-1])
         except BackupError as error:
             raise BackupError(f"{error}; nothing can build on it, so take a full backup") from None
-        return newest
 
-    def _fault(self, path: str, predicate: str) -> BackupError:
-        return BackupError(f"{self.storage.location}/{path} {predicate}")
+    def spot_check(self, chain: Sequence[BackupId]) -> None:
+        """Check a chain, given oldest first, at a bounded cost: its ends and a random sample of the rest."""
+        known = set(map(str, chain))
+        for backup in sorted({chain[0], chain[-1], *_sample(chain)}):
+            manifest = self.manifest(backup)
+            if manifest.parent is not None and manifest.parent not in known:
+                raise self._fault(manifest_path(manifest.parent), "is missing")
+            self._check([(manifest.id, file) for file in _sample(manifest.files)])
+
+    def _check(self, files: Iterable[tuple[str, File]]) -> None:
+        for read in self.read_ahead(files):
+            read.result()
+
+    def _fault(self, path: str, predicate: str) -> DamagedBackupError:
+        return DamagedBackupError(f"{self.storage.location}/{path} {predicate}")

@@ -162,7 +162,7 @@ class Restorer:
         if (found := sum(counts.values())) != expected:
             raise conflict(
                 f"{definition.label} had {expected} entities, but its restore has {found}; nothing was replaced; "
-                f"drop {handle.collection.name} and restore again, or restore another backup"
+                f"drop {handle.collection.name} and restore again, or choose another backup with --backup ID"
             )
 
     async def _build_indexes(self, number: int, definition: CollectionDefinition, notes: list[str]) -> list[float]:

@@ -16,9 +16,9 @@ from msgspec.structs import replace
 from themis_server.backup.capture import capture
 from themis_server.backup.definitions import describe
 from themis_server.backup.errors import BackupError
-from themis_server.backup.manifest import BackupId, Basis, Manifest
+from themis_server.backup.manifest import Basis, Manifest
 from themis_server.backup.repository import Repository, open_repository
-from themis_server.backup.stream import Heartbeat
+from themis_server.backup.stream import Begin, Heartbeat
 from themis_server.backup.writer import BackupWriter
 from themis_server.clock import Clock
 from themis_server.config import Backup
@@ -168,24 +168,24 @@ class BackupSchedule:
         finished = repository.finished()
         if not finished:
             return None
-        full: BackupId = next(backup for backup in finished if backup.chain == finished[-1].chain)
+        chain = [backup for backup in finished if backup.chain == finished[-1].chain]
         # Rounded to the nearest backup, since an id is a little later than the start of its attempt.
-        if (now_ms - full.created_ms) / 1000 + self._config.interval_s / 2 >= self._config.full_interval_s:
+        if (now_ms - chain[0].created_ms) / 1000 + self._config.interval_s / 2 >= self._config.full_interval_s:
             return None
         try:
-            if repository.manifest(full).parent is None:
-                return repository.manifest(finished[-1]).basis
-            why = "the full backup of the last chain is missing"
+            repository.spot_check(chain)
+            return repository.manifest(chain[-1]).basis
         except BackupError as error:
-            why = str(error)
-        _log.warning("backup.chain.abandoned", why=why)
-        return None
+            _log.warning("backup.chain.abandoned", why=str(error))
+            return None
 
     async def _write(self, repository: Repository, basis: Basis | None) -> Manifest:
         writer = BackupWriter(repository)
         try:
             async with aclosing(capture(self._gateway, self._clock, basis)) as frames:
                 async for frame in frames:
+                    if isinstance(frame, Begin) and frame.why_full:
+                        _log.warning("backup.chain.abandoned", why=frame.why_full)
                     if not isinstance(frame, Heartbeat):
                         await asyncio.to_thread(writer.add, frame)
             return writer.result()

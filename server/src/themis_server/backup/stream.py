@@ -18,6 +18,8 @@ class Begin(msgspec.Struct, array_like=True, frozen=True, tag="begin"):
 
     id: str
     entities: int
+    why_full: str = ""
+    """Why it is a full backup although it was to build on another."""
 
 
 class Content(msgspec.Struct, array_like=True, frozen=True, tag="content"):

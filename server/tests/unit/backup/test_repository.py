@@ -6,6 +6,7 @@ import errno
 import hashlib
 import itertools
 import os
+from functools import partial
 from pathlib import Path
 
 import msgspec
@@ -88,6 +89,20 @@ async def test_nothing_builds_on_a_broken_chain(repository: Repository) -> None:
         repository.next_basis()
     with pytest.raises(BackupError, match="is missing"):
         plan_restore(repository, id_of(last), Selection())
+
+
+async def test_nothing_builds_on_a_chain_with_any_damaged_or_missing_file(
+    repository: Repository, tmp_path: Path
+) -> None:
+    async with InProcess() as node:
+        last = await _next(node, repository, await _next(node, repository))
+    for path, data in _files(tmp_path / "data").items():
+        for harm, fault in ((partial(path.write_bytes, data + b"!"), "is damaged"), (path.unlink, "is missing")):
+            harm()
+            with pytest.raises(BackupError, match=f"{path.name} {fault}.*take a full backup"):
+                repository.next_basis()
+        path.write_bytes(data)
+    assert repository.next_basis() == last
 
 
 async def test_an_interrupted_backup_is_never_taken_for_a_whole_one(repository: Repository, tmp_path: Path) -> None:

@@ -14,7 +14,7 @@ import msgspec
 import pytest
 
 import themis_server
-from server.tests.unit.backup.transfer import CHUNK_BYTES, back_up, id_of, restore
+from server.tests.unit.backup.transfer import CHUNK_BYTES, back_up, id_of, restore, why_full
 from server.tests.unit.inprocess import InProcess, prefix, refused, urn
 from server.tests.unit.series_node import DAY_MS, SeriesNode
 from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
@@ -151,7 +151,7 @@ async def test_a_backup_is_full_when_the_changes_are_no_longer_known(repository:
         full = await back_up(node, repository)
         await _fill(node, document=b"{}")
         await changefeed.trim(node.replicas.by_group.values(), node.clock.unix_ms() + 1000)
-        assert (await back_up(node, repository, full)).parent is None
+        assert "have expired" in await why_full(node, full)
 
 
 async def test_a_backup_is_full_when_the_cluster_has_lost_writes_of_the_last_one(repository: Repository) -> None:
@@ -163,7 +163,14 @@ async def test_a_backup_is_full_when_the_cluster_has_lost_writes_of_the_last_one
         full = await back_up(node, repository)
         rolled_back.clock.advance(10)
         await _fill(rolled_back)
-        assert (await back_up(rolled_back, repository, full)).parent is None
+        assert "has lost writes" in await why_full(rolled_back, full)
+
+
+async def test_a_backup_does_not_build_on_that_of_a_cluster_with_the_same_history(repository: Repository) -> None:
+    async with InProcess() as node:
+        await _fill(node)
+        twins = msgspec.structs.replace(await back_up(node, repository), cluster="twin")
+        assert "of another cluster" in await why_full(node, twins)
 
 
 async def test_points_that_expired_under_an_earlier_retention_stay_away(repository: Repository) -> None:

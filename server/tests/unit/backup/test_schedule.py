@@ -5,6 +5,8 @@ from __future__ import annotations
 import asyncio
 from pathlib import Path
 
+import pytest
+
 from server.tests.unit.inprocess import InProcess
 from server.tests.unit.inprocess_cluster import put
 from themis_server.backup.repository import open_repository
@@ -13,8 +15,10 @@ from themis_server.config import Backup
 from themis_server.observability.instruments import Instruments
 
 
-def _schedule(node: InProcess, folder: Path, name: str = "node-1") -> tuple[BackupSchedule, Instruments]:
-    config = Backup(destination=str(folder), interval_s=100, full_interval_s=300, retention_s=400)
+def _schedule(
+    node: InProcess, folder: Path, name: str = "node-1", full_interval_s: int = 300
+) -> tuple[BackupSchedule, Instruments]:
+    config = Backup(destination=str(folder), interval_s=100, full_interval_s=full_interval_s, retention_s=400)
     metrics = Instruments("test")
     return BackupSchedule(name, config, node.gateway, node.store, node.clock, metrics), metrics
 
@@ -55,15 +59,20 @@ async def test_a_failure_is_counted_and_retried_and_does_not_pass_for_a_backup(t
         assert (state.failure, [backup.is_full for backup in state.recent]) == ("", [True])
 
 
-async def test_a_new_chain_begins_when_the_last_has_lost_a_manifest(tmp_path: Path) -> None:
+@pytest.mark.parametrize("lost", [["manifests/{}"], ["data/{}/*1"], ["manifests/{}", "data/{}/*"]])
+@pytest.mark.parametrize("position", range(3))
+async def test_a_new_chain_begins_when_the_last_has_lost_files(position: int, lost: list[str], tmp_path: Path) -> None:
     repository = open_repository(str(tmp_path))
     async with InProcess() as node:
-        schedule, _ = _schedule(node, tmp_path)
-        await put(node, 1)
-        for _ in range(2):
+        schedule, _ = _schedule(node, tmp_path, full_interval_s=10_000)
+        for number in range(4):
+            await put(node, number)
             await schedule.run_once()
             node.clock.advance(100)
-        repository.storage.delete(f"manifests/{repository.finished()[0]}")
+        chain = repository.finished()
+        assert len({backup.chain for backup in chain}) == 1
+        for path in [path for pattern in lost for path in tmp_path.glob(pattern.format(chain[position]))]:
+            path.unlink()
         await schedule.run_once()
     assert repository.manifest(repository.finished()[-1]).parent is None
 

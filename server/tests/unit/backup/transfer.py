@@ -11,7 +11,7 @@ from themis_server.backup.manifest import BackupId, Manifest
 from themis_server.backup.plan import Selection, plan_restore
 from themis_server.backup.repository import Repository
 from themis_server.backup.restore import Restorer
-from themis_server.backup.stream import Frame
+from themis_server.backup.stream import Begin, End, Frame
 from themis_server.backup.writer import BackupWriter
 
 CHUNK_BYTES = 600
@@ -36,6 +36,16 @@ def store(repository: Repository, frames: list[Frame]) -> Manifest:
 async def back_up(node: InProcess, repository: Repository, previous: Manifest | None = None) -> Manifest:
     """Take a backup and write it."""
     return store(repository, await frames_of(node, previous))
+
+
+async def why_full(node: InProcess, previous: Manifest) -> str:
+    """Take a backup that must refuse to build on another, and return its reason."""
+    begin, *_, end = await frames_of(node, previous)
+    assert isinstance(begin, Begin)
+    assert isinstance(end, End)
+    assert end.manifest.parent is None
+    assert all([collection.is_whole for collection in end.manifest.collections])
+    return begin.why_full
 
 
 def id_of(manifest: Manifest) -> BackupId:

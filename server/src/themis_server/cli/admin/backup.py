@@ -12,7 +12,7 @@ from datetime import UTC, datetime
 from typing import Any, Final
 
 from themis_server.backup.chunks import encode_json
-from themis_server.backup.errors import BackupError
+from themis_server.backup.errors import BackupError, DamagedBackupError
 from themis_server.backup.manifest import BackupId, Manifest
 from themis_server.backup.repository import Repository, open_repository
 from themis_server.backup.stream import Begin, Content, read_frames
@@ -22,6 +22,7 @@ from themis_server.cli.admin.output import Column, render, table
 
 GAP_MAX_S: Final = 60
 """A backup that is this much older than the requested time is restored without a question."""
+_CHOOSE_ANOTHER: Final = "`themis-admin backup verify` shows the intact backups, and --backup ID restores one"
 _RETRYABLE: Final = (429, 503, 504)
 _RETRY_FOR_S: Final = 60.0
 _RETRY_S: Final = 1.0
@@ -59,15 +60,12 @@ def create(client: Client, options: argparse.Namespace) -> int:
     """Take a backup."""
     repository = open_repository(options.destination)
     previous = repository.next_basis() if options.incremental else None
+    if options.incremental and previous is None:
+        _say("this is a full backup: there is no earlier one")
     try:
         manifest = _receive(client, repository, b"" if previous is None else encode_json(previous.basis))
     except UnreachableError as error:
         raise AdminError(f"no backup was taken: {str(error).removesuffix('; the outcome is unknown')}") from error
-    if options.incremental and manifest.parent is None:
-        why = "there is no earlier one"
-        if previous is not None:
-            why = f"{previous.id} is of another cluster or other collections, or the changes since then are gone"
-        _say(f"this is a full backup: {why}")
     row = _describe(manifest)
     _print(options, row, [row])
     return 0
@@ -80,6 +78,8 @@ def _receive(client: Client, repository: Repository, basis: bytes) -> Manifest:
             writer.add(frame)
             if isinstance(frame, Begin):
                 total = frame.entities
+                if frame.why_full:
+                    _say(f"this is a full backup: {frame.why_full}")
             elif isinstance(frame, Content):
                 entities += frame.entities
                 progress.show(f"copied {entities:,} entities" + (f" of {total:,}" if entities <= total else ""))
@@ -129,7 +129,10 @@ def restore(client: Client, options: argparse.Namespace) -> int:
     repository = open_repository(options.destination)
     backup = _choose(_candidates(repository, options.backup), options)
     selection = Selection(options.collection, options.new_name, options.without_expiry)
-    plan, chunks, notes = plan_restore(repository, backup, selection)
+    try:
+        plan, chunks, notes = plan_restore(repository, backup, selection)
+    except DamagedBackupError as error:
+        raise AdminError(f"{error}; {_CHOOSE_ANOTHER}") from None
     if options.backup is None and not plan.definitions.collections and not plan.definitions.queries:
         raise AdminError(
             f"backup {backup} is of an empty cluster; choose one from `themis-admin backup list` with --backup"
@@ -161,8 +164,10 @@ def restore(client: Client, options: argparse.Namespace) -> int:
                 time.sleep(poll_s)
                 poll_s = min(poll_s * 1.2, _POLL_MAX_S)
             status = _send(client, path, body)
+    except DamagedBackupError as error:
+        raise AdminError(f"{error}; drop the restoring_* collections; {_CHOOSE_ANOTHER}") from None
     except (AdminError, BackupError, KeyboardInterrupt):
-        _say(f"the restore of {backup} is unfinished: run it again to resume, or drop the restoring_* collections")
+        _say(f"the restore is unfinished: resume it with --backup {backup}, or drop the restoring_* collections")
         raise
     for note in status["notes"]:
         _say(f"note: {note}")

@@ -132,10 +132,10 @@ class Snapshots:
 
     async def _run_round(self, waiters: list[asyncio.Future[Lease]]) -> None:
         shards, now_s = self._shards, asyncio.get_running_loop().time
-        table_epoch = self._router.table_epoch
+        topology, shard_map = shards.routing.topology.current, shards.routing.topology.shard_map
         # Dead nodes and elections are waited for here, where no write is held.
         leaders = {job.place.group: job.node_id for job, _ in shards.responses(await shards.count((), STRONG))}
-        current, began_s = Round(shards.routing, leaders, table_epoch), now_s()
+        current, began_s = Round(shards.routing, leaders, shard_map.epoch), now_s()
         leases: set[Lease] = set()
         unused = asyncio.Event()
         try:
@@ -146,7 +146,7 @@ class Snapshots:
                 self._pacer.charge(began_s, now_s(), origins)
             await current.settle(intents)
             self._obstacle = ""
-            snapshot = Snapshot(current.ref, captured, self._router, shards)
+            snapshot = Snapshot(current.ref, captured, topology, shard_map, shards)
             for waiter in waiters:
                 if not waiter.done():
                     waiter.set_result(Lease(snapshot, leases, unused))

@@ -8,8 +8,9 @@ from typing import Final
 import msgspec
 
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.gateway.router import Router
 from themis_server.gateway.shards import PageRequest, Shards
+from themis_server.metadata.shard_map import ShardMap
+from themis_server.metadata.topology import Topology
 from themis_server.metadata.topology import shard_id as shard_name
 from themis_server.shard.read_guard import Consistency, Level, SnapshotRef
 from themis_server.shard.snapshot_wire import CapturedShard
@@ -30,14 +31,27 @@ class Snapshot:
     Every read raises snapshot_lost if a node with a part of it restarted or is unreachable, or if key ranges moved.
     """
 
-    def __init__(self, ref: SnapshotRef, captured: Iterable[CapturedShard], router: Router, shards: Shards) -> None:
-        self._router = router
+    def __init__(
+        self,
+        ref: SnapshotRef,
+        captured: Iterable[CapturedShard],
+        topology: Topology,
+        shard_map: ShardMap,
+        shards: Shards,
+    ) -> None:
+        self.topology = topology
+        self.shard_map = shard_map
+        """Which shard has which keys in the snapshot, whatever has moved since."""
         self._shards = shards
         self._captured = {shard_name(shard.group): shard for shard in sorted(captured, key=lambda shard: shard.group)}
         self.consistency = Consistency(Level.SNAPSHOT, snapshot=ref)
         """Any read of the gateway with this consistency reads the snapshot."""
         self.versions = {shard_id: shard.version for shard_id, shard in self._captured.items()}
         """The last version of every shard, by shard id. Whatever the snapshot lacks has an event above it."""
+
+    def ranges_since(self, shard_id: str) -> int:
+        """Return the epoch that last changed the key ranges of a shard; 0 if it has none."""
+        return self.shard_map.ranges_since.get(self._captured[shard_id].group, 0)
 
     async def count(self, collection: int) -> int:
         """Return how many entities a collection has."""
@@ -71,7 +85,7 @@ class Snapshot:
 
     async def get(self, collection: int, uuids: Sequence[bytes]) -> list[bytes | None]:
         """Return the stored forms of entities, None for a missing one. The caller bounds their number."""
-        owners = [self._router.shard_of(uuid_from_bytes(uuid)) for uuid in uuids]
+        owners = [self.shard_map.table.shard_for_uuid(uuid_from_bytes(uuid)) for uuid in uuids]
         wanted: dict[str, list[bytes]] = {}
         for shard_id, uuid in zip(owners, uuids, strict=True):
             wanted.setdefault(shard_id, []).append(collection.to_bytes(4) + uuid)
