@@ -3030,6 +3030,10 @@ paths:
         none arrives. If two responses with the same epoch name different leaders for a shard, the greater `leader_term`
         wins. To find a uuid's shard, hash its 36 lower-case characters with XXH64 (seed 0) and take the first token greater
         than or equal to the hash, unsigned, wrapping around after the last. spec/vectors/ has examples.
+
+        With `Accept: application/json; token-table=ID`, `tokens` is empty and `token_table` takes its place. ID is the
+        `token_table.id` that the client has, or `none`; the table is sent only if it differs. Nodes before 0.4 ignore
+        the parameter and send `tokens`.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -6095,6 +6099,16 @@ components:
               - $ref: '#/components/schemas/Token'
               - {type: string, description: The shard id.}
             items: false
+        token_table:
+          description: Replaces `tokens` if the request asks for it.
+          $ref: '#/components/schemas/PackedTokenTable'
+    PackedTokenTable:
+      type: object
+      description: The token table, as its differences from the ring.
+      required: [id]
+      properties:
+        id: {type: string, pattern: '^[0-9a-f]{32}$', description: A digest of the table; it changes when a range moves.}
+        packed: {type: string, description: 'The table in base64, as spec/vectors/ring.json defines it; missing if the request named this id.'}
     Node:
       type: object
       description: A server process.

@@ -83,6 +83,7 @@ _RELEASED: Final = {
 _RELEASED_LATER: Final = {
     "ItemError": ("revision", "violations"),
     "Problem": ("revision", "violations", "key", "error_num", "line", "column", "writes_executed"),
+    "Topology": ("cluster_id",),
 }
 # Records that are made for people to read, and the member with their text.
 _TEXTS: Final = {"QueryPlan": "text"}

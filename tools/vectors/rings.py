@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 from collections.abc import Iterator, Sequence
 from typing import Any, Final
 
@@ -77,8 +78,14 @@ def suite() -> Suite:
             "Shard s has the tokens XXH64 (seed 0) of '{s}#{i}' for i from 0 to virtual_nodes - 1. The table is "
             "sorted by token as unsigned numbers; of equal tokens the smaller shard id (compared by bytes) "
             "stays. A hash belongs to the first token that is not below it; past the last token the first one "
-            "follows. Clients look up in the table that /topology answers; only servers build one. digest is "
-            "XXH64 of the table's lines, each the token, a blank, the shard id and a line feed."
+            "follows. Clients look up in the table that /topology answers; moves make it differ from the ring. digest is "
+            "XXH64 of the table's lines, each the token, a blank, the shard id and a line feed. "
+            "A packed table is base64 of: the ring's shard count and virtual nodes; runs of owners until every ring "
+            "token has one; then, to the end, other tokens as 8 big-endian bytes and an owner. Numbers are unsigned "
+            "LEB128 of at most 4 bytes. Shard n is 'shard_' and n with at least 3 digits. Ring tokens are taken "
+            "shard by shard from 1, ascending within each. A run is 2 * owner for one token, or 2 * owner + 1 "
+            "and a length; owner 0 leaves each token with the shard that it is derived from. A ring has at most "
+            "2^22 tokens."
         ),
         operations={
             "ring_tokens": "{shard_id, virtual_nodes} -> {tokens: in the order of i}",
@@ -88,6 +95,7 @@ def suite() -> Suite:
             "locate_built": "{shard_ids, virtual_nodes, uuid} -> {hash, shard_id}",
             "ranges": "{tokens, shard_id} -> {ranges: [[start, end]], both included}",
             "from_wire": "{tokens: as /topology has them} -> {count}, or refused {}",
+            "from_packed": "{packed: token_table.packed of /topology} -> {tokens: the table}, or refused {}",
         },
         vectors=tuple(_vectors()),
     )
@@ -117,6 +125,7 @@ def _vectors() -> Iterator[Vector]:
             )
     yield from _ranged()
     yield from _wire()
+    yield from _packed()
 
 
 def _shards(count: int) -> list[str]:
@@ -204,3 +213,46 @@ def _wire() -> Iterator[Vector]:
         ("a pair of three", [["0" * 16, "a", "b"]]),
     ):
         yield refuse(f"wire: {name}", "from_wire", {"tokens": tokens}, {})
+
+
+def _pack(*fields: int | bytes) -> dict[str, str]:
+    data = bytearray()
+    for field in fields:
+        if isinstance(field, bytes):
+            data += field
+            continue
+        digits = [field >> shift & 0x7F for shift in range(0, max(field.bit_length(), 1), 7)]
+        data += bytes([*(digit | 0x80 for digit in digits[:-1]), digits[-1]])
+    return {"packed": base64.b64encode(data).decode()}
+
+
+def _packed() -> Iterator[Vector]:
+    listed = [token for shard in _shards(2) for token in sorted(ring_tokens(shard, 3))]
+    splits = [(0, 7), (2**63, 1), (HASH_MAX, 200)]
+    written = [field for token, owner in splits for field in (token.to_bytes(8, "big"), owner)]
+    cases: list[tuple[str, list[int | bytes], list[int], list[tuple[int, int]]]] = [
+        ("an unchanged ring", [1, 6], [1, 1, 1, 2, 2, 2], []),
+        ("single tokens moved", [0, 4, 0, 2, 0, 6], [1, 2, 1, 1, 2, 3], []),
+        ("a run across shards", [0, 7, 4, 0], [1, 3, 3, 3, 3, 2], []),
+        ("a shard without tokens", [5, 3, 1, 3], [2, 2, 2, 2, 2, 2], []),
+        ("owners of two and three bytes", [2 * 1000 + 1, 5, 2 * 65535], [1000] * 5 + [65535], []),
+        ("split ranges", [1, 6, *written], [1, 1, 1, 2, 2, 2], splits),
+    ]
+    for name, fields, owners, others in cases:
+        table = resolve([(token, f"shard_{n:03}") for token, n in (*zip(listed, owners, strict=True), *others)])
+        yield expect(f"packed: {name}", "from_packed", _pack(2, 3, *fields), {"tokens": _wire_of(table)})
+    only_splits = _wire_of([(token, f"shard_{n:03}") for token, n in splits])
+    yield expect("packed: no ring", "from_packed", _pack(0, 0, *written), {"tokens": only_splits})
+    for name, given in (
+        ("nothing", _pack()),
+        ("no token", _pack(0, 0)),
+        ("not base64", {"packed": "AgMB*g=="}),
+        ("too few owners", _pack(2, 3, 1, 5)),
+        ("too many owners", _pack(2, 3, 1, 7)),
+        ("a truncated number", _pack(2, 3, 1, b"\x86")),
+        ("a number of five bytes", _pack(2, 3, 2**28 + 1, 6)),
+        ("a truncated token", _pack(2, 3, 1, 6, bytes(7))),
+        ("a token without an owner", _pack(2, 3, 1, 6, bytes(8))),
+        ("too large a ring", _pack(2**16, 2**16, 1, 6)),
+    ):
+        yield refuse(f"packed: {name}", "from_packed", given, {})

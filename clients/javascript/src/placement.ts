@@ -2,8 +2,8 @@
  * Which shard owns a key: the hash and the token table.
  *
  * The key hash is XXH64 (seed 0) of the uuid's 36 lower-case bytes: the same uuid in any collection lands on the same
- * shard. Servers build the ring once and publish it, resolved, as the *token table* in the topology; clients search that
- * table and never compute a ring, because moving a range edits the table.
+ * shard. Servers build the ring once and publish it as the *token table* in the topology. Moving a range edits the table,
+ * so clients search the published one, never a ring of their own. Its packed form lists only how it differs from the ring.
  *
  * Invariant: a table covers the whole circle of 2^64 hashes; each hash has exactly one owner.
  */
@@ -18,6 +18,7 @@ export const VIRTUAL_NODES = 150;
 
 const TOKEN_TEXT = /^[0-9a-f]{16}$/;
 const UUID_CHARS = 36;
+const RING_TOKENS_MAX = 1 << 22;
 
 const keyBytes = new Uint8Array(UUID_CHARS);
 
@@ -80,10 +81,10 @@ export class TokenTable {
     if (owners.size === 0) {
       throw new RangeError("a token table needs at least one token");
     }
-    const entries = [...owners].sort(([a], [b]) => (a < b ? -1 : 1));
-    this.#highs = Uint32Array.from(entries, ([token]) => Number(token >> 32n));
-    this.#lows = Uint32Array.from(entries, ([token]) => Number(token & 0xffffffffn));
-    this.#owners = entries.map(([, owner]) => owner);
+    const ascending = [...BigUint64Array.from(owners.keys()).sort()];
+    this.#highs = Uint32Array.from(ascending, (token) => Number(token >> 32n));
+    this.#lows = Uint32Array.from(ascending, (token) => Number(token & 0xffffffffn));
+    this.#owners = ascending.map((token) => owners.get(token) as string);
   }
 
   /** The table of some shards, as a server builds it. */
@@ -112,6 +113,42 @@ export class TokenTable {
         return [BigInt(`0x${token}`), shardId];
       }),
     );
+  }
+
+  /**
+   * Read the topology's `token_table.packed`.
+   *
+   * @throws RangeError if it is invalid.
+   */
+  static fromPacked(packed: string): TokenTable {
+    const data = new PackedReader(packed);
+    const shards = data.varint();
+    const virtualNodes = data.varint();
+    if (shards * Math.max(virtualNodes, 1) > RING_TOKENS_MAX) {
+      throw new RangeError(`a ring has at most ${String(RING_TOKENS_MAX)} tokens`);
+    }
+    const entries: TokenEntry[] = [];
+    let owner: string | null = null;
+    let left = 0;
+    for (let shard = 1; shard <= shards; shard++) {
+      const own = shardName(shard);
+      for (const token of BigUint64Array.from(ringTokens(own, virtualNodes)).sort()) {
+        while (left === 0) {
+          const run = data.varint();
+          owner = run < 2 ? null : shardName(run >>> 1);
+          left = run % 2 === 1 ? data.varint() : 1;
+        }
+        entries.push([token, owner ?? own]);
+        left--;
+      }
+    }
+    if (left > 0) {
+      throw new RangeError("the packed token table has more owners than ring tokens");
+    }
+    while (!data.isAtEnd) {
+      entries.push([data.token(), shardName(data.varint())]);
+    }
+    return new TokenTable(entries);
   }
 
   /** How many tokens there are. */
@@ -191,6 +228,55 @@ export class TokenTable {
 
   #token(index: number): bigint {
     return hashNumber({ high: this.#highs[index] as number, low: this.#lows[index] as number });
+  }
+}
+
+function shardName(shard: number): string {
+  return `shard_${String(shard).padStart(3, "0")}`;
+}
+
+/** Reads the fields of a packed table; throws RangeError where there is none. */
+class PackedReader {
+  readonly #bytes: string;
+  #at = 0;
+
+  constructor(packed: string) {
+    try {
+      this.#bytes = atob(packed);
+    } catch (cause) {
+      throw new RangeError("the packed token table is not base64", { cause });
+    }
+  }
+
+  get isAtEnd(): boolean {
+    return this.#at === this.#bytes.length;
+  }
+
+  varint(): number {
+    let value = 0;
+    for (let shift = 0; shift < 28; shift += 7) {
+      const byte = this.#byte();
+      value |= (byte & 0x7f) << shift;
+      if (byte < 0x80) {
+        return value;
+      }
+    }
+    throw new RangeError("the packed token table has a number of more than 4 bytes");
+  }
+
+  token(): bigint {
+    let value = 0n;
+    for (let index = 0; index < 8; index++) {
+      value = (value << 8n) | BigInt(this.#byte());
+    }
+    return value;
+  }
+
+  #byte(): number {
+    if (this.isAtEnd) {
+      throw new RangeError("the packed token table is truncated");
+    }
+    return this.#bytes.charCodeAt(this.#at++);
   }
 }
 

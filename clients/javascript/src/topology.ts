@@ -39,6 +39,8 @@ export class TopologyView {
   readonly clusterId: string | undefined;
   /** The entity tag under which it was answered. */
   readonly etag: string | undefined;
+  /** The id of its token table, if that came packed. */
+  readonly tableId: string | undefined;
   /** All nodes. */
   readonly nodes: readonly NodeLocation[];
   /** All shards, by id. */
@@ -46,14 +48,27 @@ export class TopologyView {
   readonly #byId: ReadonlyMap<string, NodeLocation>;
   readonly #table: TokenTable;
 
-  /** @throws RangeError when it makes no sense. */
-  constructor(topology: Topology, etag?: string) {
+  /**
+   * @param held The view whose `tableId` the request named.
+   * @throws RangeError when it makes no sense.
+   */
+  constructor(topology: Topology, etag?: string, held: TopologyView | null = null) {
     this.epoch = topology.epoch;
     this.clusterId = topology.cluster_id;
     this.etag = etag;
     this.#byId = new Map(topology.nodes.map((node) => [node.node_id, placeOf(node)]));
     this.nodes = [...this.#byId.values()];
-    this.#table = TokenTable.fromWire(topology.tokens);
+    const sent = topology.token_table;
+    this.tableId = sent?.id;
+    if (sent === undefined) {
+      this.#table = TokenTable.fromWire(topology.tokens);
+    } else if (sent.packed !== undefined) {
+      this.#table = TokenTable.fromPacked(sent.packed);
+    } else if (held !== null && held.tableId === sent.id) {
+      this.#table = held.#table;
+    } else {
+      throw new RangeError("it omits a token table that this client does not have");
+    }
     this.shards = new Map(topology.shards.map((shard) => [shard.shard_id, this.#placesOf(shard)]));
     const strangers = this.#table.shardIds().filter((shardId) => !this.shards.has(shardId));
     if (strangers.length > 0) {

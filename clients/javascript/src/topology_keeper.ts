@@ -150,7 +150,8 @@ export class TopologyKeeper {
     const deadline = world.clock() + timeoutMs;
     const order = router.refreshOrder();
     for (const [place, endpoint] of order.entries()) {
-      const headers = await this.#headers(deadline);
+      const held = router.view;
+      const headers = await this.#headers(deadline, held);
       // A node that hangs must leave time to ask the others.
       const left = deadline - world.clock();
       const share = Math.min(left / (order.length - place), timeoutMs / 2);
@@ -174,7 +175,7 @@ export class TopologyKeeper {
         continue;
       }
       router.answered(endpoint);
-      if (this.#read(response, endpoint) && !router.stale) {
+      if (this.#read(response, endpoint, held) && !router.stale) {
         return;
       }
     }
@@ -184,8 +185,8 @@ export class TopologyKeeper {
   }
 
   /** Headers of a request for the topology; null if the token did not come in time. */
-  async #headers(deadline: number): Promise<Record<string, string> | null> {
-    const { headers, router, tokens, world } = this.#core;
+  async #headers(deadline: number, held: TopologyView | null): Promise<Record<string, string> | null> {
+    const { headers, tokens, world } = this.#core;
     const all: Record<string, string> = { ...headers, "X-Request-Id": newId() };
     if (tokens.isFetched && tokens.current === null) {
       const left = deadline - world.clock();
@@ -196,14 +197,15 @@ export class TopologyKeeper {
     if (tokens.current !== null) {
       all["Authorization"] = `Bearer ${tokens.current}`;
     }
-    if (router.view?.etag !== undefined) {
-      all["If-None-Match"] = router.view.etag;
+    if (held?.etag !== undefined) {
+      all["If-None-Match"] = held.etag;
     }
+    all["Accept"] = `application/json; token-table=${held?.tableId ?? "none"}, application/problem+json`;
     return all;
   }
 
   /** Learn from an answer; false if there was nothing to learn. */
-  #read(response: TransportResponse, from: Endpoint): boolean {
+  #read(response: TransportResponse, from: Endpoint, held: TopologyView | null): boolean {
     if (response.status === 304) {
       this.#meetStrangers();
       return true;
@@ -213,7 +215,7 @@ export class TopologyKeeper {
     }
     let view: TopologyView;
     try {
-      view = readTopology(response);
+      view = readTopology(response, held);
     } catch {
       warn(`the topology of ${from.url} makes no sense`);
       return false;
@@ -249,10 +251,10 @@ export class TopologyKeeper {
   }
 }
 
-function readTopology(response: TransportResponse): TopologyView {
+function readTopology(response: TransportResponse, held: TopologyView | null): TopologyView {
   const topology = decodeJson(decodeUtf8(response.body));
   if (!isTopology(topology)) {
     throw new RangeError("not a topology");
   }
-  return new TopologyView(topology satisfies Topology, response.headers["etag"]);
+  return new TopologyView(topology satisfies Topology, response.headers["etag"], held);
 }

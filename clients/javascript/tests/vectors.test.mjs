@@ -95,6 +95,8 @@ function ring(op, given) {
       };
     case "ranges":
       return { ranges: new TokenTable(parts(given.tokens)).ranges(given.shard_id).map((range) => range.map(hex)) };
+    case "from_packed":
+      return { tokens: TokenTable.fromPacked(given.packed).toWire() };
     case "from_wire":
       return { count: TokenTable.fromWire(given.tokens).size };
     default:

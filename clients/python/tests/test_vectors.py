@@ -78,6 +78,8 @@ def ring(op: str, given: dict[str, Any]) -> dict[str, Any]:
         return {"hash": hexed(key_hash(given["uuid"])), "shard_id": built(given).shard_for_uuid(given["uuid"])}
     if op == "ranges":
         return {"ranges": [[hexed(a), hexed(b)] for a, b in table(given["tokens"]).ranges(given["shard_id"])]}
+    if op == "from_packed":
+        return {"tokens": TokenTable.from_packed(given["packed"]).to_wire()}
     assert op == "from_wire"
     return {"count": len(TokenTable.from_wire(given["tokens"]))}
 

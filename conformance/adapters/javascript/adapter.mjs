@@ -25,6 +25,7 @@ const FEATURES = [
   "cluster",
   "cancel",
   "hooks",
+  "packing",
   "tokens",
   ...(byFetch ? [] : ["tls"]),
   "administration",

@@ -34,6 +34,7 @@ const FUNCTIONS = {
     ranges: new TokenTable(parts(tokens)).ranges(shardId).map((range) => range.map(hex)),
   }),
   "ring from_wire": ({ TokenTable }, { tokens }) => ({ count: TokenTable.fromWire(tokens).size }),
+  "ring from_packed": ({ TokenTable }, { packed }) => ({ tokens: TokenTable.fromPacked(packed).toWire() }),
   "name key": ({ keyOf }, { text }) => keyOf(text),
   "etag format": ({ formatEtags }, { version }) => ({ etag: formatEtags(Number(version), "version") }),
   "etag parse": ({ parseEtag }, { etag }) => {

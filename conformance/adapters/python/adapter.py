@@ -29,6 +29,7 @@ JSON = dict[str, Any]
 _Shape = Callable[[Any], Any]
 _FEATURES = (
     *("vectors", "entities", "batches", "iterate", "catalogue", "cluster", "cancel", "hooks", "tokens", "tls"),
+    "packing",
     *("administration", "replicas", "sessions", "names", "queries", "indexes", "schemas", "points", "console"),
     "graphs",
     "files",

@@ -84,6 +84,7 @@ _FUNCTIONS: dict[tuple[str, str], Callable[[JSON], JSON]] = {
         "ranges": [[_hex(start), _hex(end)] for start, end in _table(given["tokens"]).ranges(given["shard_id"])]
     },
     ("ring", "from_wire"): lambda given: {"count": len(TokenTable.from_wire(given["tokens"]))},
+    ("ring", "from_packed"): lambda given: {"tokens": TokenTable.from_packed(given["packed"]).to_wire()},
     ("etag", "format"): lambda given: {"etag": format_etags(int(given["version"]), "version")},
     ("etag", "parse"): _parse_etag,
     ("name", "key"): _key,

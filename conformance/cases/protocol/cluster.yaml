@@ -53,6 +53,15 @@ cases:
       tokens: {$$type: list}
       cluster_id: {$$unset_or_matches: {$$regex: "^[0-9a-f]{1,64}$"}}
 
+- name: a-server-packs-its-token-table
+  about: On request, token_table replaces tokens, and no cache may keep the response.
+  operation: getTopology
+  request: {method: GET, path: /topology, headers: {Accept: "application/json; token-table=none"}}
+  response:
+    status: 200
+    headers: {Cache-Control: {$$contains: no-store}}
+    json: {$$subset: {tokens: [], token_table: {id: {$$regex: "^[0-9a-f]{32}$"}, packed: {$$type: text}}}}
+
 - name: no-newer-topology
   about: 304 when none came in time.
   operation: getTopology

@@ -30,6 +30,7 @@ FEATURES: Final = (
     "cluster",
     "cancel",
     "hooks",
+    "packing",
     "tokens",
     "tls",
     "administration",

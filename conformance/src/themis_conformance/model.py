@@ -72,6 +72,7 @@ class WireCheck:
     count: Any = None
     nodes: Any = None
     topology_fetches: Any = None
+    tables_held: Any = None
     connections: Any = None
     same_header: tuple[str, ...] = ()
     distinct_header: tuple[str, ...] = ()

@@ -6,6 +6,7 @@ characters; it belongs to the first token that is not below it, and past the las
 
 from __future__ import annotations
 
+import base64
 import functools
 from bisect import bisect_left
 from collections.abc import Callable, Sequence
@@ -44,6 +45,19 @@ class Ring:
         """As GET /topology has it."""
         return [[f"{token:016x}", shard] for token, shard in self.tokens]
 
+    def move(self, source: str, target: str) -> None:
+        """Give all tokens of one shard to another."""
+        self.tokens = [(token, target if shard == source else shard) for token, shard in self.tokens]
+
+    def packed(self) -> str:
+        """A `scripted_ring`, whatever has moved since, as `token_table.packed` has it: a run for each token."""
+        owners, shards = dict(self.tokens), len(self.tokens) // _VIRTUAL_NODES
+        numbers = [shards, _VIRTUAL_NODES]
+        for shard in _shard_ids(shards):
+            for token in sorted(_tokens_of(shard)):
+                numbers.append(0 if owners[token] == shard else 2 * int(owners[token].removeprefix("shard_")))
+        return base64.b64encode(b"".join(map(_varint, numbers))).decode()
+
     @classmethod
     def from_wire(cls, tokens: Sequence[Sequence[str]]) -> Ring:
         """Read what GET /topology has."""
@@ -67,10 +81,22 @@ class Ring:
 def scripted_ring(shards: int) -> Ring:
     """The ring of a scripted cluster with that many shards: shard_001, shard_002, ..."""
     owners: dict[int, str] = {}
-    for shard in (f"shard_{number + 1:03}" for number in range(shards)):
-        for index in range(_VIRTUAL_NODES):
-            owners.setdefault(xxh64_intdigest(f"{shard}#{index}".encode()), shard)
+    for shard in _shard_ids(shards):
+        for token in _tokens_of(shard):
+            owners.setdefault(token, shard)
     return Ring(list(owners.items()))
+
+
+def _shard_ids(shards: int) -> list[str]:
+    return [f"shard_{number + 1:03}" for number in range(shards)]
+
+
+def _tokens_of(shard: str) -> list[int]:
+    return [xxh64_intdigest(f"{shard}#{index}".encode()) for index in range(_VIRTUAL_NODES)]
+
+
+def _varint(value: int) -> bytes:
+    return bytes([value]) if value < 0x80 else bytes([value & 0x7F | 0x80]) + _varint(value >> 7)
 
 
 def uuid_of_shard(ring: Ring, shard_id: str, draw: Callable[[], UUID]) -> str:

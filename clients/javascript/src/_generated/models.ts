@@ -2352,6 +2352,18 @@ export interface Shard {
   readonly replicas: readonly Replica[];
 }
 
+/** The token table, as its differences from the ring. */
+export interface PackedTokenTable {
+  /** A digest of the table; it changes when a range moves. */
+  readonly id: string;
+
+  /**
+   * The table in base64, as spec/vectors/ring.json defines it; missing if the
+   * request named this id.
+   */
+  readonly packed?: string;
+}
+
 /** Nodes, shards and the token table. */
 export interface Topology {
   /** Its epoch. */
@@ -2371,6 +2383,9 @@ export interface Topology {
    * string order. Tokens are unique.
    */
   readonly tokens: readonly (readonly [string, string])[];
+
+  /** Replaces `tokens` if the request asks for it. */
+  readonly token_table?: PackedTokenTable;
 }
 
 /** The server's version and features. */

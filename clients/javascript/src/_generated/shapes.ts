@@ -79,6 +79,7 @@ import type {
   NodeHistory,
   NodeRemoved,
   OperationFigures,
+  PackedTokenTable,
   Point,
   PointsAppended,
   PointsFound,
@@ -632,12 +633,18 @@ export const isShard: Shape<Shard> = record<Shard>({
   replicas: list(isReplica),
 });
 
+export const isPackedTokenTable: Shape<PackedTokenTable> = record<PackedTokenTable>({
+  id: text,
+  packed: optional(text),
+});
+
 export const isTopology: Shape<Topology> = record<Topology>({
   epoch: integer,
   nodes: list(isNode),
   shards: list(isShard),
   cluster_id: optional(text),
   tokens: list(pair(text, text)),
+  token_table: optional(isPackedTokenTable),
 });
 
 export const isVersionInfo: Shape<VersionInfo> = record<VersionInfo>({

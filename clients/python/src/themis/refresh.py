@@ -28,8 +28,11 @@ def load_topology(core: Core, timeout_s: float) -> Flow[bool]:
         headers = {**core.headers, "X-Request-Id": core.new_id()}
         if core.token is not None:
             headers["Authorization"] = f"Bearer {core.token}"
-        if router.view is not None and router.view.etag is not None:
-            headers["If-None-Match"] = router.view.etag
+        held = router.view
+        if held is not None and held.etag is not None:
+            headers["If-None-Match"] = held.etag
+        table_id = "none" if held is None or held.table_id is None else held.table_id
+        headers["Accept"] = f"application/json; token-table={table_id}, application/problem+json"
         # Split the time so that a hanging node cannot use it all.
         remaining = deadline - core.clock()
         share = min(remaining / (len(order) - index), timeout_s / 2)
@@ -52,7 +55,7 @@ def load_topology(core: Core, timeout_s: float) -> Flow[bool]:
             logger.debug("no topology from %s: status %d", endpoint.url, response.status)
             continue
         try:
-            view = TopologyView.decode(response.body, response.headers.get("etag"))
+            view = TopologyView.decode(response.body, response.headers.get("etag"), held)
         except ValueError as error:
             logger.warning("invalid topology from %s: %s", endpoint.url, error)
             continue

@@ -44,25 +44,38 @@ class ShardNodes(NamedTuple):
 class TopologyView:
     """One epoch of the topology, indexed."""
 
-    __slots__ = ("_by_id", "_table", "cluster_id", "epoch", "etag", "nodes", "shards", "topology")
+    __slots__ = ("_by_id", "_table", "cluster_id", "epoch", "etag", "nodes", "shards", "table_id", "topology")
 
-    def __init__(self, topology: Topology, etag: str | None = None) -> None:
+    def __init__(self, topology: Topology, etag: str | None = None, held: TopologyView | None = None) -> None:
+        """`held` is the view whose `table_id` the request named."""
         self.etag = etag
         self.topology = topology
         self.epoch = topology.epoch
         self.cluster_id = topology.cluster_id
         self._by_id = {node.node_id: _node_info(node) for node in topology.nodes}
         self.nodes: tuple[NodeInfo, ...] = tuple(self._by_id.values())
-        self._table = TokenTable.from_wire(topology.tokens)
+        self.table_id = None if topology.token_table is None else topology.token_table.id
+        self._table: TokenTable = self._read_table(topology, held)
         self.shards = {shard.shard_id: self._shard_nodes(shard) for shard in topology.shards}
         unlisted = [shard_id for shard_id in self._table.shard_ids() if shard_id not in self.shards]
         if unlisted:
             raise ValueError(f"the token table names shards that are not listed: {', '.join(unlisted[:3])}")
 
     @classmethod
-    def decode(cls, body: bytes, etag: str | None = None) -> TopologyView:
+    def decode(cls, body: bytes, etag: str | None = None, held: TopologyView | None = None) -> TopologyView:
         """Decode the body of GET /topology. Raises ValueError (which includes msgspec's errors) if it is invalid."""
-        return cls(_decoder.decode(body), etag)
+        return cls(_decoder.decode(body), etag, held)
+
+    @staticmethod
+    def _read_table(topology: Topology, held: TopologyView | None) -> TokenTable:
+        sent = topology.token_table
+        if sent is None:
+            return TokenTable.from_wire(topology.tokens)
+        if sent.packed is not None:
+            return TokenTable.from_packed(sent.packed)
+        if held is None or held.table_id != sent.id:
+            raise ValueError("it omits a token table that this client does not have")
+        return held._table
 
     def shard_of(self, key_hash: int) -> str:
         """The shard that owns a hash."""

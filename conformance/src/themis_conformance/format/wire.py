@@ -46,6 +46,7 @@ def read_wire(raw: Any, path: str) -> WireCheck:
         count=_or_none(count),
         nodes=_or_none(fields.expectation("nodes")),
         topology_fetches=_or_none(fields.expectation("topology_fetches")),
+        tables_held=_or_none(fields.expectation("tables_held")),
         connections=_or_none(fields.expectation("connections")),
         same_header=tuple(name.lower() for name in fields.texts("same_header")),
         distinct_header=tuple(name.lower() for name in fields.texts("distinct_header")),

@@ -340,6 +340,12 @@ async def _change(cluster: ScriptedCluster, verb: str, value: Any, nodes: int, p
         cluster.set_epoch(value)
     elif verb == "answer_epoch":
         cluster.set_answer_epoch(value)
+    elif verb == "add_shard":
+        cluster.add_shard(value["shard"], value["node"])
+    elif verb == "move":
+        cluster.ring.move(value["from"], value["to"])
+    elif verb == "packing":
+        cluster.set_packing(value)
     elif verb == "lead":
         for lead in numbers:
             cluster.lead(lead["shard"], lead["node"])

@@ -38,6 +38,8 @@ def wire_mismatches(
     if check.topology_fetches is not None:
         wanted = variables.resolve(check.topology_fetches)
         found += mismatches(wanted, log.topology_fetches(), f"{path}.topology_fetches")
+    if check.tables_held is not None:
+        found += mismatches(variables.resolve(check.tables_held), log.tables_held(), f"{path}.tables_held")
     if check.connections is not None:
         found += mismatches(variables.resolve(check.connections), log.connections, f"{path}.connections")
     for header in check.same_header:

@@ -180,6 +180,14 @@ class ScriptedCluster:
         """Another epoch in the headers only; None for the truth."""
         self._backend.shape.answer_epoch = epoch
 
+    def add_shard(self, shard: str, leader: int) -> None:
+        """A new shard that owns nothing."""
+        self._backend.shape.add_shard(shard, leader)
+
+    def set_packing(self, packing: bool) -> None:
+        """Whether the token table is sent packed on request."""
+        self._backend.shape.packing = packing
+
     def lead(self, shard: str, number: int | None) -> None:
         """A shard gets another leader, in a new term, or none."""
         self._backend.shape.lead(shard, number)

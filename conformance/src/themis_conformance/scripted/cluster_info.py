@@ -7,6 +7,7 @@ from typing import Any, Final
 from themis_conformance.operations import OPERATIONS
 from themis_conformance.scripted.call import Call, Reply
 from themis_conformance.scripted.topology import ClusterTopology
+from themis_conformance.wire.log import held_table
 
 __all__ = ["ClusterHandlers"]
 
@@ -42,7 +43,10 @@ class ClusterHandlers:
         headers = self._headers(call.node)
         if headers["ETag"] in tags:
             return Reply(304, b"", headers)
-        return Reply.of(self._shape.to_wire(call.node), headers=headers)
+        held = held_table(call.headers)
+        if held is not None:
+            headers["Cache-Control"] = "private, no-store"
+        return Reply.of(self._shape.to_wire(call.node, held), headers=headers)
 
     def _headers(self, asked: int) -> dict[str, str]:
         return {"ETag": self._shape.etag(asked), "Cache-Control": "private, no-cache"}

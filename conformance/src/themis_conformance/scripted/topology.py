@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import hashlib
 import json
 import zlib
 from dataclasses import dataclass, field
@@ -25,6 +26,7 @@ class ClusterTopology:
 
     Attributes:
         answer_epoch: What answers say in their headers where it is not the truth.
+        packing: Whether the token table is sent packed on request, as since release 0.4.
         terms: The Raft term of each shard, which grows when its leader moves.
         claims: What a node believes of who leads a shard (and since which term) where that is not the truth.
         held: Nodes whose replicas stand still -> the version up to which they have everything.
@@ -38,6 +40,7 @@ class ClusterTopology:
     leaders: dict[str, int | None]
     terms: dict[str, int]
     answer_epoch: int | None = None
+    packing: bool = True
     claims: dict[tuple[int, str], tuple[int | None, int]] = field(default_factory=dict)
     held: dict[int, int] = field(default_factory=dict)
     changed: asyncio.Event = field(default_factory=asyncio.Event)
@@ -52,7 +55,8 @@ class ClusterTopology:
             shard: replicas[shard].voters[index % len(replicas[shard].voters)] for index, shard in enumerate(shards)
         }
         nodes = [plan.labels.get(number, NodePlan()) for number in range(plan.nodes)]
-        return cls(urls, scripted_ring(plan.shards), plan.epoch, nodes, replicas, leaders, dict.fromkeys(shards, 1))
+        ring = Ring(scripted_ring(plan.shards).tokens)  # a copy, since moves change it
+        return cls(urls, ring, plan.epoch, nodes, replicas, leaders, dict.fromkeys(shards, 1))
 
     def told_epoch(self) -> int:
         """The epoch in the headers of answers."""
@@ -63,6 +67,11 @@ class ClusterTopology:
         if number is not None and number != self.leaders[shard]:
             self.terms[shard] += 1
         self.leaders[shard] = number
+
+    def add_shard(self, shard: str, leader: int) -> None:
+        """A new shard that owns nothing, with a voter on every node."""
+        self.replicas[shard] = ReplicasPlan(tuple(range(len(self.nodes))))
+        self.leaders[shard], self.terms[shard] = leader, 1
 
     def role_of(self, number: int, shard: str) -> str | None:
         """What a node is to a shard: leader, follower or learner; None if it has no replica."""
@@ -93,8 +102,8 @@ class ClusterTopology:
         told = json.dumps([wire["nodes"], wire["shards"]])
         return f'"{self.epoch}-{zlib.crc32(told.encode()):08x}"'
 
-    def to_wire(self, asked: int) -> dict[str, Any]:
-        """As the node that is asked answers GET /topology."""
+    def to_wire(self, asked: int, held: str | None = None) -> dict[str, Any]:
+        """As the node that is asked answers GET /topology; `held` is the request's `token-table`."""
         nodes = [
             {
                 "node_id": node_id(number),
@@ -109,7 +118,13 @@ class ClusterTopology:
             for number, (url, plan) in enumerate(zip(self.urls, self.nodes, strict=True))
         ]
         shards = [self._shard(shard, asked) for shard in self.leaders]
-        return {"epoch": self.epoch, "nodes": nodes, "shards": shards, "tokens": self.ring.to_wire()}
+        wire = {"epoch": self.epoch, "nodes": nodes, "shards": shards}
+        if held is None or not self.packing:
+            return {**wire, "tokens": self.ring.to_wire()}
+        packed = self.ring.packed()
+        table_id = hashlib.blake2b(packed.encode(), digest_size=16).hexdigest()
+        table = {"id": table_id} if held == table_id else {"id": table_id, "packed": packed}
+        return {**wire, "tokens": [], "token_table": table}
 
     def _shard(self, shard: str, asked: int) -> dict[str, Any]:
         leader, term = self.claims.get((asked, shard), (self.leaders[shard], self.terms[shard]))

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import json
 import re
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, Final
 from urllib.parse import parse_qsl, unquote
@@ -14,7 +15,7 @@ from themis_conformance.matching import HeaderText
 from themis_conformance.names import InvalidUrn, parse_urn
 from themis_conformance.operations import Route, find_route
 
-__all__ = ["LoggedRequest", "WireLog"]
+__all__ = ["LoggedRequest", "WireLog", "held_table"]
 
 _PATHS: Final = [
     (method, re.compile(re.sub(r"\\{\w+\\}", "[^/]*", re.escape(path))), operation)
@@ -24,6 +25,12 @@ _PATHS: Final = [
 
 def _operation_of(method: str, path: str) -> str:
     return next((name for verb, pattern, name in _PATHS if verb == method and pattern.fullmatch(path)), "")
+
+
+def held_table(headers: Mapping[str, str]) -> str | None:
+    """The `token-table` parameter of a request's Accept header, if it has one."""
+    found = re.search(r";\s*token-table=(\w+)", headers.get("accept", ""))
+    return None if found is None else found[1]
 
 
 @dataclass
@@ -112,6 +119,10 @@ class WireLog:
     def requests(self) -> list[LoggedRequest]:
         """What was asked, the topology aside: that is the SDK's own business."""
         return [seen for seen in self.seen if seen.operation != "getTopology"]
+
+    def tables_held(self) -> int:
+        """How many requests for the topology named a token table that the SDK has."""
+        return sum(held_table(seen.headers) not in (None, "none") for seen in self.seen)
 
     def topology_fetches(self) -> int:
         """How often the topology was asked for."""

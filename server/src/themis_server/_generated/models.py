@@ -121,6 +121,7 @@ __all__ = [
     "OnDelete",
     "OpenapiDocument",
     "OperationFigures",
+    "PackedTokenTable",
     "Point",
     "PointsAppended",
     "PointsDownsampling",
@@ -2288,6 +2289,16 @@ class Shard(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """The nodes that have a replica."""
 
 
+class PackedTokenTable(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
+    """The token table, as its differences from the ring."""
+
+    id: str
+    """A digest of the table; it changes when a range moves."""
+
+    packed: str | None = None
+    """The table in base64, as spec/vectors/ring.json defines it; missing if the request named this id."""
+
+
 class Topology(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """Nodes, shards and the token table."""
 
@@ -2305,6 +2316,9 @@ class Topology(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     tokens: list[tuple[str, str]]
     """The token table, sorted by token as unsigned numbers, which is also their string order. Tokens are unique."""
+
+    token_table: PackedTokenTable | None = None
+    """Replaces `tokens` if the request asks for it."""
 
 
 class VersionInfo(msgspec.Struct, kw_only=True, frozen=True):

@@ -2,8 +2,9 @@
 """Which shard owns a key: the hash, the ring and the token table.
 
 One definition for the server and for this SDK. The key hash is XXH64 (seed 0) of the uuid's 36 lower-case bytes: the
-same uuid in any collection lands on the same shard. Servers build the ring once and publish it, resolved, as the *token
-table* in the topology; clients bisect that table and never compute a ring, because moving a range edits the table.
+same uuid in any collection lands on the same shard. Servers build the ring once and publish it as the *token table* in
+the topology. Moving a range edits the table, so clients bisect the published one, never a ring of their own. Its packed
+form lists only how it differs from the ring.
 
 Invariant: a table covers the whole circle of 2^64 hashes; each hash has exactly one owner.
 
@@ -12,9 +13,12 @@ This module knows neither HTTP nor asyncio.
 
 from __future__ import annotations
 
-import re
+import base64
+import struct
 from bisect import bisect_left
 from collections.abc import Iterable, Sequence
+from io import BytesIO
+from operator import lt
 from typing import Final
 
 from xxhash import xxh64_intdigest
@@ -24,7 +28,7 @@ __all__ = ["HASH_MAX", "VIRTUAL_NODES", "TokenTable", "build_token_table", "key_
 HASH_MAX: Final = (1 << 64) - 1
 VIRTUAL_NODES: Final = 150
 
-_TOKEN_TEXT: Final = re.compile(r"[0-9a-f]{16}")
+_RING_TOKENS_MAX: Final = 1 << 22
 
 
 def key_hash(uuid: str) -> int:
@@ -48,6 +52,55 @@ def build_token_table(shard_ids: Iterable[str], virtual_nodes: int = VIRTUAL_NOD
     return sorted(owners.items())
 
 
+def shard_name(number: int) -> str:
+    """The id of the shard with a number."""
+    return f"shard_{number:03}"
+
+
+def ring_order(shards: int, virtual_nodes: int) -> list[int]:
+    """The ring tokens in the order of the packed form: shard by shard, and ascending within each."""
+    return [token for n in range(1, shards + 1) for token in sorted(ring_tokens(shard_name(n), virtual_nodes))]
+
+
+def read_packed(packed: str) -> tuple[int, int, list[str], list[tuple[int, str]]]:
+    """Parse a packed table; raises ValueError if it is invalid.
+
+    Returns the ring's shards and virtual nodes, the owners of its tokens in `ring_order`, and the other tokens.
+    """
+    data = BytesIO(base64.b64decode(packed, validate=True))
+    shards, virtual_nodes = _read_varint(data), _read_varint(data)
+    if shards * max(virtual_nodes, 1) > _RING_TOKENS_MAX:
+        raise ValueError(f"a ring of {shards} x {virtual_nodes} tokens exceeds the limit of {_RING_TOKENS_MAX}")
+    owners: list[str] = []
+    for shard in range(1, shards + 1):
+        owners += [shard_name(shard)] * virtual_nodes
+    at = 0
+    while at < len(owners):
+        owner, has_length = divmod(_read_varint(data), 2)
+        length = _read_varint(data) if has_length else 1
+        if at + length > len(owners):
+            raise ValueError("the packed token table has more owners than ring tokens")
+        if owner:
+            owners[at : at + length] = [shard_name(owner)] * length
+        at += length
+    splits = []
+    while token := data.read(8):
+        splits.append((int.from_bytes(token, "big"), shard_name(_read_varint(data))))
+    return shards, virtual_nodes, owners, splits
+
+
+def _read_varint(data: BytesIO) -> int:
+    value = 0
+    for shift in (0, 7, 14, 21):
+        byte = data.read(1)
+        if not byte:
+            break
+        value |= (byte[0] & 0x7F) << shift
+        if byte[0] < 0x80:
+            return value
+    raise ValueError("the packed token table is truncated, or has a number of more than 4 bytes")
+
+
 class TokenTable:
     """Sorted tokens and their owners. A hash belongs to the first token >= it, wrapping past the last one.
 
@@ -57,27 +110,45 @@ class TokenTable:
     __slots__ = ("_owners", "_ranges", "_tokens")
 
     def __init__(self, tokens: Iterable[tuple[int, str]]) -> None:
-        # Of equal tokens the first in this order stays: the smaller shard id's.
-        entries = sorted({token: owner for token, owner in sorted(tokens, reverse=True)}.items())
-        if not entries:
+        entries = list(tokens)
+        owners = dict(entries)
+        if len(owners) < len(entries):
+            # Of equal tokens the last in this order stays: the smaller shard id's.
+            owners = dict(sorted(entries, reverse=True))
+        ascending = sorted(owners)
+        self._set(ascending, list(map(owners.__getitem__, ascending)))
+
+    def _set(self, ascending: list[int], owners: list[str]) -> None:
+        if not ascending:
             raise ValueError("a token table needs at least one token")
-        if entries[0][0] < 0 or entries[-1][0] > HASH_MAX:
+        if ascending[0] < 0 or ascending[-1] > HASH_MAX:
             raise ValueError("tokens are unsigned 64-bit integers")
-        self._tokens: list[int] = [token for token, _ in entries]
+        self._tokens = ascending
         # One owner more than tokens: a hash past the last token bisects to that place and finds the first owner.
-        self._owners: list[str] = [owner for _, owner in entries]
-        self._owners.append(self._owners[0])
+        self._owners = [*owners, owners[0]]
         self._ranges: dict[str, list[tuple[int, int]]] | None = None
 
     @classmethod
     def from_wire(cls, tokens: Sequence[Sequence[str]]) -> TokenTable:
         """Read `[["16 lower-case hex digits", shard_id], ...]`; raises ValueError when it is not that."""
-        entries: list[tuple[int, str]] = []
-        for entry in tokens:
-            if len(entry) != 2 or not _TOKEN_TEXT.fullmatch(entry[0]):
-                raise ValueError(f"not a [token, shard_id] pair: {entry!r}")
-            entries.append((int(entry[0], 16), entry[1]))
-        return cls(entries)
+        # Whole columns are converted at once, because nodes do this while a moving range is held.
+        texts, owners = [text for text, _ in tokens], [owner for _, owner in tokens]
+        digits = "".join(texts)
+        raw = bytes.fromhex(digits)
+        if raw.hex() != digits or set(map(len, texts)) - {16}:
+            raise ValueError("a token is 16 lower-case hex digits")
+        values = list(struct.unpack(f">{len(texts)}Q", raw))
+        if not all(map(lt, values, values[1:])):
+            return cls(zip(values, owners, strict=True))
+        table = cls.__new__(cls)
+        table._set(values, owners)
+        return table
+
+    @classmethod
+    def from_packed(cls, packed: str) -> TokenTable:
+        """Read the topology's `token_table.packed`; raises ValueError if it is invalid."""
+        shards, virtual_nodes, owners, splits = read_packed(packed)
+        return cls([*zip(ring_order(shards, virtual_nodes), owners, strict=True), *splits])
 
     def to_wire(self) -> list[list[str]]:
         """The table as the topology carries it."""

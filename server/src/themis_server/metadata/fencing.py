@@ -101,7 +101,8 @@ class Fence:
             return f"metadata store belongs to another cluster: {topology.cluster}, this node belongs to {seen.cluster}"
         if topology.epoch < seen.epoch:
             return f"{OLDER}: its topology has epoch {topology.epoch}, this node has seen {seen.epoch}"
-        if topology.epoch == seen.epoch and topology != seen:
+        # Release 0.3 drops packed tokens from its copy if it is started once more, before it refuses to run.
+        if topology.epoch == seen.epoch and seen.tokens and topology != seen:
             return f"{OLDER}: its topology of epoch {topology.epoch} differs from the one this node has seen"
         return ""
 

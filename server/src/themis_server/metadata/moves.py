@@ -16,7 +16,7 @@ from msgspec.structs import replace
 
 from themis_server._generated.placement import TokenTable
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata import transitions
+from themis_server.metadata import packed_tokens, transitions
 from themis_server.metadata.topology import Move, Pace, ReplicaPlacement, Shard, Topology, shard_id
 from themis_server.storage.hash_ranges import HashRanges
 
@@ -92,7 +92,7 @@ def commit(topology: Topology, move_id: int, attempt: int) -> Topology:
     epoch = topology.epoch + 1
     return replace(
         _with_move(topology, replace(move, state="committed", committed_at=epoch)),
-        tokens=_reassigned(topology.tokens, HashRanges(move.ranges), shard_id(move.target)),
+        tokens=packed_tokens.reassigned(topology.tokens, HashRanges(move.ranges), shard_id(move.target)),
         tokens_since=epoch,
         shards=tuple(
             replace(shard, ranges_since=epoch) if shard.group in (move.source, move.target) else shard
@@ -118,14 +118,6 @@ def forget(topology: Topology, move_ids: Container[int]) -> Topology:
 def _with_move(topology: Topology, move: Move) -> Topology:
     moves = tuple([move if other.id == move.id else other for other in topology.moves])
     return replace(topology, epoch=topology.epoch + 1, moves=moves)
-
-
-def _reassigned(tokens: tuple[tuple[str, str], ...], ranges: HashRanges, owner: str) -> tuple[tuple[str, str], ...]:
-    """Return a token table in which `owner` has `ranges` too. It has one token at the end of each range."""
-    table = TokenTable.from_wire(tokens)
-    owned = {name: HashRanges(table.ranges(name)) - ranges for name in table.shard_ids()}
-    owned[owner] = owned.get(owner, HashRanges()) | ranges
-    return tuple(sorted([(f"{end:016x}", name) for name, its in owned.items() for _, end in its.pairs]))
 
 
 def _refused(detail: str) -> ThemisServerError:

@@ -14,8 +14,8 @@ from weakref import WeakValueDictionary
 
 import msgspec
 
-from themis_server._generated.placement import TokenTable, build_token_table
-from themis_server.metadata import releases
+from themis_server._generated.placement import TokenTable, build_token_table, shard_name
+from themis_server.metadata import packed_tokens, releases
 from themis_server.metadata.shard_map import FIRST_EPOCH, ShardMap
 from themis_server.storage.hash_ranges import Ranges
 
@@ -241,22 +241,41 @@ def initial(
 
 def shard_id(group: int) -> str:
     """Return the name of the shard that is Raft group `group`."""
-    return f"shard_{group:03}"
+    return shard_name(group)
 
 
+class _Stored(Topology, frozen=True):
+    """A topology whose `tokens` are empty, if it has `packed_tokens`.
+
+    Earlier releases can still decode it, and so learn from `release` that they must not run.
+    """
+
+    packed_tokens: str = ""
+
+
+_PACKED_SINCE: Final = "0.4"
 _encoder = msgspec.json.Encoder()
-_decoder = msgspec.json.Decoder(Topology)
+_decoder = msgspec.json.Decoder(_Stored)
 _report_decoder = msgspec.json.Decoder(NodeReport)
 
 
 def encode(topology: Topology) -> bytes:
-    """Return a topology as it is stored."""
-    return _encoder.encode(topology)
+    """Return a topology as it is stored: with packed tokens, once every node can read them."""
+    if not releases.at_least(topology.release, _PACKED_SINCE):
+        return _encoder.encode(topology)
+    fields = msgspec.structs.asdict(topology)
+    return _encoder.encode({**fields, "tokens": (), "packed_tokens": packed_tokens.pack(topology.tokens)})
 
 
 def decode(data: bytes) -> Topology:
     """Return a stored topology; raises `msgspec.ValidationError` or `msgspec.DecodeError`."""
-    return _decoder.decode(data)
+    fields = msgspec.structs.asdict(_decoder.decode(data))
+    if packed := fields.pop("packed_tokens"):
+        try:
+            fields["tokens"] = packed_tokens.unpack(packed)
+        except ValueError as error:
+            raise msgspec.ValidationError(f"invalid packed_tokens: {error}") from error
+    return Topology(**fields)
 
 
 def encode_report(report: NodeReport) -> bytes:
@@ -297,7 +316,8 @@ class TopologyView:
     def update(self, topology: Topology) -> None:
         """Take a newer topology; an older one is ignored."""
         if topology.epoch > self.epoch:
-            if topology.tokens_since != self.table_epoch or topology.tokens != self.current.tokens:
+            tokens, known = topology.tokens, self.current.tokens
+            if topology.tokens_since != self.table_epoch or (tokens is not known and tokens != known):
                 self._set_map(topology)
             self._set(topology)
             self._wake()

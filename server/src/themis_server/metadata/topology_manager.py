@@ -118,7 +118,7 @@ async def load_or_create(
         if isinstance(error, ThemisServerError) and error.code in _EXCLUDED:
             raise
         last = await _local_topology(store, fence)
-        if last is None:
+        if last is None or not last.tokens:
             raise
         _log.warning("topology.store.unreachable", why=str(error) or "the request timed out", epoch=last.epoch)
         return last

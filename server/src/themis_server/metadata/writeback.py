@@ -74,7 +74,7 @@ class StoreState(NamedTuple):
 def load_cached(local: LocalCache, seen: tuple[int, int]) -> CachedMetadata | None:
     """Return a node's cached metadata, or None if it has never seen a topology; `seen` is its high-water mark."""
     topology = fencing.Fence(local).seen
-    if topology is None:
+    if topology is None or not topology.tokens:
         return None
     listing = load_listing(local, catalog.ROOT)
     values = {} if listing is None else {key: value.data for key, value in listing.values.items()}

@@ -2,20 +2,24 @@
 
 from __future__ import annotations
 
+import random
 import time
-import uuid
+from bisect import bisect_left
+from collections.abc import Callable
 
+import msgspec
 import pytest
 from msgspec.structs import replace
 
 from server.tests.unit.metadata.world import node
 from themis_server._generated.placement import TokenTable
+from themis_server.metadata import packed_tokens
 from themis_server.metadata import topology as topologies
-from themis_server.metadata.topology import ReplicaPlacement, Topology
+from themis_server.metadata.topology import ReplicaPlacement, Topology, TopologyView
+from themis_server.storage.hash_ranges import HashRanges
 
 ETCD_REQUEST_BYTES = 3 << 19
 """What etcd takes by default (`--max-request-bytes`)."""
-KEYS = 10_000
 
 
 def made(nodes: int, shards: int, virtual_nodes: int) -> Topology:
@@ -37,34 +41,75 @@ def made(nodes: int, shards: int, virtual_nodes: int) -> Topology:
     for shard in topology.shards:
         places = tuple(ReplicaPlacement(names[(shard.group + n) % nodes], "voter") for n in range(3))
         placed.append(replace(shard, replicas=places, before=places, since=10**6, replacing=names[0]))
-    return replace(topology, nodes=entries, shards=tuple(placed), metadata=placed[0].replicas)
+    return replace(topology, nodes=entries, shards=tuple(placed), metadata=placed[0].replicas, release="0.4")
+
+
+def cpu_ms(action: Callable[[], object]) -> float:
+    before_s = time.process_time()
+    action()
+    return (time.process_time() - before_s) * 1000
+
+
+def pairs_bytes(tokens: packed_tokens.Tokens) -> int:
+    return len(msgspec.json.encode(tokens))
 
 
 @pytest.mark.parametrize(
     ("nodes", "shards", "virtual_nodes"),
-    [(3, 8, 150), (9, 64, 150), (9, 200, 150), (100, 1000, 32), (100, 1000, 150)],
+    [(3, 8, 150), (9, 100, 150), (100, 1000, 32), (100, 1000, 150), (100, 2048, 32)],
 )
-def test_a_topology_stays_within_what_stores_take(
-    nodes: int, shards: int, virtual_nodes: int, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_a_topology_stays_within_what_stores_take(nodes: int, shards: int, virtual_nodes: int) -> None:
     topology = made(nodes, shards, virtual_nodes)
-    encoded = topologies.encode(topology)
-    without_tokens = len(topologies.encode(replace(topology, tokens=())))
-    read_s = -time.process_time()
-    table = TokenTable.from_wire(topologies.decode(encoded).tokens)
-    read_s += time.process_time()
-    keys = [str(uuid.UUID(int=n * 0x9E3779B97F4A7C15 % 2**128)) for n in range(KEYS)]
-    found_s = -time.process_time()
-    found = {table.shard_for_uuid(key) for key in keys}
-    found_s += time.process_time()
-    with capsys.disabled():
-        print(
-            f"\n{nodes} nodes, {shards} shards x {virtual_nodes}: {len(encoded) / 1024:,.0f} KiB, of which nodes "
-            f"and shards {without_tokens / 1024:,.0f} KiB; read in {read_s * 1000:.1f} ms, "
-            f"a key in {found_s / KEYS * 1e6:.2f} us"
-        )
-    assert len(found) > shards * 0.9
-    assert without_tokens < 512 * shards + 512 * nodes
-    assert (len(encoded) - without_tokens) < 36 * shards * virtual_nodes
-    if shards * virtual_nodes <= 32_000:  # what `config.check` permits with etcd
-        assert len(encoded) < ETCD_REQUEST_BYTES
+    encoded, view = topologies.encode(topology), TopologyView(topology)
+    half = HashRanges(view.table.ranges("shard_001")[::2])
+
+    def change() -> None:
+        view.update(topologies.decode(topologies.encode(replace(view.current, epoch=2))))
+
+    def cut_over() -> None:
+        tokens = packed_tokens.reassigned(view.current.tokens, half, "shard_002")
+        view.update(topologies.decode(topologies.encode(replace(view.current, epoch=3, tokens=tokens, tokens_since=3))))
+
+    print(
+        f"\n{nodes} nodes, {shards} shards x {virtual_nodes}: {len(encoded) / 1000:,.0f} kB "
+        f"({len(msgspec.json.encode(topology)) / 1000:,.0f} kB with pairs); "
+        f"a change takes {cpu_ms(change):.1f} ms, one that moves ranges {cpu_ms(cut_over):.1f} ms"
+    )
+    assert len(packed_tokens.pack(topology.tokens)) <= 12
+    assert len(encoded) < min(512 * shards + 512 * nodes, ETCD_REQUEST_BYTES)
+
+
+def grown(first: int, last: int, *, scattered: bool) -> packed_tokens.Tokens:
+    """Return the table after each new shard has taken an equal share: whole ranges, and a part of one at each move."""
+    rng, share = random.Random(1), (1 << 64) // last
+    tokens = topologies.initial(node(1), first, 150).tokens
+    table, target, lacking = TokenTable.from_wire(tokens), first + 1, share
+    ring, ends = [token for token, _ in table.items()], {}
+    for source in table.shard_ids():
+        ranges = table.ranges(source)
+        if scattered:
+            rng.shuffle(ranges)
+        surplus = sum(end - start + 1 for start, end in ranges) - share
+        while surplus > 0 and target <= last:
+            start, end = ranges.pop()
+            taken = min(end - start + 1, surplus, lacking)
+            if taken <= end - start:
+                ranges.append((start, end - taken))
+                ends[end - taken] = source
+            inside = ring[bisect_left(ring, end - taken + 1) : bisect_left(ring, end)]
+            ends |= dict.fromkeys([*inside, end], topologies.shard_id(target))
+            surplus, lacking = surplus - taken, lacking - taken
+            if not lacking:
+                target, lacking = target + 1, share
+    return tuple(sorted({**dict(tokens), **{f"{end:016x}": owner for end, owner in ends.items()}}.items()))
+
+
+@pytest.mark.parametrize(("first", "last"), [(8, 48), (100, 1000)])
+@pytest.mark.parametrize("scattered", [False, True])
+def test_a_table_stays_small_when_a_cluster_grows(first: int, last: int, scattered: bool) -> None:
+    tokens = grown(first, last, scattered=scattered)
+    packed = packed_tokens.pack(tokens)
+    print(f"\n{first} to {last} shards, {scattered=}: {len(packed):,} bytes, {pairs_bytes(tokens):,} as pairs")
+    table = TokenTable.from_packed(packed)
+    assert [HashRanges(table.ranges(shard)).share for shard in table.shard_ids()] == pytest.approx([1 / last] * last)
+    assert len(packed) * 10 <= pairs_bytes(tokens)

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import re
 import zlib
 from collections.abc import Callable, Mapping
 from importlib import resources
 from time import perf_counter
 
 import msgspec
+from xxhash import xxh3_128_hexdigest
 
 from themis_server import __version__
 from themis_server._generated import models
@@ -19,6 +21,7 @@ from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.cluster_health import ClusterHealth
 from themis_server.gateway.features import Feature, is_enabled
+from themis_server.metadata import packed_tokens
 from themis_server.metadata.topology import Node, Shard, Topology, TopologyView
 from themis_server.observability import exposition
 from themis_server.observability.instruments import Instruments
@@ -37,6 +40,9 @@ FEATURES = (
     "query",
     "files",
 )
+
+# A parameter of Accept, because earlier releases reject unknown query parameters and, under CORS, unknown headers.
+_HELD_TABLE = re.compile(r';\s*token-table="?([^\s;,"]*)', re.IGNORECASE)
 
 _encode = msgspec.json.Encoder().encode
 
@@ -73,36 +79,44 @@ class SystemHandlers:
         query = call.query()
         after_epoch, wait_ms = query.get("after_epoch"), query.get("wait_ms", 0)
         assert isinstance(wait_ms, int)
+        asked = _HELD_TABLE.search(call.header_list("Accept") or "")
+        held = None if asked is None else asked[1]
         if isinstance(after_epoch, int):
             began_s = perf_counter()
-            newer = await self._topology.wait_newer(after_epoch, wait_ms / 1000)
-            response = self._changed_topology(call) if newer else Response(304, head=_etag_headers(self._etag()))
+            if await self._topology.wait_newer(after_epoch, wait_ms / 1000):
+                response = self._changed_topology(call, held)
+            else:
+                response = Response(304, head=_cache_headers(self._etag(held), held))
             response.waited_s = perf_counter() - began_s
             return response
-        return self._changed_topology(call)
+        return self._changed_topology(call, held)
 
-    def _changed_topology(self, call: Call) -> Response:
+    def _changed_topology(self, call: Call, held: str | None) -> Response:
+        """`held` is the id of the client's token table; None if it does not read packed tables."""
         # Compute the ETag first: a concurrent leader change is then in the body but not the tag, and is sent again.
-        etag = self._etag()
+        etag = self._etag(held)
         condition = call.header_list("If-None-Match")
         if condition is not None and matches_etag(condition, etag):
-            return Response(304, head=_etag_headers(etag))
-        return Response(200, _encode(self._wire(self._topology.current)), _etag_headers(etag))
+            return Response(304, head=_cache_headers(etag, held))
+        return Response(200, _encode(self._wire(self._topology.current, held)), _cache_headers(etag, held))
 
-    def _etag(self) -> str:
+    def _etag(self, held: str | None) -> str:
         # Leaders, terms and health change without a new epoch, so they are part of the ETag.
         topology = self._topology.current
         leaders = [self._standing.leader(shard.group) for shard in topology.shards]
         parts = ["-" if leader is None else f"{leader.node_id}:{leader.term}" for leader in leaders]
         parts += [self._standing.health(node.node_id).health for node in topology.nodes]
+        if held is not None:
+            parts.append("packed")
         return f'"{topology.epoch}-{zlib.crc32(" ".join(parts).encode()):08x}"'
 
-    def _wire(self, topology: Topology) -> models.Topology:
+    def _wire(self, topology: Topology, held: str | None) -> models.Topology:
         return models.Topology(
             epoch=topology.epoch,
             nodes=[self._node(node) for node in sorted(topology.nodes, key=lambda node: node.node_id)],
             shards=[self._shard(shard) for shard in topology.shards],
-            tokens=list(topology.tokens),
+            tokens=list(topology.tokens) if held is None else [],
+            token_table=None if held is None else _token_table(topology, held),
             cluster_id=topology.cluster or None,
         )
 
@@ -163,5 +177,13 @@ class SystemHandlers:
         return Response(200, self._openapi, "Cache-Control: public, max-age=3600\r\n")
 
 
-def _etag_headers(etag: str) -> str:
-    return f"ETag: {etag}\r\nCache-Control: private, no-cache\r\n"
+def _token_table(topology: Topology, held: str) -> models.PackedTokenTable:
+    packed = packed_tokens.pack(topology.tokens)
+    # A digest, not `tokens_since`: another cluster at the same address has the same epochs.
+    table_id = xxh3_128_hexdigest(packed.encode())
+    return models.PackedTokenTable(id=table_id, packed=None if held == table_id else packed)
+
+
+def _cache_headers(etag: str, held: str | None) -> str:
+    # A browser must not give a response without the table to a client that has none.
+    return f"ETag: {etag}\r\nCache-Control: private, {'no-cache' if held is None else 'no-store'}\r\n"

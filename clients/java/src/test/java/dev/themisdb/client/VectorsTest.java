@@ -159,6 +159,8 @@ class VectorsTest {
               .add(XxHash64.toHex(range.end()));
         }
       }
+      case "from_packed" ->
+          found.set("tokens", wire(TokenTable.fromPacked(input.get("packed").textValue())));
       case "from_wire" -> {
         List<List<String>> pairs = new ArrayList<>();
         input.get("tokens").forEach(pair -> pairs.add(texts(pair)));

@@ -11,6 +11,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks one node after another for the topology, in random order, until one answers.
@@ -60,6 +61,9 @@ final class TopologyLoad {
     if (view != null && view.etag() != null) {
       headers.put("If-None-Match", view.etag());
     }
+    String tableId = view == null || view.tableId() == null ? "none" : view.tableId();
+    headers.put(
+        "Accept", "application/json; token-table=" + tableId + ", application/problem+json");
     // A node that hangs must leave time to ask the others.
     long remaining = deadline - core.clock.getAsLong();
     long share = Math.min(remaining / Math.max(left, 1), timeoutNanos / 2);
@@ -73,7 +77,7 @@ final class TopologyLoad {
         new Effect.Send(request, allowed),
         (response, failure) -> {
           if (response != null) {
-            return answered(endpoint, response);
+            return answered(endpoint, response, view);
           }
           if (!(failure instanceof TransportFailure lost)) {
             throw Step.unchecked(failure);
@@ -86,7 +90,8 @@ final class TopologyLoad {
         });
   }
 
-  private Step<Boolean> answered(Endpoint endpoint, Response response) {
+  private Step<Boolean> answered(
+      Endpoint endpoint, Response response, @Nullable TopologyView held) {
     router.answered(endpoint);
     if (response.status() == 304) {
       return router.stale() ? next() : Step.done(true);
@@ -98,7 +103,7 @@ final class TopologyLoad {
     TopologyView view;
     try {
       Topology topology = Json.decodeModel(response.body(), Topology.class);
-      view = new TopologyView(topology, response.header("etag"));
+      view = new TopologyView(topology, response.header("etag"), held);
     } catch (IOException | IllegalArgumentException e) {
       HookList.LOGGER.log(
           System.Logger.Level.WARNING,

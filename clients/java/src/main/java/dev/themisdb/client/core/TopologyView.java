@@ -1,6 +1,7 @@
 package dev.themisdb.client.core;
 
 import dev.themisdb.client.generated.Node;
+import dev.themisdb.client.generated.PackedTokenTable;
 import dev.themisdb.client.generated.Replica;
 import dev.themisdb.client.generated.Shard;
 import dev.themisdb.client.generated.Topology;
@@ -32,19 +33,27 @@ final class TopologyView {
   private final long epoch;
   private final @Nullable String clusterId;
   private final @Nullable String etag;
+  private final @Nullable String tableId;
   private final TokenTable table;
   private final Map<String, NodeLocation> nodes = new LinkedHashMap<>();
   private final Map<String, ShardPlaces> shards = new HashMap<>();
 
   /** Throws IllegalArgumentException when the topology makes no sense. */
   TopologyView(Topology topology, @Nullable String etag) {
+    this(topology, etag, null);
+  }
+
+  /** {@code held} is the view whose table id the request named. */
+  TopologyView(Topology topology, @Nullable String etag, @Nullable TopologyView held) {
     this.epoch = topology.epoch();
     this.clusterId = topology.clusterId();
     this.etag = etag;
     for (Node node : topology.nodes()) {
       nodes.put(node.nodeId(), NodeLocation.of(node));
     }
-    this.table = TokenTable.fromWire(topology.tokens());
+    PackedTokenTable sent = topology.tokenTable();
+    this.tableId = sent == null ? null : sent.id();
+    this.table = sent == null ? TokenTable.fromWire(topology.tokens()) : readTable(sent, held);
     for (Shard shard : topology.shards()) {
       shards.put(shard.shardId(), places(shard));
     }
@@ -54,6 +63,17 @@ final class TopologyView {
             "the token table names shards that are not listed: " + shardId);
       }
     }
+  }
+
+  private static TokenTable readTable(PackedTokenTable sent, @Nullable TopologyView held) {
+    String packed = sent.packed();
+    if (packed != null) {
+      return TokenTable.fromPacked(packed);
+    }
+    if (held == null || !sent.id().equals(held.tableId)) {
+      throw new IllegalArgumentException("it omits a token table that this client does not have");
+    }
+    return held.table;
   }
 
   private ShardPlaces places(Shard shard) {
@@ -85,6 +105,11 @@ final class TopologyView {
 
   @Nullable String etag() {
     return etag;
+  }
+
+  /** The id of its token table; null unless that came packed. */
+  @Nullable String tableId() {
+    return tableId;
   }
 
   Collection<NodeLocation> nodes() {

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param clusterId the cluster's id; missing from nodes before 0.2; null if absent
  * @param tokens the token table, sorted by token as unsigned numbers, which is also their string
  *     order. Tokens are unique
+ * @param tokenTable replaces {@code tokens} if the request asks for it; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -25,7 +26,8 @@ public record Topology(
     @JsonProperty(value = "nodes", required = true) List<Node> nodes,
     @JsonProperty(value = "shards", required = true) List<Shard> shards,
     @JsonProperty("cluster_id") @Nullable String clusterId,
-    @JsonProperty(value = "tokens", required = true) List<List<String>> tokens) {
+    @JsonProperty(value = "tokens", required = true) List<List<String>> tokens,
+    @JsonProperty("token_table") @Nullable PackedTokenTable tokenTable) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -35,6 +37,7 @@ public record Topology(
    * @param clusterId the cluster's id; missing from nodes before 0.2; null if absent
    * @param tokens the token table, sorted by token as unsigned numbers, which is also their string
    *     order. Tokens are unique
+   * @param tokenTable replaces {@code tokens} if the request asks for it; null if absent
    */
   public Topology {
     nodes = List.copyOf(nodes);
@@ -52,6 +55,25 @@ public record Topology(
    *     order. Tokens are unique
    */
   public Topology(long epoch, List<Node> nodes, List<Shard> shards, List<List<String>> tokens) {
-    this(epoch, nodes, shards, null, tokens);
+    this(epoch, nodes, shards, null, tokens, null);
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param epoch its epoch
+   * @param nodes the nodes, in the order of their ids
+   * @param shards the shards, in the order of their ids
+   * @param clusterId the cluster's id; missing from nodes before 0.2; null if absent
+   * @param tokens the token table, sorted by token as unsigned numbers, which is also their string
+   *     order. Tokens are unique
+   */
+  public Topology(
+      long epoch,
+      List<Node> nodes,
+      List<Shard> shards,
+      @Nullable String clusterId,
+      List<List<String>> tokens) {
+    this(epoch, nodes, shards, clusterId, tokens, null);
   }
 }

@@ -1,9 +1,13 @@
 package dev.themisdb.client.placement;
 
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -28,6 +32,7 @@ public final class TokenTable {
   public static final int VIRTUAL_NODES = 150;
 
   private static final Pattern TOKEN = Pattern.compile("[0-9a-f]{16}");
+  private static final int RING_TOKENS_MAX = 1 << 22;
   // Sorting signed longs with their top bit flipped sorts the unsigned values.
   private static final long FLIP = Long.MIN_VALUE;
 
@@ -84,6 +89,71 @@ public final class TokenTable {
       entries.add(new Entry(Long.parseUnsignedLong(pair.get(0), 16), pair.get(1)));
     }
     return new TokenTable(entries);
+  }
+
+  /**
+   * Reads the packed form, which lists only how the table differs from the ring.
+   *
+   * @param packed the topology's {@code token_table.packed}
+   * @return the table
+   * @throws IllegalArgumentException when it is invalid
+   */
+  public static TokenTable fromPacked(String packed) {
+    ByteBuffer data = ByteBuffer.wrap(Base64.getDecoder().decode(packed));
+    try {
+      List<Entry> entries = readRing(data);
+      while (data.hasRemaining()) {
+        entries.add(new Entry(data.getLong(), shardName(readVarint(data))));
+      }
+      return new TokenTable(entries);
+    } catch (BufferUnderflowException e) {
+      throw new IllegalArgumentException("the packed token table is truncated", e);
+    }
+  }
+
+  private static List<Entry> readRing(ByteBuffer data) {
+    int shards = readVarint(data);
+    int virtualNodes = readVarint(data);
+    if ((long) shards * Math.max(virtualNodes, 1) > RING_TOKENS_MAX) {
+      throw new IllegalArgumentException("a ring has at most " + RING_TOKENS_MAX + " tokens");
+    }
+    List<Entry> entries = new ArrayList<>();
+    String owner = null;
+    int left = 0;
+    for (int shard = 1; shard <= shards; shard++) {
+      String own = shardName(shard);
+      List<Long> ascending = ringTokens(own, virtualNodes);
+      ascending.sort(Long::compareUnsigned);
+      for (long token : ascending) {
+        while (left == 0) {
+          int run = readVarint(data);
+          owner = run < 2 ? null : shardName(run / 2);
+          left = run % 2 == 1 ? readVarint(data) : 1;
+        }
+        entries.add(new Entry(token, owner == null ? own : owner));
+        left--;
+      }
+    }
+    if (left > 0) {
+      throw new IllegalArgumentException("the packed token table has more owners than ring tokens");
+    }
+    return entries;
+  }
+
+  private static int readVarint(ByteBuffer data) {
+    int value = 0;
+    for (int shift = 0; shift < 28; shift += 7) {
+      byte next = data.get();
+      value |= (next & 0x7f) << shift;
+      if (next >= 0) {
+        return value;
+      }
+    }
+    throw new IllegalArgumentException("the packed token table has a number of more than 4 bytes");
+  }
+
+  private static String shardName(int number) {
+    return String.format(Locale.ROOT, "shard_%03d", number);
   }
 
   /**
@@ -157,7 +227,7 @@ public final class TokenTable {
    */
   public List<String> shardIds() {
     TreeSet<String> found = new TreeSet<>(TokenTable::byBytes);
-    found.addAll(Arrays.asList(owners));
+    found.addAll(new HashSet<>(Arrays.asList(owners)));
     return List.copyOf(found);
   }
 

@@ -37,9 +37,30 @@ import java.util.function.Function;
 public final class Adapter {
 
   private static final String[] FEATURES = {
-    "vectors", "entities", "batches", "iterate", "catalogue", "cluster", "cancel", "hooks",
-    "tokens", "tls", "administration", "replicas", "sessions", "names", "queries", "indexes",
-    "schemas", "graphs", "points", "console", "files", "transactions", "changes"
+    "vectors",
+    "entities",
+    "batches",
+    "iterate",
+    "catalogue",
+    "cluster",
+    "cancel",
+    "hooks",
+    "packing",
+    "tokens",
+    "tls",
+    "administration",
+    "replicas",
+    "sessions",
+    "names",
+    "queries",
+    "indexes",
+    "schemas",
+    "graphs",
+    "points",
+    "console",
+    "files",
+    "transactions",
+    "changes"
   };
 
   private record Client(AutoCloseable client, Recorder recorder) {}

@@ -52,6 +52,8 @@ final class Vectors {
         yield hash(TokenTable.keyHash(uuid)).put("shard_id", built(input).shardForUuid(uuid));
       }
       case "ring/ranges" -> ranges(table(input), input.get("shard_id").textValue());
+      case "ring/from_packed" ->
+          Wire.object().set("tokens", wire(TokenTable.fromPacked(input.get("packed").textValue())));
       case "ring/from_wire" -> {
         List<List<String>> pairs = new ArrayList<>();
         input.get("tokens").forEach(pair -> pairs.add(texts(pair)));
