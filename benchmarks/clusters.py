@@ -8,6 +8,7 @@ import time
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import Literal
 
 from benchmarks import process, rounds, servers
 from benchmarks.load import requests, wrk
@@ -15,7 +16,7 @@ from themis.placement import TokenTable
 from tools import ports
 from tools.cluster import forming
 from tools.cluster import process as nodes
-from tools.cluster.state import ClusterError, ClusterState, NodeState
+from tools.cluster.state import ClusterError, ClusterState, EtcdState, NodeState
 
 _POLL_S = 0.05
 _BALANCED_S = 2.0
@@ -143,7 +144,13 @@ class NodeRequests:
 
 @contextlib.contextmanager
 def running(
-    directory: Path, count: int = 3, *, shards: int = 8, replicas: int = 3, **settings: str
+    directory: Path,
+    count: int = 3,
+    *,
+    shards: int = 8,
+    replicas: int = 3,
+    metadata: Literal["embedded", "etcd"] = "embedded",
+    **settings: str,
 ) -> Iterator[Cluster]:
     """Form a cluster, wait until its leaders are spread, and end it at once afterwards.
 
@@ -152,6 +159,7 @@ def running(
         count: Nodes.
         shards: Shards.
         replicas: Of each shard, as far as there are nodes.
+        metadata: The metadata store.
         settings: What differs from the defaults on all nodes, `section__key="value"`.
 
     Raises:
@@ -163,6 +171,7 @@ def running(
         base_port=ports.block(),
         shards=shards,
         replicas=replicas,
+        metadata=metadata,
         settings={name.replace("__", "."): value for name, value in settings.items()},
     )
     begun_s = time.monotonic()
@@ -177,11 +186,11 @@ def running(
     except ClusterError as error:
         raise servers.ServerError(str(error)) from error
     finally:
-        for node in state.nodes:
-            kill(node)
+        for program in state.programs:
+            kill(program)
 
 
-def kill(node: NodeState) -> None:
+def kill(node: NodeState | EtcdState) -> None:
     """End a node at once, as a power cut would (SIGKILL)."""
     with contextlib.suppress(ClusterError):  # it has ended already
         nodes.send(node, signal.SIGKILL)
