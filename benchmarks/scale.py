@@ -67,7 +67,7 @@ def _idle(cluster: clusters.Cluster) -> None:
 
 
 def _load(cluster: clusters.Cluster, db: ThemisClient, documents: int) -> None:
-    rng = random.Random(1)  # noqa: S311 - test data
+    rng = random.Random(1)
     for _ in range(documents // _BATCH):
         items = [(str(uuid.uuid4()), {"text": rng.randbytes(494).hex()}) for _ in range(_BATCH)]
         db.batch_put("document", "things", items).raise_for_errors()

@@ -54,8 +54,8 @@ class Ring:
         owners, shards = dict(self.tokens), len(self.tokens) // _VIRTUAL_NODES
         numbers = [shards, _VIRTUAL_NODES]
         for shard in _shard_ids(shards):
-            for token in sorted(_tokens_of(shard)):
-                numbers.append(0 if owners[token] == shard else 2 * int(owners[token].removeprefix("shard_")))
+            current = [owners[token] for token in sorted(_tokens_of(shard))]
+            numbers += [0 if owner == shard else 2 * int(owner.removeprefix("shard_")) for owner in current]
         return base64.b64encode(b"".join(map(_varint, numbers))).decode()
 
     @classmethod
