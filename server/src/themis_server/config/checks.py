@@ -29,7 +29,7 @@ def check(config: Config) -> list[str]:
         *check_peer(config, loopback=is_loopback(config.peer.host)),
         *check_cluster(config.cluster, config.peer),
         *check_metadata(config.metadata),
-        *check_shards(config.shards, config.metadata),
+        *check_shards(config.shards),
         *check_backup(config.backup),
     ]
 

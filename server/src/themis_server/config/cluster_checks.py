@@ -17,9 +17,7 @@ __all__ = ["check_cluster", "check_metadata", "check_peer", "check_shards"]
 _FRAME_MARGIN_BYTES: Final = 1 << 20
 """Allowance for framing overhead around the largest command or response."""
 _TOKENS_MAX: Final = 160_000
-"""Per cluster. A token takes about 35 bytes of the topology, which every node and client rereads on each change."""
-_TOKENS_MAX_ETCD: Final = 32_000
-"""etcd accepts requests of 1.5 MiB (`--max-request-bytes`); the remainder holds 1,000 shards and their nodes."""
+"""Per cluster. Each node indexes the table again when a range moves, which delays the cutover."""
 
 
 def check_peer(config: Config, *, loopback: bool) -> list[str]:
@@ -100,15 +98,14 @@ def check_metadata(metadata: Metadata) -> list[str]:
     return problems + check_readable("metadata", paths)
 
 
-def check_shards(shards: Shards, metadata: Metadata) -> list[str]:
-    """Validate `[shards]`: the token table must fit into one value of the metadata store."""
-    limit, where = (_TOKENS_MAX_ETCD, " with metadata.store = etcd") if metadata.store == "etcd" else (_TOKENS_MAX, "")
+def check_shards(shards: Shards) -> list[str]:
+    """Validate `[shards]`."""
     tokens = shards.count * shards.virtual_nodes
-    if tokens <= limit:
+    if tokens <= _TOKENS_MAX:
         return []
     return [
         f"shards.virtual_nodes: {shards.virtual_nodes} for each of {shards.count} shards (shards.count) are "
-        f"{tokens:,} tokens, and a cluster may have {limit:,}{where}; set it to {limit // shards.count} or less"
+        f"{tokens:,} tokens, and a cluster may have {_TOKENS_MAX:,}; set it to {_TOKENS_MAX // shards.count} or less"
     ]
 
 

@@ -318,7 +318,7 @@ class Limits(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
 class Shards(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     """Sharding. Read only when a cluster is created; from then on the values are stored in the topology."""
 
-    count: Annotated[int, Meta(ge=1, le=1024, description="Number of shards (Raft groups) of a new cluster.")] = 8
+    count: Annotated[int, Meta(ge=1, le=2048, description="Number of shards (Raft groups) of a new cluster.")] = 8
     virtual_nodes: Annotated[
         int, Meta(ge=1, le=4096, description="Tokens of each shard on the hash ring of a new cluster.")
     ] = 150
