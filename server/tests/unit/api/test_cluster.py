@@ -249,8 +249,8 @@ async def test_a_concurrent_leader_change_is_reported_next_time(
 ) -> None:
     wire = served.system_handlers._wire
 
-    def moving(topology: Topology) -> models.Topology:
-        answered = wire(topology)
+    def moving(topology: Topology, held: str | None) -> models.Topology:
+        answered = wire(topology, held)
         served.cluster.lead(1, "node-2")
         return answered
 

@@ -154,7 +154,7 @@ def test_all_invalid_values_are_reported_together(tmp_path: Path) -> None:
         f"raft.fsync ({file}:4): 2 is not allowed; expected true or false",
         f"raft.tick_ms ({file}:5): true is not allowed; expected an integer from 5 to 10000",
         f"log.level ({file}:7): 'loud' is not allowed; expected one of debug, error, info, warning",
-        "shards.count (THEMIS_SHARDS_COUNT): 'many' is not allowed; expected an integer from 1 to 1024",
+        "shards.count (THEMIS_SHARDS_COUNT): 'many' is not allowed; expected an integer from 1 to 2048",
         "limits.headers_max (command line): '1' is not allowed; expected an integer from 8 to 1024",
     ]
 

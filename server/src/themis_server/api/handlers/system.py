@@ -110,7 +110,7 @@ class SystemHandlers:
             parts.append("packed")
         return f'"{topology.epoch}-{zlib.crc32(" ".join(parts).encode()):08x}"'
 
-    def _wire(self, topology: Topology, held: str | None = None) -> models.Topology:
+    def _wire(self, topology: Topology, held: str | None) -> models.Topology:
         return models.Topology(
             epoch=topology.epoch,
             nodes=[self._node(node) for node in sorted(topology.nodes, key=lambda node: node.node_id)],
