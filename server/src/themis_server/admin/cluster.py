@@ -134,7 +134,7 @@ class ClusterOperations:
         topology, standing = self._standing.topology, self._standing
         statuses = await self._fetch_status(topology.nodes, ())
         nodes = {node.node_id: standing.health(node.node_id) for node in topology.nodes}
-        shards = {shard.shard_id: standing.shard_health(shard) for shard in topology.shards}
+        shards = {shard.shard_id: standing.shard_health(shard) for shard in topology.shards_in_service}
         unsettled = [shard.shard_id for shard in topology.shards if not standing.settled(shard)]
         if not standing.metadata_settled:
             unsettled.append(METADATA)
@@ -180,7 +180,7 @@ class ClusterOperations:
         """Return every shard, in the order of their ids, and the unreachable nodes."""
         topology = self._standing.topology
         statuses = await self._fetch_status(topology.nodes, None)
-        shards = sorted(topology.shards, key=lambda shard: shard.shard_id)
+        shards = sorted(topology.shards_in_service, key=lambda shard: shard.shard_id)
         states = [
             self._shard_state(topology, shard.shard_id, shard.group, shard.replicas, statuses) for shard in shards
         ]
@@ -423,7 +423,9 @@ class ClusterOperations:
         statuses: Mapping[str, NodeStatus | None],
     ) -> ShardState:
         reported = {node_id: None if status is None else status.by_group() for node_id, status in statuses.items()}
-        return assemble(topology, shard_id, group, placements, self._standing.leader(group), reported)
+        state = assemble(topology, shard_id, group, placements, self._standing.leader(group), reported)
+        is_unused = state.health == "down" and group != GROUP and shard_id not in topology.owners
+        return state._replace(health="degraded") if is_unused else state
 
     def _best_target(self, topology: Topology, shard_id: str, source: str) -> str:
         """Return the best node for a replica, preferring healthy nodes, then an unused rack, then few replicas."""
@@ -509,6 +511,9 @@ def _findings(
         yield f"{_format_groups(single_copy, 'shard')} with a single copy: one disk failure loses the data"
     if under_replicated and under_replicated != single_copy:
         yield f"{_format_groups(under_replicated, 'shard')} with fewer replicas than the replication factor"
+    owners = topology.owners
+    if unused := [shard_id for shard_id in shards if shard_id not in owners]:
+        yield f"{_format_groups(unused, 'shard')} without keys until a rebalance has given them some"
     if unsettled:
         yield f"{_format_groups(unsettled, 'group')} with replica moves in progress"
     if lagging:

@@ -96,9 +96,12 @@ class ClusterHealth:
         return NodeHealth("down", ("its registration has expired: it is stopped, stuck or unreachable",))
 
     def shard_health(self, shard: Shard) -> Health:
-        """Return the health of a shard: down without a leader, degraded while a replica's node is unhealthy."""
+        """Return the health of a shard: down without a leader, degraded while a replica's node is unhealthy.
+
+        No request needs a shard without keys, so that is at worst degraded.
+        """
         if self.leader(shard.group) is None:
-            return "down"
+            return "down" if shard.shard_id in self._topology.shard_map.groups else "degraded"
         well = all(self.health(place.node_id).health == "healthy" for place in shard.replicas)
         return "healthy" if well and len(shard.voters) >= self._topology.current.voters_expected else "degraded"
 
@@ -106,6 +109,10 @@ class ClusterHealth:
         """Whether the leader reports that the shard's membership matches the topology."""
         report = self._leaders_report(shard.group)
         return report is not None and is_settled(shard, [report])
+
+    def is_ready(self, shard: Shard) -> bool:
+        """Whether a shard can safely receive data: it is settled, and none of its voters is down."""
+        return self.settled(shard) and all(self.health(node_id).health != "down" for node_id in shard.voters)
 
     @property
     def metadata_settled(self) -> bool:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from collections import defaultdict
 from contextlib import suppress
 from typing import Final
 
@@ -20,6 +21,8 @@ class Router:
 
     def __init__(self, topology: TopologyView) -> None:
         self._topology = topology
+        self.routed: defaultdict[str, int] = defaultdict(int)
+        """How many keys `shard_of` has routed to each shard: the load that a rebalance can move."""
 
     def has(self, feature: Feature) -> bool:
         """Whether every node's release has a feature."""
@@ -50,4 +53,6 @@ class Router:
 
     def shard_of(self, uuid: str) -> str:
         """Return the shard that owns a uuid (lower case)."""
-        return self._topology.table.shard_for_uuid(uuid)
+        shard_id = self._topology.table.shard_for_uuid(uuid)
+        self.routed[shard_id] += 1
+        return shard_id

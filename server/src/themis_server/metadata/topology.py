@@ -73,6 +73,10 @@ class Shard(msgspec.Struct, frozen=True):
     """The epoch that last changed its hash ranges."""
     founder: str = ""
     """The node that creates the Raft group of an added shard; empty once the replicas have changed."""
+    pinned: str = ""
+    """The node on which an operator wants a voter and the leader, if any."""
+    retired: int = 0
+    """The epoch at which it was taken out of service (see `shard_changes`), or 0."""
 
     @property
     def voters(self) -> frozenset[str]:
@@ -152,6 +156,16 @@ class Topology(msgspec.Struct, frozen=True):
     def voters_expected(self) -> int:
         """How many voters a healthy shard has."""
         return 1 if self.is_standalone else self.replicas
+
+    @property
+    def shards_in_service(self) -> tuple[Shard, ...]:
+        """The shards that clients and operators see: all but the retired ones."""
+        return tuple([shard for shard in self.shards if not shard.retired])
+
+    @property
+    def owners(self) -> frozenset[str]:
+        """The ids of the shards that own keys."""
+        return frozenset([owner for _, owner in self.tokens])
 
     def node(self, node_id: str) -> Node | None:
         """Return a node by its name."""

@@ -61,10 +61,7 @@ async def change(store: MetadataStore, fence: Fence, transition: Transition) -> 
         if await _compare_and_swap(store, stored, data):
             _persist(fence, data)
             return updated
-    raise ThemisServerError(
-        ErrorCode.TOPOLOGY_CONFLICT,
-        f"the topology was modified concurrently in all {_ATTEMPTS_MAX} attempts; nothing was changed",
-    )
+    raise _conflict()
 
 
 async def load_or_create(
@@ -148,6 +145,26 @@ class TopologyManager:
         self._view.update(topology)
         return topology
 
+    async def change_with(
+        self, key: str, transition: Callable[[Topology, bytes | None], tuple[Topology, bytes | None]]
+    ) -> tuple[Topology, bytes | None]:
+        """Like `change`, for the topology and the value at `key` (None while there is none) in one transaction."""
+        for _ in range(_ATTEMPTS_MAX):
+            other = await self._store.get(key)
+            stored = await _read(self._store, self.fence)
+            known, before = _validated(self.fence, stored), None if other is None else other.data
+            assert stored is not None
+            updated, after = transition(known, before)
+            data = None if updated is known else topologies.encode(updated)
+            puts = [Put(at, new) for at, new in ((KEY, data), (key, after)) if new is not None and new != before]
+            revisions = {KEY: stored.revision, key: 0 if other is None else other.revision}
+            if not puts or await self._store.transaction(revisions, puts) is not None:
+                if data is not None:
+                    _persist(self.fence, data)
+                self._view.update(updated)
+                return updated, after
+        raise _conflict()
+
     async def follow(self) -> None:
         """Watch the stored topology until canceled; a topology rejected by the fence does not reach the view."""
         # Update the entry concurrently, not first: a node that cannot update it yet must still follow changes, or it
@@ -216,6 +233,13 @@ class TopologyManager:
         me = accepted.node(self._me().node_id)
         if me is None or (me.instance and me.instance != self._me().instance):
             self.excluded = transitions.node_removed(self._me().node_id)
+
+
+def _conflict() -> ThemisServerError:
+    return ThemisServerError(
+        ErrorCode.TOPOLOGY_CONFLICT,
+        f"the topology was modified concurrently in all {_ATTEMPTS_MAX} attempts; nothing was changed",
+    )
 
 
 async def _create(store: MetadataStore, fence: Fence, first: Callable[[], Topology]) -> None:

@@ -10,7 +10,7 @@ are maintained in one function.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 
 from msgspec.structs import replace
 
@@ -137,6 +137,7 @@ def remove(topology: Topology, node_id: str, *, force: bool = False) -> Topology
     without = replace(
         topology,
         nodes=tuple(other for other in topology.nodes if other.node_id != node_id),
+        shards=tuple(replace(shard, pinned="") if shard.pinned == node_id else shard for shard in topology.shards),
         removed=removed,
     )
     changed = {shard.group: _without(shard.replicas, node_id) for shard in shards}
@@ -209,12 +210,25 @@ def place(
             return shard
         reason = "" if replacing is None else replacing.get(shard.group, "")
         actual = shard.replicas if before is None else before.get(shard.group, shard.replicas)
-        return replace(shard, replicas=replicas, since=epoch, before=actual, replacing=reason, founder="")
+        pinned = "" if shard.pinned in shard.voters - _voters(replicas) else shard.pinned
+        return replace(
+            shard, replicas=replicas, since=epoch, before=actual, replacing=reason, founder="", pinned=pinned
+        )
 
     updated = replace(topology, epoch=epoch, shards=tuple(changed(shard) for shard in topology.shards))
     if metadata is not None and tuple(metadata) != topology.metadata:
         updated = replace(updated, metadata=tuple(metadata), metadata_since=epoch)
     return updated
+
+
+def together(topology: Topology, transitions: Iterable[Callable[[Topology], Topology]]) -> Topology:
+    """Apply several transitions as one, in a single epoch."""
+    current = topology
+    for transition in transitions:
+        changed = transition(current)
+        if changed is not current:
+            current = replace(changed, epoch=topology.epoch)
+    return topology if current is topology else replace(current, epoch=topology.epoch + 1)
 
 
 def may_hold_voters(node: Node) -> bool:

@@ -193,7 +193,7 @@ class ClusterGauges:
         health = {node.node_id: sources.health(node.node_id) for node in topology.nodes}
         for name in _HEALTH:
             metrics.nodes.labels(name).set(sum(found == name for found in health.values()))
-        metrics.shards.set(len(topology.shards))
+        metrics.shards.set(len(topology.shards_in_service))
         metrics.node_degraded.set(int(sources.degraded()))
         metrics.coordinator.set(int(sources.is_controller()))
         metrics.metadata_refused.set(int(bool(sources.metadata_rejection())))
@@ -286,7 +286,10 @@ def count_groups_at_risk(topology: Topology, down: frozenset[str]) -> tuple[int,
         down: The ids of the nodes that are down.
     """
     at_risk = lost = 0
-    groups: list[tuple[ReplicaPlacement, ...]] = [shard.replicas for shard in topology.shards]
+    owners = topology.owners
+    groups: list[tuple[ReplicaPlacement, ...]] = [
+        shard.replicas for shard in topology.shards if shard.shard_id in owners
+    ]
     groups.append(topology.metadata)
     for group in groups:
         voters = [replica.node_id for replica in group if replica.role == "voter"]

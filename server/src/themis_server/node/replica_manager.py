@@ -125,7 +125,7 @@ class ReplicaManager:
                 driver.set_peers(others)
                 # A released replica never rejoins its group; if it is assigned again, it is recreated.
                 released = {group for group, view in driver.views.items() if view.released}
-                removed = [group for group in sorted(removable | released) if _try_remove(driver, group)]
+                removed = [group for group in sorted(removable | released) if _try_remove(driver, group, topology)]
                 added = []
                 for group in sorted(assigned - frozenset(driver.views)):
                     if not driver.is_removing(group):  # its data is still being deleted; retry in the next round
@@ -149,9 +149,9 @@ class ReplicaManager:
         return 0 if self._topology is None else assignments.report_epoch(self._topology, led)
 
 
-def _try_remove(driver: Driver, group: int) -> bool:
+def _try_remove(driver: Driver, group: int, topology: Topology) -> bool:
     try:
-        driver.remove_group(group)
+        driver.remove_group(group, is_deleted=group in topology.deleted_shards)
     except Busy:  # the group still treats it as a member; retry later
         return False
     return True

@@ -175,16 +175,16 @@ class Driver:
         self._begin(group)
         self._update_neighbors()
 
-    def remove_group(self, group_id: int) -> None:
+    def remove_group(self, group_id: int, *, is_deleted: bool = False) -> None:
         """Destroy a replica: fail its pending requests and delete its state and log. Its term and vote are retained.
 
         Raises `Busy` while a leader still relies on it (see `Group.is_relied_on`): either its removal is not committed
-        yet, or it has already been added again.
+        yet, or it has already been added again. That does not hold back a group that `is_deleted` on all nodes.
         """
         group = self.groups.get(group_id)
         if group is None:
             return
-        if group.is_relied_on:
+        if group.is_relied_on and not is_deleted:
             raise Busy("still_a_member")
         del self.groups[group_id]
         self._ended += group.abandon(NotLeader(0))

@@ -121,7 +121,7 @@ class AdminHandlers:
         unreachable = {node_id for node_id, status in statuses.items() if status is None}
         body = models.AdminTopology(
             epoch=topology.epoch,
-            shards=[self._shard(shard, counts.get(shard.shard_id)) for shard in topology.shards],
+            shards=[self._shard(shard, counts.get(shard.shard_id)) for shard in topology.shards_in_service],
             unreachable=unreachable_nodes(self._calls.unreachable(node_id) for node_id in sorted(down | unreachable)),
         )
         return Response(200, _encode(body))
@@ -143,7 +143,7 @@ class AdminHandlers:
                 for start, end in self._topology.table.ranges(shard.shard_id)
             ],
             key_count=key_count or 0,
-            key_count_known=None if key_count is not None else False,
+            key_count_known=False if key_count is None and shard.shard_id in self._topology.shard_map.groups else None,
         )
 
     async def metrics(self, call: Call) -> Response:

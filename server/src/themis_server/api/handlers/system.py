@@ -114,7 +114,7 @@ class SystemHandlers:
         return models.Topology(
             epoch=topology.epoch,
             nodes=[self._node(node) for node in sorted(topology.nodes, key=lambda node: node.node_id)],
-            shards=[self._shard(shard) for shard in topology.shards],
+            shards=[self._shard(shard) for shard in topology.shards_in_service],
             tokens=list(topology.tokens) if held is None else [],
             token_table=None if held is None else _token_table(topology, held),
             cluster_id=topology.cluster or None,

@@ -140,5 +140,14 @@ def recover(shard: int, intent: Intent, *, abort: bool) -> Exchange[bool]:
     return isinstance(resolved, StepResult)
 
 
+def abort_orphan(shard: int, intent: Intent) -> Exchange[bool]:
+    """Abort an intent whose home shard is deleted; return whether that succeeded.
+
+    A shard is deleted only after the intents of all transactions that it has committed are resolved.
+    """
+    resolved = (yield {shard: _resolve(intent.transaction, shard, ())})[shard]
+    return isinstance(resolved, StepResult)
+
+
 def _resolve(transaction: bytes, shard: int, committed: Iterable[tuple[int, int]]) -> Resolve:
     return Resolve(transaction, tuple([version for owner, version in committed if owner == shard]))

@@ -8,8 +8,9 @@ from typing import Final
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.shards import Shards
-from themis_server.gateway.transactions.coordinator import recover
+from themis_server.gateway.transactions.coordinator import abort_orphan, recover
 from themis_server.gateway.transactions.driver import Driver
+from themis_server.metadata.topology import shard_id
 from themis_server.observability.log import get_logger
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.command import ExpireTransactions
@@ -62,7 +63,13 @@ class TransactionRecovery:
         await asyncio.gather(*[self._recover(*found) for found in lingering])
 
     async def _recover(self, shard: int, intent: Intent, age_s: float) -> None:
-        exchange = recover(shard, intent, abort=age_s * _MS_PER_S >= intent.lease_ms)
+        topology = self._shards.routing.topology
+        if intent.home in topology.current.deleted_shards:
+            exchange = abort_orphan(shard, intent)
+        elif shard_id(intent.home) in topology.groups:
+            exchange = recover(shard, intent, abort=age_s * _MS_PER_S >= intent.lease_ms)
+        else:
+            return  # this node has not learned of the home shard yet
         is_resolved = await self._driver.run(exchange, None, _RECOVER_TIMEOUT_S)
         self.recovered += is_resolved
 

@@ -36,7 +36,9 @@ def _spread_racks(draft: Draft, complete: list[Shard]) -> None:
         if not crowded or len(shard.voters) - crowded >= cluster.rack_count or not draft.is_unchanged(shard):
             continue
         # Prefer to move a follower, to a rack with no other voter of the shard.
-        for source in sorted(shard.voters, key=lambda node_id: (_leads(draft, shard, node_id), -cluster.load[node_id])):
+        for source in sorted(
+            shard.voters - {shard.pinned}, key=lambda node_id: (_leads(draft, shard, node_id), -cluster.load[node_id])
+        ):
             others = shard.voters - {source}
             target = cluster.best_target(shard.node_ids, others)
             if target is None or cluster.colocation({*others, target})[0] >= crowded:
@@ -54,7 +56,7 @@ def _balance_load(draft: Draft, complete: list[Shard]) -> None:
     shards_by_node: dict[str, list[Shard]] = {node.node_id: [] for node in cluster.targets}
     for shard in complete:
         for node_id in cluster.voters[shard.group]:
-            if node_id in shards_by_node:
+            if node_id in shards_by_node and node_id != shard.pinned:
                 shards_by_node[node_id].append(shard)
     for source, shards in shards_by_node.items():
         # Popped from the end: followers first, since moving them does not disturb clients.

@@ -30,12 +30,13 @@ def plan_transfers(cluster: ClusterState) -> tuple[Transfer, ...]:
         if report is None:
             continue
         # Reports lag, so count a requested transfer as done; otherwise the next plan would request too many.
-        led[cluster.pending_transfer(shard.group) or report.node_id] += 1
+        led[cluster.pending_transfer(shard.group) or report.node_id] += not shard.retired
         if _movable(cluster, shard, report):
             movable.append((shard, report))
     suggested: list[Transfer] = []
+    movable = _pin_leaders(cluster, movable, led, suggested)
     _drain_leaders(cluster, movable, led, suggested)
-    _balance_leaders(cluster, movable, led, suggested)
+    _balance_leaders(cluster, [(shard, report) for shard, report in movable if not shard.retired], led, suggested)
     return tuple(suggested)
 
 
@@ -43,6 +44,19 @@ def _movable(cluster: ClusterState, shard: Shard, report: NodeReport) -> bool:
     return (
         cluster.settled(shard) and shard.group not in report.lagging and cluster.pending_transfer(shard.group) is None
     )
+
+
+def _pin_leaders(
+    cluster: ClusterState, movable: list[tuple[Shard, NodeReport]], led: Counter[str], suggested: list[Transfer]
+) -> list[tuple[Shard, NodeReport]]:
+    """Move leaders to the healthy nodes that their shards are pinned to; return the other shards."""
+    others = []
+    for shard, report in movable:
+        if shard.pinned not in cluster.voters[shard.group] or not cluster.accepts_voters(cluster.nodes[shard.pinned]):
+            others.append((shard, report))
+        elif report.node_id != shard.pinned and len(suggested) < cluster.settings.transfers_max:
+            _suggest(shard, report.node_id, shard.pinned, led, suggested)
+    return others
 
 
 def _drain_leaders(

@@ -44,6 +44,7 @@ def plan(topology: Topology, observed: Observations, now_s: float, settings: Set
     replicas.grow(draft)
     replicas.drain(draft)
     replicas.shrink(draft)
+    replicas.pin(draft)
     replicas.read_replicas(draft)
     balance(draft)
     plan_members(draft)

@@ -123,11 +123,31 @@ def shrink(draft: Draft) -> None:
                 racks, datacenters = cluster.colocation(others)
                 return cluster.is_alive(node_id), node_id == leader, racks, datacenters, -cluster.load[node_id]
 
-            keep.remove(min(keep, key=worth))
+            spare = [node_id for node_id in keep if node_id != shard.pinned or not cluster.is_alive(node_id)]
+            keep.remove(min(spare, key=worth))
         placements = tuple(
             replica for replica in shard.replicas if replica.role == "learner" or replica.node_id in keep
         )
         draft.change(shard, placements, f"{len(shard.voters)} voters, but the replication factor is {wanted}")
+
+
+def pin(draft: Draft) -> None:
+    """Give the node that a shard is pinned to a voter, in place of the one whose loss costs least diversity."""
+    cluster = draft.cluster
+    for shard in draft.settled:
+        node = cluster.nodes.get(shard.pinned)
+        if node is None or shard.pinned in shard.node_ids or not cluster.accepts_voters(node):
+            continue
+        *_, source = min(
+            (
+                cluster.is_alive(voter),
+                cluster.colocation(shard.voters - {voter} | {shard.pinned}),
+                -cluster.load[voter],
+                voter,
+            )
+            for voter in shard.voters
+        )
+        draft.change(shard, with_replica_moved(shard, source, shard.pinned), f"it is pinned to {shard.pinned}")
 
 
 def read_replicas(draft: Draft) -> None:
