@@ -550,6 +550,16 @@ errors:
     example:
       detail: node-4 has a replica of shard_001 already.
       instance: /api/admin/shards/shard_001/replace-replica
+  - code: rebalance_conflict
+    status: 409
+    title: Rebalance conflict
+    meaning: The request does not fit the state of the rebalance. Nothing was changed.
+    cause: Another rebalance has not ended, or there is none to pause, resume, cancel or roll back.
+    remedy: Check adminRebalanceStatus (`themis-admin rebalance-status`); wait for the rebalance, or cancel it.
+    retryable: "no"
+    example:
+      detail: Rebalance 3 is running; wait for it to end, or cancel it.
+      instance: /api/admin/rebalance
   - code: node_in_use
     status: 409
     title: Node is in use

@@ -3618,6 +3618,36 @@ paths:
                           - {node_id: node-2, role: voter, wanted: voter, state: follower, match: 10450, lag_entries: 2, applied: 10449}
                           - {node_id: node-3, role: voter, wanted: voter, state: unreachable, match: 9120, lag_entries: 1332}
                     unreachable: [{node_id: node-3, since: '2026-11-23T08:15:30.125Z'}]
+    post:
+      operationId: adminAddShards
+      tags: [Administration]
+      summary: Add shards.
+      description: |
+        The new shards get the next unused numbers and own no keys until a rebalance (adminRebalance). With `node_id` or
+        `datacenter` they are pinned, as in adminPlaceShard. A cluster has at most 2,048 shards.
+      x-themis-routing: leader
+      x-themis-idempotent: false
+      x-themis-body-limit: small
+      x-themis-access: {role: operator, scope: cluster}
+      x-themis-errors: [$every, $body, $topology_write, node_not_found, placement_refused]
+      requestBody:
+        description: How many shards, and where.
+        required: false
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/ShardsAdd'}
+            examples:
+              typical:
+                value: {count: 8}
+      responses:
+        '200':
+          description: The topology has the shards.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ShardsPlaced'}
+              examples:
+                typical:
+                  value: {epoch: 58, items: [{shard_id: shard_009, node_id: node-2, pinned: true, created: true}]}
   /api/admin/shards/{shard_id}:
     parameters:
       - $ref: '#/components/parameters/ShardId'
@@ -3642,6 +3672,37 @@ paths:
               schema: {$ref: '#/components/schemas/ClusterShard'}
               examples:
                 shard: {$ref: '#/components/examples/ClusterShard'}
+    put:
+      operationId: adminPlaceShard
+      tags: [Administration]
+      summary: Add a shard, or pin it to a node.
+      description: |
+        Adds the shard, without keys, unless it exists. With `node_id`, or a `datacenter` to choose a node from, the shard is
+        pinned: that node gets a voter and leads the shard while it is healthy, and balancing moves neither. Draining or
+        replacing the node ends the pin, and so does this request without a node or datacenter.
+      x-themis-routing: leader
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: operator, scope: cluster}
+      x-themis-errors: [$every, $path, $body, $topology_write, shard_not_found, node_not_found, placement_refused]
+      requestBody:
+        description: Where the shard belongs.
+        required: false
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/ShardPlacement'}
+            examples:
+              typical:
+                value: {node_id: node-2, datacenter: dc1}
+      responses:
+        '200':
+          description: The topology has the shard.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ShardsPlaced'}
+              examples:
+                typical:
+                  value: {epoch: 58, items: [{shard_id: shard_009, node_id: node-2, pinned: true, created: true}]}
   /api/admin/shards/{shard_id}/transfer-leader:
     parameters:
       - $ref: '#/components/parameters/ShardId'
@@ -3723,6 +3784,307 @@ paths:
                       - {node_id: node-1, role: voter}
                       - {node_id: node-2, role: voter}
                       - {node_id: node-4, role: voter}
+  /api/admin/shards/{shard_id}/split:
+    parameters:
+      - $ref: '#/components/parameters/ShardId'
+    post:
+      operationId: adminSplitShard
+      tags: [Administration]
+      summary: Split a shard.
+      description: |
+        Adds a shard, and starts a rebalance that moves half of this shard's hash ranges to it.
+      x-themis-routing: leader
+      x-themis-idempotent: false
+      x-themis-body-limit: small
+      x-themis-access: {role: operator, scope: cluster}
+      x-themis-errors: [$every, $path, $body, $topology_write, shard_not_found, placement_refused, rebalance_conflict]
+      requestBody:
+        description: The pace, or a dry run.
+        required: false
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/RebalanceOptions'}
+            examples:
+              typical:
+                value: {mode: fast}
+      responses:
+        '200':
+          description: The rebalance.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Rebalance'}
+              examples:
+                typical: {$ref: '#/components/examples/Rebalance'}
+  /api/admin/shards/{shard_id}/merge:
+    parameters:
+      - $ref: '#/components/parameters/ShardId'
+    post:
+      operationId: adminMergeShard
+      tags: [Administration]
+      summary: Merge a shard into another.
+      description: |
+        Starts a rebalance that moves all hash ranges of this shard to `target`, and then removes this shard.
+      x-themis-routing: leader
+      x-themis-idempotent: false
+      x-themis-body-limit: small
+      x-themis-access: {role: operator, scope: cluster}
+      x-themis-errors: [$every, $path, $body, $topology_write, shard_not_found, placement_refused, rebalance_conflict]
+      requestBody:
+        description: The shard that remains, and the pace.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/ShardMerge'}
+            examples:
+              typical:
+                value: {target: shard_002}
+      responses:
+        '200':
+          description: The rebalance.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Rebalance'}
+              examples:
+                typical: {$ref: '#/components/examples/Rebalance'}
+  /api/admin/shards/{shard_id}/remove:
+    parameters:
+      - $ref: '#/components/parameters/ShardId'
+    post:
+      operationId: adminRemoveShard
+      tags: [Administration]
+      summary: Remove a shard.
+      description: |
+        Starts a rebalance that spreads the shard's hash ranges over the others; a shard without keys is removed at once. A
+        removed shard is no longer listed. Its replicas are deleted when its change events have expired.
+      x-themis-routing: leader
+      x-themis-idempotent: false
+      x-themis-body-limit: small
+      x-themis-access: {role: operator, scope: cluster}
+      x-themis-errors: [$every, $path, $body, $topology_write, shard_not_found, placement_refused, rebalance_conflict]
+      requestBody:
+        description: The pace, or a dry run.
+        required: false
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/RebalanceOptions'}
+            examples:
+              typical:
+                value: {mode: fast}
+      responses:
+        '200':
+          description: The rebalance.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Rebalance'}
+              examples:
+                typical: {$ref: '#/components/examples/Rebalance'}
+  /api/admin/shards/{shard_id}/verify:
+    parameters:
+      - $ref: '#/components/parameters/ShardId'
+    post:
+      operationId: adminVerifyShard
+      tags: [Administration]
+      summary: Verify the data of a shard.
+      description: |
+        Checks that the shard's stored hash ranges are those of the token table, that it holds no row of another shard, and
+        that its statistics match its entities. With `checksums`, all replicas are scanned at one log position and compared;
+        the leader's node holds writes for the moment that takes to agree on. The scan is paced. While the response has a
+        `cursor`, send it back within a minute, to any node.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: operator, scope: cluster}
+      x-themis-errors: [$every, $path, $body, not_ready, shard_not_found, invalid_cursor, no_leader, node_unreachable, metadata_unavailable, snapshot_lost, too_many_requests]
+      requestBody:
+        description: What to check, or the verification to continue.
+        required: false
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/ShardVerify'}
+            examples:
+              typical:
+                value: {checksums: true}
+      responses:
+        '200':
+          description: The result, or the progress.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ShardVerification'}
+              examples:
+                intact:
+                  value:
+                    shard_id: shard_001
+                    position: 10452
+                    moving: false
+                    replicas: [{node_id: node-1, entities: 1200, scanned_bytes: 480000, checksum: 5f1d0c3a9b7e2468}]
+                    problems: []
+  /api/admin/rebalance:
+    get:
+      operationId: adminRebalanceStatus
+      tags: [Administration]
+      summary: Describe the current or last rebalance.
+      description: |
+        Returns its plan and the progress of each move. `state` is `idle` if the cluster has never had one.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: operator, scope: cluster}
+      x-themis-errors: [$every, not_ready, no_leader, metadata_unavailable]
+      responses:
+        '200':
+          description: The rebalance.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Rebalance'}
+              examples:
+                typical: {$ref: '#/components/examples/Rebalance'}
+    post:
+      operationId: adminRebalance
+      tags: [Administration]
+      summary: Rebalance the shards.
+      description: |
+        Plans moves of hash ranges that even out the shards, and starts them; a cluster whose shards are all within 10 % of the
+        mean needs none. Returns at once. The rebalance survives restarts, and only one runs at a time.
+      x-themis-routing: leader
+      x-themis-idempotent: false
+      x-themis-body-limit: small
+      x-themis-access: {role: operator, scope: cluster}
+      x-themis-errors: [$every, $body, $topology_write, placement_refused, rebalance_conflict]
+      requestBody:
+        description: What to even out, and the pace.
+        required: false
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/RebalanceRequest'}
+            examples:
+              typical:
+                value: {mode: gradual, max_bytes_per_s: 100000000}
+      responses:
+        '200':
+          description: The rebalance.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Rebalance'}
+              examples:
+                typical: {$ref: '#/components/examples/Rebalance'}
+    patch:
+      operationId: adminSetRebalancePace
+      tags: [Administration]
+      summary: Change the pace of the rebalance.
+      description: |
+        Applies to the moves in progress too. What is omitted stays as it is.
+      x-themis-routing: leader
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: operator, scope: cluster}
+      x-themis-errors: [$every, $body, $topology_write, rebalance_conflict]
+      requestBody:
+        description: The new pace.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/RebalancePace'}
+            examples:
+              typical:
+                value: {max_bytes_per_s: 20000000}
+      responses:
+        '200':
+          description: The rebalance.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Rebalance'}
+              examples:
+                typical: {$ref: '#/components/examples/Rebalance'}
+  /api/admin/rebalance/pause:
+    post:
+      operationId: adminPauseRebalance
+      tags: [Administration]
+      summary: Pause the rebalance.
+      description: |
+        Copying stops and no move starts. A move that has already handed over its ranges finishes.
+      x-themis-routing: leader
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: operator, scope: cluster}
+      x-themis-errors: [$every, $topology_write, rebalance_conflict]
+      responses:
+        '200':
+          description: The rebalance.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Rebalance'}
+              examples:
+                typical: {$ref: '#/components/examples/Rebalance'}
+  /api/admin/rebalance/resume:
+    post:
+      operationId: adminResumeRebalance
+      tags: [Administration]
+      summary: Resume the rebalance.
+      description: |
+        Continues a paused rebalance, or retries the unfinished moves of a failed one.
+      x-themis-routing: leader
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: operator, scope: cluster}
+      x-themis-errors: [$every, $topology_write, rebalance_conflict]
+      responses:
+        '200':
+          description: The rebalance.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Rebalance'}
+              examples:
+                typical: {$ref: '#/components/examples/Rebalance'}
+  /api/admin/rebalance/cancel:
+    post:
+      operationId: adminCancelRebalance
+      tags: [Administration]
+      summary: Cancel the rebalance.
+      description: |
+        Finished moves stay. The state is `canceling` until the moves in progress have deleted their copies.
+      x-themis-routing: leader
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: operator, scope: cluster}
+      x-themis-errors: [$every, $topology_write, rebalance_conflict]
+      responses:
+        '200':
+          description: The rebalance.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Rebalance'}
+              examples:
+                typical: {$ref: '#/components/examples/Rebalance'}
+  /api/admin/rebalance/rollback:
+    post:
+      operationId: adminRollBackRebalance
+      tags: [Administration]
+      summary: Roll back the last rebalance.
+      description: |
+        Starts a rebalance that reverses the finished moves of the last one, which must have ended. A shard that it removed
+        comes back, unless its replicas have been deleted. Added shards remain, without keys.
+      x-themis-routing: leader
+      x-themis-idempotent: false
+      x-themis-body-limit: small
+      x-themis-access: {role: operator, scope: cluster}
+      x-themis-errors: [$every, $body, $topology_write, placement_refused, rebalance_conflict]
+      requestBody:
+        description: The pace, or a dry run.
+        required: false
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/RebalanceOptions'}
+            examples:
+              typical:
+                value: {mode: fast}
+      responses:
+        '200':
+          description: The rebalance.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Rebalance'}
+              examples:
+                typical: {$ref: '#/components/examples/Rebalance'}
   /api/admin/replicas:
     put:
       operationId: adminSetReplicas
@@ -4319,6 +4681,22 @@ components:
       example: GET, HEAD, PUT, PATCH, DELETE
 
   examples:
+    Rebalance:
+      summary: A rebalance with one move.
+      value:
+        state: running
+        status: rebalancing, 0 of 1 moves done
+        rebalance_id: 3
+        kind: rebalance
+        by: size
+        mode: gradual
+        max_bytes_per_s: 100000000
+        started_at: '2026-11-23T08:15:30.125Z'
+        copied_bytes: 12000000000
+        total_bytes: 26000000000
+        eta_s: 900
+        moves:
+          - {source: shard_001, target: shard_009, state: running, phase: copying, share: 0.0139, copied_bytes: 12000000000, total_bytes: 26000000000, eta_s: 900}
     Airport:
       summary: An airport.
       value: {faa: JFK, name: John F Kennedy Intl, lat: 40.639751, lon: -73.778925, alt: 13, tz: America/New_York}
@@ -6512,6 +6890,156 @@ components:
           type: array
           description: The desired placement.
           items: {$ref: '#/components/schemas/Replica'}
+    ShardsAdd:
+      type: object
+      description: Shards to add.
+      additionalProperties: false
+      properties:
+        count: {type: integer, format: int32, minimum: 1, maximum: 2047, description: How many; 1 by default.}
+        node_id: {description: The node to pin to. By default the cluster places the replicas., $ref: '#/components/schemas/NodeId'}
+        datacenter: {type: string, minLength: 1, maxLength: 63, description: 'The datacenter that `node_id` must be in, or in which to choose a node.'}
+    ShardPlacement:
+      type: object
+      description: Where a shard belongs.
+      additionalProperties: false
+      properties:
+        node_id: {description: The node to pin to. By default the cluster places the replicas., $ref: '#/components/schemas/NodeId'}
+        datacenter: {type: string, minLength: 1, maxLength: 63, description: 'The datacenter that `node_id` must be in, or in which to choose a node.'}
+        adopt: {type: boolean, description: 'Add and move nothing: the shard must already have a voter on the node. False by default.'}
+    ShardsPlaced:
+      type: object
+      description: Shards that were added or pinned.
+      required: [epoch, items]
+      properties:
+        epoch: {description: The epoch of the topology that has them., $ref: '#/components/schemas/Epoch'}
+        items:
+          type: array
+          description: The shards.
+          items: {$ref: '#/components/schemas/PlacedShard'}
+    PlacedShard:
+      type: object
+      description: A shard that was added or pinned.
+      required: [shard_id, node_id, pinned, created]
+      properties:
+        shard_id: {type: string, description: The shard.}
+        node_id: {type: string, description: 'The node that it is pinned to, or else that of its first replica.'}
+        pinned: {type: boolean, description: Whether it stays on that node.}
+        created: {type: boolean, description: False if it existed before.}
+    RebalanceMode:
+      type: string
+      description: '`gradual` yields to client requests and runs one move per node at a time; `fast` does neither.'
+      enum: [gradual, fast]
+    RebalanceMeasure:
+      type: string
+      description: '`size` is the bytes of entities; `load` is the keys requested in the last five minutes, or since the last move.'
+      enum: [size, load]
+    RebalancePace:
+      type: object
+      description: How fast a rebalance moves data.
+      additionalProperties: false
+      properties:
+        mode: {description: The mode; `gradual` for a new rebalance by default., $ref: '#/components/schemas/RebalanceMode'}
+        max_bytes_per_s: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: 'The limit on the transfer rate of all moves together; 0 (the default) for none.'}
+    RebalanceOptions:
+      type: object
+      description: The pace of a new rebalance.
+      additionalProperties: false
+      properties:
+        mode: {description: The mode; `gradual` for a new rebalance by default., $ref: '#/components/schemas/RebalanceMode'}
+        max_bytes_per_s: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: 'The limit on the transfer rate of all moves together; 0 (the default) for none.'}
+        dry_run: {type: boolean, description: Return the plan and change nothing; false by default.}
+    RebalanceRequest:
+      type: object
+      description: A rebalance to start.
+      additionalProperties: false
+      properties:
+        by: {description: What to even out; `size` by default., $ref: '#/components/schemas/RebalanceMeasure'}
+        mode: {description: The mode; `gradual` for a new rebalance by default., $ref: '#/components/schemas/RebalanceMode'}
+        max_bytes_per_s: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: 'The limit on the transfer rate of all moves together; 0 (the default) for none.'}
+        dry_run: {type: boolean, description: Return the plan and change nothing; false by default.}
+    ShardMerge:
+      type: object
+      description: A merge of two shards.
+      additionalProperties: false
+      required: [target]
+      properties:
+        target: {description: The shard that remains., $ref: '#/components/schemas/ShardId'}
+        mode: {description: The mode; `gradual` for a new rebalance by default., $ref: '#/components/schemas/RebalanceMode'}
+        max_bytes_per_s: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: 'The limit on the transfer rate of all moves together; 0 (the default) for none.'}
+        dry_run: {type: boolean, description: Return the plan and change nothing; false by default.}
+    Rebalance:
+      type: object
+      description: A plan of moves and its progress. While `state` is `idle`, it has only the required members.
+      required: [state, status, moves, copied_bytes, total_bytes]
+      properties:
+        state:
+          type: string
+          enum: [idle, planned, running, paused, canceling, done, failed, canceled]
+          description: '`planned` is the result of a dry run. `done`, `failed` and `canceled` have ended.'
+        status: {type: string, description: The state in words.}
+        rebalance_id: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: Grows by one with each rebalance; absent if this one is not stored.}
+        kind: {type: string, enum: [rebalance, automatic, split, merge, remove, rollback], description: What started it; `automatic` if nodes joined.}
+        by: {type: string, enum: [size, load], description: What it evens out.}
+        mode: {type: string, enum: [gradual, fast], description: Whether it yields to client requests.}
+        max_bytes_per_s: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: The limit on its transfer rate; 0 for none.}
+        started_at: {type: string, format: date-time, description: When it started.}
+        ended_at: {type: string, format: date-time, description: When it ended.}
+        error: {type: string, description: Why it failed.}
+        copied_bytes: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: The sum over its moves.}
+        total_bytes: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: The sum over its moves.}
+        eta_s: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: The estimated seconds until it is done; absent while unknown.}
+        moves:
+          type: array
+          description: The plan.
+          items: {$ref: '#/components/schemas/RebalanceMove'}
+    RebalanceMove:
+      type: object
+      description: A move of hash ranges from one shard to another.
+      required: [source, target, state, share, copied_bytes, total_bytes]
+      properties:
+        source: {type: string, description: The shard that gives.}
+        target: {type: string, description: The shard that receives.}
+        state: {type: string, enum: [pending, running, done, failed, canceled], description: How far it is.}
+        phase: {type: string, description: 'The step of a running move, for display.'}
+        waiting_for: {type: string, description: Why a pending move cannot start yet.}
+        error: {type: string, description: Why it failed.}
+        share: {type: number, format: double, minimum: 0, maximum: 1, description: The fraction of all key hashes that it moves.}
+        copied_bytes: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: What it has copied so far.}
+        total_bytes: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: An estimate of what it copies in all; never less than `copied_bytes`.}
+        eta_s: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: The estimated seconds until it has copied everything; absent while unknown.}
+    ShardVerify:
+      type: object
+      description: A verification to start or continue.
+      additionalProperties: false
+      properties:
+        checksums: {type: boolean, description: Compare all replicas; by default only the leader is scanned.}
+        cursor: {type: string, minLength: 1, maxLength: 16384, description: From the last response. It determines `checksums`.}
+    ShardVerification:
+      type: object
+      description: The result of a verification; while it has a `cursor`, its progress.
+      required: [shard_id, position, moving, replicas, problems]
+      properties:
+        shard_id: {type: string, description: The shard.}
+        cursor: {type: string, description: Present until the scan is complete.}
+        position: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: The log index at which the replicas are scanned.}
+        moving: {type: boolean, description: 'Whether the shard is in a move; its ranges and statistics are then not compared.'}
+        replicas:
+          type: array
+          description: 'The scanned replicas, the leader first.'
+          items: {$ref: '#/components/schemas/ReplicaVerification'}
+        problems:
+          type: array
+          description: What is wrong; empty for an intact shard.
+          items: {type: string, description: A sentence that names the replica.}
+    ReplicaVerification:
+      type: object
+      description: The scan of one replica.
+      required: [node_id, entities, scanned_bytes]
+      properties:
+        node_id: {type: string, description: Its node.}
+        entities: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: The entities scanned.}
+        scanned_bytes: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: The bytes of all rows scanned.}
+        checksum: {type: string, description: 'Of all its rows, once the scan is complete.'}
     ReplicasTarget:
       type: object
       description: The desired replication factor.

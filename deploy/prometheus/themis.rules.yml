@@ -239,6 +239,20 @@ groups:
         annotations:
           summary: The scheduled backup is more than an hour overdue.
           runbook: docs/operate/monitoring.md#themisbackupold
+      - alert: ThemisRebalanceFailed
+        expr: max by (job) (themis_rebalance_state{state="failed"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: A rebalance has failed.
+          runbook: docs/operate/monitoring.md#themisrebalancefailed
+      - alert: ThemisRebalanceStalled
+        expr: max by (job) (themis_rebalance_stalled_seconds) > 3600
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: A rebalance has made no progress for an hour.
+          runbook: docs/operate/monitoring.md#themisrebalancestalled
       - alert: ThemisFilesRunOut
         expr: process_open_fds{job="themis"} / process_max_fds{job="themis"} > 0.8
         for: 5m

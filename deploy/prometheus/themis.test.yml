@@ -151,6 +151,35 @@ tests:
               summary: The scheduled backup is more than an hour overdue.
               runbook: docs/operate/monitoring.md#themisbackupold
 
+  - name: a rebalance that stalls, and then fails
+    interval: 1m
+    input_series:
+      - series: 'themis_rebalance_stalled_seconds{job="themis", instance="a"}'
+        values: "0+60x90 0x30"
+      - series: 'themis_rebalance_state{job="themis", instance="a", state="failed"}'
+        values: "0x90 1x30"
+    alert_rule_test:
+      - eval_time: 50m
+        alertname: ThemisRebalanceStalled
+        exp_alerts: []
+      - eval_time: 80m
+        alertname: ThemisRebalanceStalled
+        exp_alerts:
+          - exp_labels: {severity: warning, job: themis}
+            exp_annotations:
+              summary: A rebalance has made no progress for an hour.
+              runbook: docs/operate/monitoring.md#themisrebalancestalled
+      - eval_time: 80m
+        alertname: ThemisRebalanceFailed
+        exp_alerts: []
+      - eval_time: 100m
+        alertname: ThemisRebalanceFailed
+        exp_alerts:
+          - exp_labels: {severity: warning, job: themis}
+            exp_annotations:
+              summary: A rebalance has failed.
+              runbook: docs/operate/monitoring.md#themisrebalancefailed
+
   - name: a disk that fills up
     interval: 1m
     input_series:

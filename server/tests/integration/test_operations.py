@@ -25,6 +25,7 @@ from server.tests.integration.graph_cases import GRAPH_CASES
 from server.tests.integration.index_cases import INDEX_CASES
 from server.tests.integration.key_cases import KEY_CASES
 from server.tests.integration.query_cases import QUERY_CASES
+from server.tests.integration.rebalance_cases import OF_A_REBALANCE, REBALANCE_CASES, RESHARDING_WRITES
 from server.tests.integration.saved_cases import SAVED_CASES
 from server.tests.integration.schema_cases import SCHEMA_CASES
 from server.tests.integration.series_cases import SERIES_CASES
@@ -46,6 +47,7 @@ CASES = [
     *SERIES_CASES,
     *AGENT_CASES,
     *BACKUP_CASES,
+    *REBALANCE_CASES,
 ]
 
 CONNECTIONS = len(operations()) + 10
@@ -125,6 +127,7 @@ ELSEWHERE = {
     "prometheusRead": {"query_limit"},
     "graphTraverse": {"query_limit", "query_stopped"},
     "graphPaths": {"query_failed", "query_limit", "query_stopped"},
+    **{operation: {"rebalance_conflict", "placement_refused"} for operation in OF_A_REBALANCE},
 }
 """See the tests of their own (those of queries are in queries/). No document is an invalid body, and what a put may not
 have, no body may; an entity with a new uuid is never there already, and queries have no idempotency keys."""
@@ -310,7 +313,7 @@ def test_every_write_is_refused_when_the_disk_is_full(fleet: Fleet) -> None:
     codes = {operation: _code(write(SpecClient(node.port))) for operation, write in writes.items()}
     assert set(codes.values()) == {"disk_full"}, codes
     declared = {operation for operation, spec in operations().items() if "disk_full" in spec.codes}
-    assert declared - NEEDS_OTHER_NODES == set(codes)
+    assert declared - NEEDS_OTHER_NODES - RESHARDING_WRITES == set(codes)
     stage.client.port = node.port
     stage.client.call("createImport", {"file_name": "a.csv", "size": 1 << 30}, expect="import_limit")
     stage.client.call("getEntity", urn=stage.entity, expect=200)
@@ -433,9 +436,9 @@ def test_changes_of_the_catalogue_at_once(stage: Stage, node: Node) -> None:
 
 
 NEEDS_A_CLUSTER: dict[str, set[int]] = {
-    operation: {200} for operation in ("adminDrainNode", "adminRemoveNode", "adminReplaceReplica")
+    operation: {200} for operation in ("adminDrainNode", "adminRemoveNode", "adminReplaceReplica", *OF_A_REBALANCE)
 }
-"""What a node that is alone cannot succeed in; server/tests/cluster does."""
+"""What a node that is alone cannot succeed in, or only by changing its shards; see cluster/ and test_resharding.py."""
 ENDLESS = {"streamChanges"}
 """Their success does not end; see test_changes.py."""
 

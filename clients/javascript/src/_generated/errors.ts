@@ -345,6 +345,14 @@ export const ErrorCode = {
    */
   PLACEMENT_REFUSED: "placement_refused",
   /**
+   * 409: The request does not fit the state of the rebalance. Nothing was
+   * changed.
+   *
+   * What to do: Check adminRebalanceStatus (`themis-admin rebalance-status`);
+   * wait for the rebalance, or cancel it.
+   */
+  REBALANCE_CONFLICT: "rebalance_conflict",
+  /**
    * 409: The node cannot be drained or removed because it holds data that no
    * other node would have; `detail` says which. Nothing was changed.
    *
@@ -1012,6 +1020,13 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     code: "placement_refused",
     status: 409,
     title: "Placement refused",
+    retryable: "no",
+    itemOnly: false,
+  },
+  rebalance_conflict: {
+    code: "rebalance_conflict",
+    status: 409,
+    title: "Rebalance conflict",
     retryable: "no",
     itemOnly: false,
   },

@@ -278,6 +278,41 @@ export const ReadLevel = {
 /** The read consistency level. */
 export type ReadLevel = (typeof ReadLevel)[keyof typeof ReadLevel];
 
+/**
+ * `gradual` yields to client requests and runs one move per node at a time;
+ * `fast` does neither.
+ */
+export const RebalanceMode = {
+  /** `gradual`. */
+  GRADUAL: "gradual",
+  /** `fast`. */
+  FAST: "fast",
+} as const;
+
+/**
+ * `gradual` yields to client requests and runs one move per node at a time;
+ * `fast` does neither.
+ */
+export type RebalanceMode = (typeof RebalanceMode)[keyof typeof RebalanceMode];
+
+/**
+ * `size` is the bytes of entities; `load` is the keys requested in the last
+ * five minutes, or since the last move.
+ */
+export const RebalanceMeasure = {
+  /** `size`. */
+  SIZE: "size",
+  /** `load`. */
+  LOAD: "load",
+} as const;
+
+// prettier-ignore
+/**
+ * `size` is the bytes of entities; `load` is the keys requested in the last
+ * five minutes, or since the last move.
+ */
+export type RebalanceMeasure = (typeof RebalanceMeasure)[keyof typeof RebalanceMeasure];
+
 /** The outcome of a write. */
 export interface WriteResult {
   /** The URN, normalized. */
@@ -2928,6 +2963,254 @@ export interface ShardChanged {
 
   /** The desired placement. */
   readonly replicas: readonly Replica[];
+}
+
+/** Shards to add. */
+export interface ShardsAdd {
+  /** How many; 1 by default. */
+  readonly count?: number;
+
+  /** The node to pin to. By default the cluster places the replicas. */
+  readonly node_id?: string;
+
+  /** The datacenter that `node_id` must be in, or in which to choose a node. */
+  readonly datacenter?: string;
+}
+
+/** Where a shard belongs. */
+export interface ShardPlacement {
+  /** The node to pin to. By default the cluster places the replicas. */
+  readonly node_id?: string;
+
+  /** The datacenter that `node_id` must be in, or in which to choose a node. */
+  readonly datacenter?: string;
+
+  /**
+   * Add and move nothing: the shard must already have a voter on the node.
+   * False by default.
+   */
+  readonly adopt?: boolean;
+}
+
+/** A shard that was added or pinned. */
+export interface PlacedShard {
+  /** The shard. */
+  readonly shard_id: string;
+
+  /** The node that it is pinned to, or else that of its first replica. */
+  readonly node_id: string;
+
+  /** Whether it stays on that node. */
+  readonly pinned: boolean;
+
+  /** False if it existed before. */
+  readonly created: boolean;
+}
+
+/** Shards that were added or pinned. */
+export interface ShardsPlaced {
+  /** The epoch of the topology that has them. */
+  readonly epoch: number;
+
+  /** The shards. */
+  readonly items: readonly PlacedShard[];
+}
+
+/** How fast a rebalance moves data. */
+export interface RebalancePace {
+  /** The mode; `gradual` for a new rebalance by default. */
+  readonly mode?: RebalanceMode;
+
+  /**
+   * The limit on the transfer rate of all moves together; 0 (the default) for
+   * none.
+   */
+  readonly max_bytes_per_s?: number;
+}
+
+/** The pace of a new rebalance. */
+export interface RebalanceOptions {
+  /** The mode; `gradual` for a new rebalance by default. */
+  readonly mode?: RebalanceMode;
+
+  /**
+   * The limit on the transfer rate of all moves together; 0 (the default) for
+   * none.
+   */
+  readonly max_bytes_per_s?: number;
+
+  /** Return the plan and change nothing; false by default. */
+  readonly dry_run?: boolean;
+}
+
+/** A rebalance to start. */
+export interface RebalanceRequest {
+  /** What to even out; `size` by default. */
+  readonly by?: RebalanceMeasure;
+
+  /** The mode; `gradual` for a new rebalance by default. */
+  readonly mode?: RebalanceMode;
+
+  /**
+   * The limit on the transfer rate of all moves together; 0 (the default) for
+   * none.
+   */
+  readonly max_bytes_per_s?: number;
+
+  /** Return the plan and change nothing; false by default. */
+  readonly dry_run?: boolean;
+}
+
+/** A merge of two shards. */
+export interface ShardMerge {
+  /** The shard that remains. */
+  readonly target: string;
+
+  /** The mode; `gradual` for a new rebalance by default. */
+  readonly mode?: RebalanceMode;
+
+  /**
+   * The limit on the transfer rate of all moves together; 0 (the default) for
+   * none.
+   */
+  readonly max_bytes_per_s?: number;
+
+  /** Return the plan and change nothing; false by default. */
+  readonly dry_run?: boolean;
+}
+
+/** A move of hash ranges from one shard to another. */
+export interface RebalanceMove {
+  /** The shard that gives. */
+  readonly source: string;
+
+  /** The shard that receives. */
+  readonly target: string;
+
+  /** How far it is. */
+  readonly state: string;
+
+  /** The step of a running move, for display. */
+  readonly phase?: string;
+
+  /** Why a pending move cannot start yet. */
+  readonly waiting_for?: string;
+
+  /** Why it failed. */
+  readonly error?: string;
+
+  /** The fraction of all key hashes that it moves. */
+  readonly share: number;
+
+  /** What it has copied so far. */
+  readonly copied_bytes: number;
+
+  /** An estimate of what it copies in all; never less than `copied_bytes`. */
+  readonly total_bytes: number;
+
+  /**
+   * The estimated seconds until it has copied everything; absent while unknown.
+   */
+  readonly eta_s?: number;
+}
+
+/**
+ * A plan of moves and its progress. While `state` is `idle`, it has only the
+ * required members.
+ */
+export interface Rebalance {
+  /**
+   * `planned` is the result of a dry run. `done`, `failed` and `canceled` have
+   * ended.
+   */
+  readonly state: string;
+
+  /** The state in words. */
+  readonly status: string;
+
+  /** Grows by one with each rebalance; absent if this one is not stored. */
+  readonly rebalance_id?: number;
+
+  /** What started it; `automatic` if nodes joined. */
+  readonly kind?: string;
+
+  /** What it evens out. */
+  readonly by?: string;
+
+  /** Whether it yields to client requests. */
+  readonly mode?: string;
+
+  /** The limit on its transfer rate; 0 for none. */
+  readonly max_bytes_per_s?: number;
+
+  /** When it started. */
+  readonly started_at?: string;
+
+  /** When it ended. */
+  readonly ended_at?: string;
+
+  /** Why it failed. */
+  readonly error?: string;
+
+  /** The sum over its moves. */
+  readonly copied_bytes: number;
+
+  /** The sum over its moves. */
+  readonly total_bytes: number;
+
+  /** The estimated seconds until it is done; absent while unknown. */
+  readonly eta_s?: number;
+
+  /** The plan. */
+  readonly moves: readonly RebalanceMove[];
+}
+
+/** A verification to start or continue. */
+export interface ShardVerify {
+  /** Compare all replicas; by default only the leader is scanned. */
+  readonly checksums?: boolean;
+
+  /** From the last response. It determines `checksums`. */
+  readonly cursor?: string;
+}
+
+/** The scan of one replica. */
+export interface ReplicaVerification {
+  /** Its node. */
+  readonly node_id: string;
+
+  /** The entities scanned. */
+  readonly entities: number;
+
+  /** The bytes of all rows scanned. */
+  readonly scanned_bytes: number;
+
+  /** Of all its rows, once the scan is complete. */
+  readonly checksum?: string;
+}
+
+/** The result of a verification; while it has a `cursor`, its progress. */
+export interface ShardVerification {
+  /** The shard. */
+  readonly shard_id: string;
+
+  /** Present until the scan is complete. */
+  readonly cursor?: string;
+
+  /** The log index at which the replicas are scanned. */
+  readonly position: number;
+
+  /**
+   * Whether the shard is in a move; its ranges and statistics are then not
+   * compared.
+   */
+  readonly moving: boolean;
+
+  /** The scanned replicas, the leader first. */
+  readonly replicas: readonly ReplicaVerification[];
+
+  /** What is wrong; empty for an intact shard. */
+  readonly problems: readonly string[];
 }
 
 /** The desired replication factor. */

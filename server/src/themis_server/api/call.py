@@ -202,6 +202,11 @@ class Call:
         finally:
             self.request.on_disconnect = None
 
+    @property
+    def has_body(self) -> bool:
+        """Whether the request announces a body; without one it needs no Content-Type."""
+        return int(self.headers.get("Content-Length") or 0) > 0 or "Transfer-Encoding" in self.headers
+
     async def body(self, *, encodings: Sequence[str] = ()) -> bytes:
         """Return the body. Media type, encoding and declared size are checked before it is read.
 

@@ -128,6 +128,15 @@ class Cluster(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         int,
         Meta(ge=1, le=1024, description="Maximum shards moved concurrently for replacement, draining or balancing."),
     ] = 4
+    auto_rebalance: Annotated[
+        bool,
+        Meta(
+            description=(
+                "When joining nodes outnumber the shards, add a shard for each and rebalance gradually. "
+                "Set it on all nodes."
+            )
+        ),
+    ] = False
     hedge_reads: Annotated[
         bool,
         Meta(description="Send a bounded or eventual read to a second replica when the first is unusually slow."),

@@ -447,6 +447,8 @@ class Node:
                 monitors=self._monitors,
                 state=self._stores.state,
                 cache=self._stores.cache,
+                take_view=self._stores.state.snapshot,
+                hold=self._replication.pending.hold,
             )
         )
         self._operations: ClusterOperations = services.operations

@@ -78,6 +78,7 @@ from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.store import MetadataStore
 from themis_server.metadata.topology import TopologyView
 from themis_server.metadata.topology_manager import TopologyManager
+from themis_server.node.resharding import build_resharding
 from themis_server.node.transaction_metrics import watch_transactions
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
@@ -86,6 +87,8 @@ from themis_server.peer import Handler
 from themis_server.replication.views import GroupStatus
 from themis_server.security.client_port import client_port
 from themis_server.security.pem import TlsFilesError
+from themis_server.shard.write_hold import WriteHold
+from themis_server.storage.engine import ReadView
 from themis_server.worker.pool import WorkerPool
 
 _log = get_logger(__name__).limited()
@@ -118,6 +121,8 @@ class Components:
     monitors: Monitors
     state: StateDatabase
     cache: EntityCache
+    take_view: Callable[[], ReadView]
+    hold: WriteHold
 
 
 @dataclass(frozen=True)
@@ -219,7 +224,9 @@ def build_services(components: Components) -> Services:
 
     exports, imports = _build_file_services(components, queries, admit)
     feeds = ChangeHandlers(gateway.feeds)
+    resharding = build_resharding(components, gateway)
     families = (
+        resharding.handlers,
         feeds,
         EntityHandlers(gateway, rules),
         BatchHandlers(gateway, rules, limits),
@@ -270,9 +277,11 @@ def build_services(components: Components) -> Services:
         **verifier.handlers(),
         **admin.methods(),
         **imports.handlers(),
+        **resharding.methods,
     }
     jobs: dict[str, Callable[[], Awaitable[None]]] = {
         "foreign-key-validation": gateway.references.run,
+        **resharding.jobs,
         "import-sweep": imports.sweep,
         "unique-indexes": partial(unique.run, lambda: components.coordinator() == me),
         "intent-recovery": gateway.transaction_recovery.resolve_intents,

@@ -162,6 +162,9 @@ class ErrorCode(StrEnum):
     PLACEMENT_REFUSED = "placement_refused"
     """409: Placement refused"""
 
+    REBALANCE_CONFLICT = "rebalance_conflict"
+    """409: Rebalance conflict"""
+
     NODE_IN_USE = "node_in_use"
     """409: Node is in use"""
 
@@ -746,6 +749,15 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         meaning="The requested replica placement is not possible; `detail` says why. Nothing was changed.",
         cause="The target already has a replica of the shard, or is leaving, down or a read replica; the source has none; the shard has no leader; or too many replicas were requested.",
         remedy="Choose another node, or add one first; adminShard shows where the replicas are.",
+        retryable="no",
+    ),
+    ErrorCode.REBALANCE_CONFLICT: ErrorInfo(
+        code=ErrorCode.REBALANCE_CONFLICT,
+        status=409,
+        title="Rebalance conflict",
+        meaning="The request does not fit the state of the rebalance. Nothing was changed.",
+        cause="Another rebalance has not ended, or there is none to pause, resume, cancel or roll back.",
+        remedy="Check adminRebalanceStatus (`themis-admin rebalance-status`); wait for the rebalance, or cancel it.",
         retryable="no",
     ),
     ErrorCode.NODE_IN_USE: ErrorInfo(

@@ -120,6 +120,7 @@ __all__ = [
     "OpenapiDocument",
     "OperationFigures",
     "PackedTokenTable",
+    "PlacedShard",
     "Point",
     "PointsAppended",
     "PointsDownsampling",
@@ -149,6 +150,13 @@ __all__ = [
     "QueryView",
     "QueryWarning",
     "ReadLevel",
+    "Rebalance",
+    "RebalanceMeasure",
+    "RebalanceMode",
+    "RebalanceMove",
+    "RebalanceOptions",
+    "RebalancePace",
+    "RebalanceRequest",
     "Referrer",
     "RejectList",
     "RejectedRow",
@@ -156,6 +164,7 @@ __all__ = [
     "ReplicaCounts",
     "ReplicaReplacement",
     "ReplicaStatus",
+    "ReplicaVerification",
     "ReplicasSet",
     "ReplicasTarget",
     "RestoreStatus",
@@ -168,6 +177,12 @@ __all__ = [
     "Shard",
     "ShardChanged",
     "ShardCount",
+    "ShardMerge",
+    "ShardPlacement",
+    "ShardVerification",
+    "ShardVerify",
+    "ShardsAdd",
+    "ShardsPlaced",
     "TimeUnit",
     "TokenRange",
     "Topology",
@@ -254,6 +269,14 @@ TimeUnit: TypeAlias = Literal["s", "ms", "us", "ns"]
 
 ReadLevel: TypeAlias = Literal["strong", "bounded", "eventual", "snapshot"]
 """The read consistency level."""
+
+RebalanceMode: TypeAlias = Literal["gradual", "fast"]
+"""`gradual` yields to client requests and runs one move per node at a time; `fast` does neither."""
+
+RebalanceMeasure: TypeAlias = Literal["size", "load"]
+"""`size` is the bytes of entities; `load` is the keys requested in the last five minutes, or since the last
+move.
+"""
 
 
 class WriteResult(msgspec.Struct, kw_only=True, frozen=True, gc=False):
@@ -2771,6 +2794,249 @@ class ShardChanged(msgspec.Struct, kw_only=True, frozen=True):
 
     replicas: list[Replica]
     """The desired placement."""
+
+
+class ShardsAdd(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False):
+    """Shards to add."""
+
+    count: int | None = None
+    """How many; 1 by default."""
+
+    node_id: str | None = None
+    """The node to pin to. By default the cluster places the replicas."""
+
+    datacenter: str | None = None
+    """The datacenter that `node_id` must be in, or in which to choose a node."""
+
+
+class ShardPlacement(
+    msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False
+):
+    """Where a shard belongs."""
+
+    node_id: str | None = None
+    """The node to pin to. By default the cluster places the replicas."""
+
+    datacenter: str | None = None
+    """The datacenter that `node_id` must be in, or in which to choose a node."""
+
+    adopt: bool | None = None
+    """Add and move nothing: the shard must already have a voter on the node. False by default."""
+
+
+class PlacedShard(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """A shard that was added or pinned."""
+
+    shard_id: str
+    """The shard."""
+
+    node_id: str
+    """The node that it is pinned to, or else that of its first replica."""
+
+    pinned: bool
+    """Whether it stays on that node."""
+
+    created: bool
+    """False if it existed before."""
+
+
+class ShardsPlaced(msgspec.Struct, kw_only=True, frozen=True):
+    """Shards that were added or pinned."""
+
+    epoch: int
+    """The epoch of the topology that has them."""
+
+    items: list[PlacedShard]
+    """The shards."""
+
+
+class RebalancePace(
+    msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False
+):
+    """How fast a rebalance moves data."""
+
+    mode: RebalanceMode | None = None
+    """The mode; `gradual` for a new rebalance by default."""
+
+    max_bytes_per_s: int | None = None
+    """The limit on the transfer rate of all moves together; 0 (the default) for none."""
+
+
+class RebalanceOptions(
+    msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False
+):
+    """The pace of a new rebalance."""
+
+    mode: RebalanceMode | None = None
+    """The mode; `gradual` for a new rebalance by default."""
+
+    max_bytes_per_s: int | None = None
+    """The limit on the transfer rate of all moves together; 0 (the default) for none."""
+
+    dry_run: bool | None = None
+    """Return the plan and change nothing; false by default."""
+
+
+class RebalanceRequest(
+    msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False
+):
+    """A rebalance to start."""
+
+    by: RebalanceMeasure | None = None
+    """What to even out; `size` by default."""
+
+    mode: RebalanceMode | None = None
+    """The mode; `gradual` for a new rebalance by default."""
+
+    max_bytes_per_s: int | None = None
+    """The limit on the transfer rate of all moves together; 0 (the default) for none."""
+
+    dry_run: bool | None = None
+    """Return the plan and change nothing; false by default."""
+
+
+class ShardMerge(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False):
+    """A merge of two shards."""
+
+    target: str
+    """The shard that remains."""
+
+    mode: RebalanceMode | None = None
+    """The mode; `gradual` for a new rebalance by default."""
+
+    max_bytes_per_s: int | None = None
+    """The limit on the transfer rate of all moves together; 0 (the default) for none."""
+
+    dry_run: bool | None = None
+    """Return the plan and change nothing; false by default."""
+
+
+class RebalanceMove(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
+    """A move of hash ranges from one shard to another."""
+
+    source: str
+    """The shard that gives."""
+
+    target: str
+    """The shard that receives."""
+
+    state: str
+    """How far it is."""
+
+    phase: str | None = None
+    """The step of a running move, for display."""
+
+    waiting_for: str | None = None
+    """Why a pending move cannot start yet."""
+
+    error: str | None = None
+    """Why it failed."""
+
+    share: float
+    """The fraction of all key hashes that it moves."""
+
+    copied_bytes: int
+    """What it has copied so far."""
+
+    total_bytes: int
+    """An estimate of what it copies in all; never less than `copied_bytes`."""
+
+    eta_s: int | None = None
+    """The estimated seconds until it has copied everything; absent while unknown."""
+
+
+class Rebalance(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """A plan of moves and its progress. While `state` is `idle`, it has only the required members."""
+
+    state: str
+    """`planned` is the result of a dry run. `done`, `failed` and `canceled` have ended."""
+
+    status: str
+    """The state in words."""
+
+    rebalance_id: int | None = None
+    """Grows by one with each rebalance; absent if this one is not stored."""
+
+    kind: str | None = None
+    """What started it; `automatic` if nodes joined."""
+
+    by: str | None = None
+    """What it evens out."""
+
+    mode: str | None = None
+    """Whether it yields to client requests."""
+
+    max_bytes_per_s: int | None = None
+    """The limit on its transfer rate; 0 for none."""
+
+    started_at: datetime.datetime | None = None
+    """When it started."""
+
+    ended_at: datetime.datetime | None = None
+    """When it ended."""
+
+    error: str | None = None
+    """Why it failed."""
+
+    copied_bytes: int
+    """The sum over its moves."""
+
+    total_bytes: int
+    """The sum over its moves."""
+
+    eta_s: int | None = None
+    """The estimated seconds until it is done; absent while unknown."""
+
+    moves: list[RebalanceMove]
+    """The plan."""
+
+
+class ShardVerify(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False):
+    """A verification to start or continue."""
+
+    checksums: bool | None = None
+    """Compare all replicas; by default only the leader is scanned."""
+
+    cursor: str | None = None
+    """From the last response. It determines `checksums`."""
+
+
+class ReplicaVerification(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
+    """The scan of one replica."""
+
+    node_id: str
+    """Its node."""
+
+    entities: int
+    """The entities scanned."""
+
+    scanned_bytes: int
+    """The bytes of all rows scanned."""
+
+    checksum: str | None = None
+    """Of all its rows, once the scan is complete."""
+
+
+class ShardVerification(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """The result of a verification; while it has a `cursor`, its progress."""
+
+    shard_id: str
+    """The shard."""
+
+    cursor: str | None = None
+    """Present until the scan is complete."""
+
+    position: int
+    """The log index at which the replicas are scanned."""
+
+    moving: bool
+    """Whether the shard is in a move; its ranges and statistics are then not compared."""
+
+    replicas: list[ReplicaVerification]
+    """The scanned replicas, the leader first."""
+
+    problems: list[str]
+    """What is wrong; empty for an intact shard."""
 
 
 class ReplicasTarget(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):

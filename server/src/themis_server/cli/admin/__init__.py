@@ -3,6 +3,7 @@
 parser.py    subcommands and their flags
 client.py    HTTP client with failover between endpoints
 cluster.py   subcommands that inspect and change a cluster
+resharding.py  subcommands that add, remove, rebalance and verify shards
 waiting.py   --wait: polls until an operation has completed
 backup.py    subcommands for backups
 certs.py     subcommands that issue certificates (offline)

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Final, TypeAlias
 
 from themis_server.backup.errors import BackupError
-from themis_server.cli.admin import backup, certs, cluster
+from themis_server.cli.admin import backup, certs, cluster, resharding
 from themis_server.cli.admin.client import AdminError, Client, TlsFiles
 from themis_server.config.values import strip_quotes
 from themis_server.security.certificates import CA_DAYS, NODE_DAYS, CertificateError
@@ -37,7 +37,7 @@ def main(argv: Sequence[str] | None = None) -> int:
         offline: Callable[[argparse.Namespace], int] | None = getattr(options, "offline", None)
         if offline is not None:
             return offline(options)
-        endpoints = options.endpoint or _endpoints()
+        endpoints = options.endpoint or _endpoints(getattr(options, "node_address", None))
         client = Client(endpoints, TlsFiles(options.ca, options.cert, options.key), options.request_timeout)
         verb: _Handler = options.verb
         return verb(client, options)
@@ -108,6 +108,7 @@ def _parser() -> argparse.ArgumentParser:
     )
     command.add_argument("count", metavar="N", type=int, help="replicas per shard; an odd number is recommended")
 
+    _add_resharding(commands)
     _add_backups(commands)
     _add_tokens(commands)
     _add_certs(commands)
@@ -119,19 +120,34 @@ def _from_environment(variable: str) -> str:
     return strip_quotes(os.environ.get(variable, ""))
 
 
-def _endpoints() -> list[str]:
+def _endpoints(node_address: str | None) -> list[str]:
+    """Return where the cluster is: at THEMIS_ENDPOINT, else at the node that the command names by its address."""
+    fallback = node_address if node_address and ":" in node_address else _DEFAULT_ENDPOINT
     listed = (strip_quotes(url) for url in _from_environment("THEMIS_ENDPOINT").split(","))
-    return [url for url in listed if url] or [_DEFAULT_ENDPOINT]
+    return [url for url in listed if url] or [fallback]
 
 
 _Actions: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
 
 
-def _add_api_command(commands: _Actions, name: str, summary: str, verb: _Handler) -> argparse.ArgumentParser:
+def _add_api_command(
+    commands: _Actions, name: str, summary: str, verb: _Handler, *, places: bool = False
+) -> argparse.ArgumentParser:
+    """Add a command that talks to a cluster. In one that `places` a shard, --endpoint names the shard's node."""
     command = commands.add_parser(name, help=summary, description=summary, allow_abbrev=False)
-    command.add_argument(
-        "--endpoint", metavar="URL", action="append", help="node URL; repeatable, the first reachable one is used"
-    )
+    if places:
+        command.add_argument(
+            "--endpoint",
+            metavar="NODE",
+            dest="node_address",
+            help="the shard's node: HOST:PORT, URL or node id (without THEMIS_ENDPOINT it also finds the cluster)",
+        )
+        command.add_argument("--datacenter", metavar="NAME", help="the node's datacenter, or where to choose a node")
+        command.set_defaults(endpoint=None)
+    else:
+        command.add_argument(
+            "--endpoint", metavar="URL", action="append", help="node URL; repeatable, the first reachable one is used"
+        )
     for flag, what in (
         ("ca", "CA of the nodes' HTTPS certificates"),
         ("cert", "client certificate"),
@@ -183,6 +199,61 @@ def _ttl(text: str) -> int:
     if not text.isdecimal() or int(text) not in _TTL_S:
         raise argparse.ArgumentTypeError(f"must be {_TTL_S[0]} to {_TTL_S[-1]} seconds, not {text!r}")
     return int(text)
+
+
+def _add_resharding(commands: _Actions) -> None:
+    def add_moving(name: str, summary: str, verb: _Handler) -> argparse.ArgumentParser:
+        command = _add_api_command(commands, name, summary, verb)
+        command.add_argument(
+            "--mode", choices=("gradual", "fast"), help="gradual (the default) yields to client requests"
+        )
+        command.add_argument(
+            "--max-transfer-rate",
+            metavar="RATE",
+            type=resharding.parse_rate,
+            help="limit for all moves together, e.g. 100MB/s; 0 for none (the default)",
+        )
+        command.add_argument("--dry-run", action="store_true", help="print the plan and change nothing")
+        command.add_argument("--wait", action="store_true", help="wait until the moves have ended")
+        command.add_argument("--timeout", metavar="SECONDS", type=float, help="timeout of --wait (default: none)")
+        return command
+
+    command = _add_api_command(
+        commands, "init-shard", "adopt a shard that a node holds, and pin it there", resharding.init_shard, places=True
+    )
+    command.add_argument("--shard-id", metavar="SHARD", default="shard_001", help="shard id (default: shard_001)")
+    command = _add_api_command(
+        commands, "add-shard", "add shards, or place an existing one on a node", resharding.add_shard, places=True
+    )
+    which = command.add_mutually_exclusive_group()
+    which.add_argument("--shard-id", metavar="SHARD", help="shard id, e.g. shard_009 (default: the next unused one)")
+    which.add_argument("--count", metavar="N", type=int, default=1, help="how many shards to add (default: 1)")
+
+    command = add_moving("split-shard", "move half of a shard to a new one", resharding.split_shard)
+    command.add_argument("shard", metavar="SHARD", help="shard id")
+    command = add_moving("merge-shards", "move a shard into another, and remove it", resharding.merge_shards)
+    command.add_argument("shard", metavar="FROM", help="shard to remove")
+    command.add_argument("target", metavar="INTO", help="shard that remains")
+    command = add_moving("remove-shard", "spread a shard over the others, and remove it", resharding.remove_shard)
+    command.add_argument("shard", metavar="SHARD", help="shard id")
+
+    command = add_moving("rebalance", "even out the shards, or steer the running rebalance", resharding.rebalance)
+    command.add_argument(
+        "action",
+        nargs="?",
+        default="start",
+        choices=("start", "pause", "resume", "throttle", "cancel", "rollback"),
+        help="default: start; throttle changes the pace, rollback reverses the last rebalance",
+    )
+    command.add_argument("--by", choices=("size", "load"), help="what to even out (default: size)")
+    command = _add_api_command(
+        commands, "rebalance-status", "show the progress of the rebalance", resharding.rebalance_status
+    )
+    command.add_argument("--watch", action="store_true", help="show each change until the rebalance ends")
+
+    command = _add_api_command(commands, "verify-shards", "check the data of the shards", resharding.verify_shards)
+    command.add_argument("shards", metavar="SHARD", nargs="*", help="shard ids (default: all)")
+    command.add_argument("--checksums", action="store_true", help="also compare all replicas of each shard")
 
 
 def _add_backups(commands: _Actions) -> None:

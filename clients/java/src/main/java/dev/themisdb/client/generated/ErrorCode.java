@@ -388,6 +388,14 @@ public enum ErrorCode {
   PLACEMENT_REFUSED("placement_refused", 409, "Placement refused", Retryable.NO, false),
 
   /**
+   * 409: The request does not fit the state of the rebalance. Nothing was changed.
+   *
+   * <p>What to do: Check adminRebalanceStatus ({@code themis-admin rebalance-status}); wait for the
+   * rebalance, or cancel it.
+   */
+  REBALANCE_CONFLICT("rebalance_conflict", 409, "Rebalance conflict", Retryable.NO, false),
+
+  /**
    * 409: The node cannot be drained or removed because it holds data that no other node would have;
    * {@code detail} says which. Nothing was changed.
    *

@@ -1324,6 +1324,20 @@ public enum Operation {
       Routing.ANY,
       true),
 
+  /** Add shards. */
+  ADMIN_ADD_SHARDS(
+      "adminAddShards",
+      "POST",
+      "/api/admin/shards",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      false),
+
   /** Describe a shard. */
   ADMIN_SHARD(
       "adminShard",
@@ -1336,6 +1350,20 @@ public enum Operation {
       "application/json",
       List.of(200),
       Routing.ANY,
+      true),
+
+  /** Add a shard, or pin it to a node. */
+  ADMIN_PLACE_SHARD(
+      "adminPlaceShard",
+      "PUT",
+      "/api/admin/shards/{shard_id}",
+      List.of("shard_id"),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
       true),
 
   /** Transfer the leadership of a shard. */
@@ -1365,6 +1393,160 @@ public enum Operation {
       List.of(200),
       Routing.LEADER,
       true),
+
+  /** Split a shard. */
+  ADMIN_SPLIT_SHARD(
+      "adminSplitShard",
+      "POST",
+      "/api/admin/shards/{shard_id}/split",
+      List.of("shard_id"),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      false),
+
+  /** Merge a shard into another. */
+  ADMIN_MERGE_SHARD(
+      "adminMergeShard",
+      "POST",
+      "/api/admin/shards/{shard_id}/merge",
+      List.of("shard_id"),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      false),
+
+  /** Remove a shard. */
+  ADMIN_REMOVE_SHARD(
+      "adminRemoveShard",
+      "POST",
+      "/api/admin/shards/{shard_id}/remove",
+      List.of("shard_id"),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      false),
+
+  /** Verify the data of a shard. */
+  ADMIN_VERIFY_SHARD(
+      "adminVerifyShard",
+      "POST",
+      "/api/admin/shards/{shard_id}/verify",
+      List.of("shard_id"),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Describe the current or last rebalance. */
+  ADMIN_REBALANCE_STATUS(
+      "adminRebalanceStatus",
+      "GET",
+      "/api/admin/rebalance",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Rebalance the shards. */
+  ADMIN_REBALANCE(
+      "adminRebalance",
+      "POST",
+      "/api/admin/rebalance",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      false),
+
+  /** Change the pace of the rebalance. */
+  ADMIN_SET_REBALANCE_PACE(
+      "adminSetRebalancePace",
+      "PATCH",
+      "/api/admin/rebalance",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      true),
+
+  /** Pause the rebalance. */
+  ADMIN_PAUSE_REBALANCE(
+      "adminPauseRebalance",
+      "POST",
+      "/api/admin/rebalance/pause",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      true),
+
+  /** Resume the rebalance. */
+  ADMIN_RESUME_REBALANCE(
+      "adminResumeRebalance",
+      "POST",
+      "/api/admin/rebalance/resume",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      true),
+
+  /** Cancel the rebalance. */
+  ADMIN_CANCEL_REBALANCE(
+      "adminCancelRebalance",
+      "POST",
+      "/api/admin/rebalance/cancel",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      true),
+
+  /** Roll back the last rebalance. */
+  ADMIN_ROLL_BACK_REBALANCE(
+      "adminRollBackRebalance",
+      "POST",
+      "/api/admin/rebalance/rollback",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      false),
 
   /** Set the replication factor. */
   ADMIN_SET_REPLICAS(

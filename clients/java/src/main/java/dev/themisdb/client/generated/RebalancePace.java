@@ -1,0 +1,18 @@
+// Generated from spec/ by `python -m tools.codegen`: do not edit.
+
+package dev.themisdb.client.generated;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How fast a rebalance moves data.
+ *
+ * @param mode the mode; {@code gradual} for a new rebalance by default; null if absent
+ * @param maxBytesPerS the limit on the transfer rate of all moves together; 0 (the default) for
+ *     none; null if absent
+ */
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record RebalancePace(
+    @Nullable RebalanceMode mode, @JsonProperty("max_bytes_per_s") @Nullable Long maxBytesPerS) {}

@@ -1,0 +1,117 @@
+"""The progress of a rebalance: its record, combined with what the movers report."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Callable
+from typing import Final, NamedTuple, Protocol
+
+from themis_server.clock import Clock
+from themis_server.errors import ThemisServerError
+from themis_server.gateway.cluster_health import ClusterHealth
+from themis_server.metadata.rebalance import scheduler
+from themis_server.metadata.rebalance.job import Job, Step
+from themis_server.metadata.topology import Move
+
+_ASK_TIMEOUT_S: Final = 2.0
+_MS_PER_S: Final = 1000
+
+
+class MoverReport(Protocol):
+    """What the leader of a move's source reports."""
+
+    @property
+    def phase(self) -> str:
+        """The step that it is at."""
+        ...
+
+    @property
+    def copied_bytes(self) -> int:
+        """What it has copied."""
+        ...
+
+
+class StepProgress(NamedTuple):
+    """The progress of one move; None means unknown, or not applicable."""
+
+    step: Step
+    copied_bytes: int = 0
+    phase: str | None = None
+    waiting_for: str | None = None
+    bytes_per_s: float = 0.0
+
+    @property
+    def total_bytes(self) -> int:
+        """The estimate, corrected by what has been copied."""
+        return max(self.step.size_bytes, self.copied_bytes)
+
+    @property
+    def eta_s(self) -> int | None:
+        """The seconds left at the average rate so far."""
+        return _eta_s(self.total_bytes - self.copied_bytes, self.bytes_per_s)
+
+
+class Progress(NamedTuple):
+    """The progress of a rebalance."""
+
+    job: Job
+    steps: list[StepProgress]
+
+    @property
+    def copied_bytes(self) -> int:
+        """The sum over its moves."""
+        return sum([step.copied_bytes for step in self.steps])
+
+    @property
+    def total_bytes(self) -> int:
+        """The sum over its moves."""
+        return sum([step.total_bytes for step in self.steps])
+
+    @property
+    def eta_s(self) -> int | None:
+        """The seconds left at the rate of the running moves."""
+        return _eta_s(self.total_bytes - self.copied_bytes, sum([step.bytes_per_s for step in self.steps]))
+
+
+class ProgressReader:
+    """Asks the movers of a rebalance how far they are."""
+
+    def __init__(
+        self, health: ClusterHealth, ask: Callable[[Move], Awaitable[MoverReport]] | None, clock: Clock
+    ) -> None:
+        self._health = health
+        self._ask = ask
+        self._clock = clock
+
+    async def of(self, job: Job) -> Progress:
+        """Return the progress of a rebalance, or of a plan that is not stored."""
+        running = [step for step in job.steps if step.state == "running"]
+        asked = await asyncio.gather(*[self._running(job, step) for step in running])
+        by_move = {progress.step.move: progress for progress in asked}
+        steps = [by_move[step.move] if step.state == "running" else self._resting(job, step) for step in job.steps]
+        return Progress(job, steps)
+
+    def _resting(self, job: Job, step: Step) -> StepProgress:
+        if step.state == "pending" and job.id and job.state == "running":
+            obstacle = scheduler.obstacle(self._health.topology, job, step, self._health.is_ready)
+            return StepProgress(step, waiting_for=obstacle or None)
+        return StepProgress(step, step.size_bytes if step.state == "done" else 0)
+
+    async def _running(self, job: Job, step: Step) -> StepProgress:
+        move = self._health.topology.move(step.move)
+        if move is None or self._ask is None:
+            return StepProgress(step)
+        if move.state != "copying":
+            return StepProgress(step, step.size_bytes if move.committed_at else 0, "cleaning up")
+        try:
+            async with asyncio.timeout(_ASK_TIMEOUT_S):
+                report = await self._ask(move)
+        except (ThemisServerError, TimeoutError):
+            return StepProgress(step, phase="its source does not respond")
+        elapsed_s = (self._clock.unix_ms() - step.started_ms) / _MS_PER_S
+        rate = report.copied_bytes / elapsed_s if elapsed_s > 0 and job.state == "running" else 0.0
+        return StepProgress(step, report.copied_bytes, report.phase, bytes_per_s=rate)
+
+
+def _eta_s(remaining_bytes: int, bytes_per_s: float) -> int | None:
+    return round(remaining_bytes / bytes_per_s) if remaining_bytes and bytes_per_s else None

@@ -1,0 +1,92 @@
+"""Measures the shards for a plan: their size, and the requests that the nodes have routed to them.
+
+node.load   the keys that this node routed to each shard in the last five minutes
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections import Counter, deque
+from typing import Final
+
+import msgspec
+
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.cluster_health import ClusterHealth
+from themis_server.gateway.node_calls import NodeCalls
+from themis_server.gateway.router import Router
+from themis_server.gateway.shards import Shards
+from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.rebalance.planner import Usage
+from themis_server.metadata.topology import Topology
+from themis_server.peer import Handler
+from themis_server.peer.identity import Identity
+from themis_server.shard.read_guard import STRONG
+
+LOAD: Final = "node.load"
+_SAMPLE_EVERY_S: Final = 10.0
+_SAMPLES: Final = 30
+
+
+class UsageMeter:
+    """Measures size and load. Event loop only."""
+
+    def __init__(
+        self, shards: Shards, router: Router, catalog: Catalog, health: ClusterHealth, calls: NodeCalls
+    ) -> None:
+        self._shards = shards
+        self._router = router
+        self._catalog = catalog
+        self._health = health
+        self._calls = calls
+        self._samples: deque[Counter[str]] = deque([Counter()], _SAMPLES)
+        self._table_epoch = router.table_epoch
+
+    def handlers(self) -> dict[str, Handler]:
+        """Return the peer methods."""
+
+        async def load(_: Identity, __: bytes) -> bytes:
+            return msgspec.msgpack.encode(self._recent())
+
+        return {LOAD: load}
+
+    async def run(self) -> None:
+        """Sample the router's counters, forever."""
+        while True:
+            await asyncio.sleep(_SAMPLE_EVERY_S)
+            self._drop_outdated()
+            self._samples.append(Counter(self._router.routed))
+
+    def _drop_outdated(self) -> None:
+        """Forget the requests from before a move: they would call for the same move again."""
+        if self._table_epoch != self._router.table_epoch:
+            self._table_epoch = self._router.table_epoch
+            self._samples = deque([Counter(self._router.routed)], _SAMPLES)
+
+    def _recent(self) -> dict[str, int]:
+        self._drop_outdated()
+        return dict(Counter(self._router.routed) - self._samples[0])
+
+    async def sizes(self) -> dict[int, Usage]:
+        """Return the bytes and number of entities by group; raises if a shard that owns keys cannot be read."""
+        collections = [each.id for named in self._catalog.collections.values() for each in named.values()]
+        return {
+            job.place.group: Usage(sum([size or 0 for size in counted.sizes or ()]), sum(counted.counts))
+            for job, counted in self._shards.responses(await self._shards.count(collections, STRONG))
+        }
+
+    async def loads(self, topology: Topology) -> dict[int, Usage]:
+        """Return the recently requested keys by group; raises node_unreachable if a running node does not respond."""
+        me = self._shards.routing.me
+        others = [
+            node for node in topology.nodes if node.node_id != me and self._health.health(node.node_id).health != "down"
+        ]
+        responses = await self._calls.read_each(others, LOAD, b"", msgspec.msgpack.Decoder(dict[str, int]).decode)
+        total = Counter(self._recent())
+        for node_id, counts in responses.items():
+            if counts is None:
+                raise ThemisServerError(
+                    ErrorCode.NODE_UNREACHABLE, f"{node_id} did not report its load", retry_after_s=1
+                )
+            total.update(counts)
+        return {shard.group: Usage(total[shard.shard_id], total[shard.shard_id]) for shard in topology.shards}

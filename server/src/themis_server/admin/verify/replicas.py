@@ -1,0 +1,216 @@
+"""A node's part in verifying a shard. The payloads are MessagePack.
+
+    verify.open     on the leader: have the replicas capture views at one log position
+    verify.capture  capture a view once a log position is applied
+    verify.scan     scan a view for a while, and report
+
+Positions of an idle shard agree at once. Otherwise the leader holds its node's writes until they do, as for a snapshot.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Callable, Sequence
+from dataclasses import dataclass, field
+from typing import Any, Final, TypeVar
+
+import msgspec
+
+from themis_server.admin.verify.scan import Finding, Scan, ScanReport
+from themis_server.errors import ErrorCode, ThemisServerError, no_leader, not_ready, snapshot_lost
+from themis_server.gateway.node_calls import NodeCalls
+from themis_server.gateway.routing import Routing
+from themis_server.metadata.topology import shard_id
+from themis_server.metadata.transitions import node_not_found
+from themis_server.peer import Handler
+from themis_server.peer.identity import Identity
+from themis_server.shard.read_guard import is_state_intact
+from themis_server.shard.write_hold import WriteHold
+from themis_server.statemachine.machine import load_state
+from themis_server.storage.engine import CorruptionError, ReadView, ViewLost
+from themis_server.storage.hash_ranges import HashRanges, Ranges
+
+T = TypeVar("T")
+
+OPEN: Final = "verify.open"
+CAPTURE: Final = "verify.capture"
+SCAN: Final = "verify.scan"
+
+SCANS_MAX: Final = 16
+_IDLE_S: Final = 60.0
+_CALL_TIMEOUT_S: Final = 10.0
+_CATCH_UP_S: Final = 2.0
+_ATTEMPTS_MAX: Final = 4
+_ROUNDS_MAX: Final = 5
+_SCAN_S: Final = 1.0
+_PAUSE_FACTOR: Final = 3
+"""A scan rests this many times as long as it works."""
+
+
+class Capture(msgspec.Struct, frozen=True):
+    """A request to capture a shard at `position` or later, for the verification `id`. `nodes` is for the leader."""
+
+    id: str
+    group: int
+    owned: Ranges
+    moving: Ranges
+    nodes: tuple[str, ...] = ()
+    position: int = 0
+
+
+class Opened(msgspec.Struct, frozen=True):
+    """The log position of the views, the nodes that have one, and for each other node the reason."""
+
+    position: int
+    nodes: tuple[str, ...]
+    missing: dict[str, str]
+
+
+@dataclass
+class _OpenScan:
+    view: ReadView | None
+    scan: Scan
+    expiry: asyncio.TimerHandle
+    lock: asyncio.Lock = field(default_factory=asyncio.Lock)
+
+
+class ReplicaScans:
+    """The views that this node keeps for verifications, and the calls to those of other nodes. Event loop only."""
+
+    def __init__(self, routing: Routing, calls: NodeCalls, take_view: Callable[[], ReadView], hold: WriteHold) -> None:
+        self._routing = routing
+        self._calls = calls
+        self._take_view = take_view
+        self._hold = hold
+        self._scans: dict[str, _OpenScan] = {}
+        self._methods: dict[str, tuple[type, Callable[[Any], Awaitable[object]]]] = {
+            OPEN: (Capture, self._open),
+            CAPTURE: (Capture, self._capture),
+            SCAN: (str, self._scan),
+        }
+
+    def handlers(self) -> dict[str, Handler]:
+        """Return the peer methods."""
+
+        def handler(method: str) -> Handler:
+            async def handle(_: Identity, payload: bytes) -> bytes:
+                return await self._serve(method, payload)
+
+            return handle
+
+        return {method: handler(method) for method in self._methods}
+
+    async def call(self, node_id: str, method: str, request: Capture | str, result: type[T]) -> T:
+        """Call a method on a node, which may be this one."""
+        payload, node = msgspec.msgpack.encode(request), self._routing.topology.current.node(node_id)
+        if node is None:
+            raise ThemisServerError(ErrorCode.NODE_UNREACHABLE, node_not_found(node_id).detail)
+        if node_id == self._routing.me:
+            return msgspec.msgpack.decode(await self._serve(method, payload), type=result)
+        response = await self._calls.read(node, method, payload, timeout_s=_CALL_TIMEOUT_S)
+        return msgspec.msgpack.decode(response, type=result)
+
+    async def _serve(self, method: str, payload: bytes) -> bytes:
+        kind, serve = self._methods[method]
+        return msgspec.msgpack.encode(await serve(msgspec.msgpack.decode(payload, type=kind)))
+
+    async def _open(self, request: Capture) -> Opened:
+        me, replica = self._routing.me, self._routing.replicas.by_group.get(request.group)
+        if replica is None or not replica.view.is_leader:
+            raise no_leader(shard_id(request.group))
+        await replica.read_barrier()
+        position = await self._capture(request)
+        others = [node_id for node_id in request.nodes if node_id != me]
+        # Without a hold first, so that writes never wait for a replica that is down or far behind.
+        found = dict(zip(others, await self._capture_all(others, request, position), strict=True))
+        missing = {node_id: result.detail for node_id, result in found.items() if isinstance(result, ThemisServerError)}
+        nodes = (me, *[node_id for node_id in others if node_id not in missing])
+        if all(found[node_id] == position for node_id in nodes[1:]):
+            return Opened(position, nodes, missing)
+        for _ in range(_ATTEMPTS_MAX):
+            if agreed := await self._agree(nodes, request, replica.view.applied):
+                return Opened(agreed, nodes, missing)
+        raise not_ready(f"the replicas of {replica.shard_id} did not reach the same log position in time")
+
+    async def _agree(self, nodes: Sequence[str], request: Capture, position: int) -> int:
+        """Capture all replicas under a hold, again while earlier writes still arrive; return the position, or 0."""
+        holder = request.id.encode()
+        self._hold.acquire(holder)
+        try:
+            for _ in range(_ROUNDS_MAX):
+                results = await self._capture_all(nodes, request, position)
+                positions = [result for result in results if isinstance(result, int)]
+                if len(positions) == len(nodes) and len(set(positions)) == 1:
+                    return positions[0]
+                if len(positions) < len(nodes) or holder not in self._hold.holders:
+                    break
+                position = max(positions)
+        finally:
+            self._hold.release(holder)
+        await asyncio.sleep(self._hold.max_s)  # let the held writes through
+        return 0
+
+    async def _capture_all(
+        self, nodes: Sequence[str], request: Capture, position: int
+    ) -> list[int | ThemisServerError]:
+        async def capture(node_id: str) -> int | ThemisServerError:
+            try:
+                return await self.call(node_id, CAPTURE, msgspec.structs.replace(request, position=position), int)
+            except ThemisServerError as error:
+                return error
+
+        return list(await asyncio.gather(*map(capture, nodes)))
+
+    async def _capture(self, request: Capture) -> int:
+        replica = self._routing.replicas.by_group.get(request.group)
+        if replica is None:
+            raise not_ready("it has no replica yet")
+        state = replica.view
+        if not await replica.applied.watch(lambda: state.applied >= request.position, _CATCH_UP_S):
+            raise not_ready(f"it is {request.position - state.applied:,} log entries behind")
+        self._close(request.id)
+        if sum([scan.view is not None for scan in self._scans.values()]) >= SCANS_MAX:
+            detail = f"a node already runs {SCANS_MAX} verifications, which is the limit; wait for them to end"
+            raise ThemisServerError(ErrorCode.TOO_MANY_REQUESTS, detail, limit=SCANS_MAX, retry_after_s=1)
+        installs = state.installs
+        view = self._take_view()
+        if not is_state_intact(state, installs):
+            view.release()
+            raise not_ready("it is installing a snapshot")
+        scan = Scan(view, request.group, HashRanges(request.owned), HashRanges(request.moving))
+        self._scans[request.id] = _OpenScan(view, scan, self._close_later(request.id))
+        return load_state(view, request.group).applied_index
+
+    async def _scan(self, scan_id: str) -> ScanReport:
+        opened = self._scans.get(scan_id)
+        if opened is None:
+            raise snapshot_lost(f"the verification was idle for {_IDLE_S:g} s, or its node restarted")
+        opened.expiry.cancel()
+        opened.expiry = self._close_later(scan_id)
+        now_s = asyncio.get_running_loop().time
+        async with opened.lock:
+            until_s = now_s() + _SCAN_S
+            try:
+                while (began_s := now_s()) < until_s and opened.scan.advance():
+                    await asyncio.sleep((now_s() - began_s) * _PAUSE_FACTOR)
+            except ViewLost:
+                self._close(scan_id)
+                raise snapshot_lost("the storage of a replica was reopened") from None
+            except CorruptionError as error:
+                self._close(scan_id)
+                return ScanReport(0, 0, is_complete=True, findings=[Finding(0, f"its files are damaged: {error}")])
+        report = opened.scan.report()
+        if report.is_complete and opened.view is not None:
+            opened.view.release()
+            opened.view = None
+        return report
+
+    def _close_later(self, scan_id: str) -> asyncio.TimerHandle:
+        return asyncio.get_running_loop().call_later(_IDLE_S, self._close, scan_id)
+
+    def _close(self, scan_id: str) -> None:
+        opened = self._scans.pop(scan_id, None)
+        if opened is not None:
+            opened.expiry.cancel()
+            if opened.view is not None:
+                opened.view.release()

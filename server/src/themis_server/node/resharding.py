@@ -1,0 +1,61 @@
+"""Builds the components that add, remove, rebalance and verify shards."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable, Mapping
+from typing import TYPE_CHECKING, NamedTuple
+
+from themis_server.admin.rebalance.operations import RebalanceOperations
+from themis_server.admin.rebalance.records import JobRecords
+from themis_server.admin.rebalance.retirement import ShardReaper
+from themis_server.admin.rebalance.runner import RebalanceRunner
+from themis_server.admin.rebalance.status import ProgressReader
+from themis_server.admin.rebalance.usage import UsageMeter
+from themis_server.admin.verify.replicas import ReplicaScans
+from themis_server.admin.verify.verifier import ShardVerifier
+from themis_server.api.handlers.rebalance import RebalanceHandlers
+from themis_server.gateway.facade import Gateway
+from themis_server.peer import Handler
+
+if TYPE_CHECKING:
+    from themis_server.node.services import Components
+
+
+class Resharding(NamedTuple):
+    """The HTTP handlers, peer methods and background jobs."""
+
+    handlers: RebalanceHandlers
+    methods: Mapping[str, Handler]
+    jobs: Mapping[str, Callable[[], Awaitable[None]]]
+
+
+def build_resharding(components: Components, gateway: Gateway) -> Resharding:
+    """Build and connect them."""
+    config, clock, health, calls = components.config, components.clock, components.standing, components.node_calls
+
+    def is_elected() -> bool:
+        return components.coordinator() == config.node.id
+
+    records = JobRecords(components.store, components.topology_manager)
+    usage = UsageMeter(components.shards, gateway.router, components.catalog, health, calls)
+    operations = RebalanceOperations(records, usage, health, clock)
+    progress = ProgressReader(health, None, clock)
+    runner = RebalanceRunner(
+        operations,
+        records,
+        progress,
+        components.topology,
+        health,
+        clock,
+        components.instruments.cluster,
+        is_elected,
+        automatic=config.cluster.auto_rebalance,
+    )
+    reaper = ShardReaper(components.shards, health, calls, components.topology_manager, is_elected)
+    scans = ReplicaScans(gateway.routing, calls, components.take_view, components.hold)
+    verifier = ShardVerifier(scans, records.topology, health, components.catalog)
+    return Resharding(
+        RebalanceHandlers(operations, records, progress, verifier, strict_json=config.limits.strict_json),
+        {**usage.handlers(), **reaper.handlers(), **scans.handlers()},
+        {"rebalance": runner.run, "load-sampling": usage.run, "shard-deletion": reaper.run},
+    )
