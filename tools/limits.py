@@ -141,6 +141,12 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("windows that a fill makes", "timeseries.grids:WINDOWS_MAX"),
         Limit("aggregates of one query", "PointsQuery/aggregates/maxItems"),
     ),
+    "Resharding": (
+        Limit("shards, including removed ones that are not deleted yet", "metadata.shard_changes:SHARDS_MAX"),
+        Limit("hash ranges of one rebalance", "metadata.rebalance.job:RANGES_MAX"),
+        Limit("moves at once", "metadata.rebalance.scheduler:PARALLEL_MAX"),
+        Limit("running verifications of a node", "admin.verify.replicas:SCANS_MAX"),
+    ),
     "Imports and exports over HTTP": (
         Limit("file of an import, as it is sent", "files.import_bytes_max", "bytes"),
         Limit("imports that a node keeps", "files.imports_max"),

@@ -270,7 +270,8 @@ def _table_problems(shards: Sequence[Mapping[str, Any]]) -> Iterator[str]:
     expected = 0
     for start, end in [*sorted(ranges), (HASH_MAX + 1, 0)]:
         if start != expected:
-            yield f"token table: hash {min(start, expected):016x} has {'no owner' if start > expected else 'two owners'}"
+            owners = "no owner" if start > expected else "two owners"
+            yield f"token table: hash {min(start, expected):016x} has {owners}"
         expected = end + 1
 
 

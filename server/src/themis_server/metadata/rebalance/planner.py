@@ -93,7 +93,7 @@ def _width(ranges: HashRanges) -> int:
 
 
 def _take(ranges: HashRanges, width: int) -> HashRanges:
-    """Return `width` hashes of `ranges`, or all. Widest arcs first and one split at most: the token table stays small."""
+    """Return `width` hashes of `ranges`, or all. Widest arcs first, and one split at most: few ranges."""
     taken = []
     for start, end in sorted(ranges.pairs, key=lambda pair: pair[0] - pair[1]):
         if width <= 0:
