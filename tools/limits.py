@@ -145,7 +145,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("shards, including removed ones that are not deleted yet", "metadata.shard_changes:SHARDS_MAX"),
         Limit("hash ranges of one rebalance", "metadata.rebalance.job:RANGES_MAX"),
         Limit("moves at once", "metadata.rebalance.scheduler:PARALLEL_MAX"),
-        Limit("running verifications of a node", "admin.verify.replicas:SCANS_MAX"),
+        Limit("running verifications of a node", "gateway.verify.replicas:SCANS_MAX"),
     ),
     "Imports and exports over HTTP": (
         Limit("file of an import, as it is sent", "files.import_bytes_max", "bytes"),

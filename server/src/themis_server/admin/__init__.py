@@ -7,5 +7,4 @@ Knows nothing about HTTP or queries.
     shard_state  merges the nodes' responses into the state of one shard
     join_tokens  creates, lists, revokes and checks join tokens
     rebalance    adds, removes and rebalances shards
-    verify       checks the data of a shard, and compares its replicas
 """

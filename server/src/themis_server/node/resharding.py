@@ -7,14 +7,14 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from themis_server.admin.rebalance.operations import RebalanceOperations
 from themis_server.admin.rebalance.records import JobRecords
-from themis_server.admin.rebalance.retirement import ShardReaper
 from themis_server.admin.rebalance.runner import RebalanceRunner
 from themis_server.admin.rebalance.status import ProgressReader
-from themis_server.admin.rebalance.usage import UsageMeter
-from themis_server.admin.verify.replicas import ReplicaScans
-from themis_server.admin.verify.verifier import ShardVerifier
 from themis_server.api.handlers.rebalance import RebalanceHandlers
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.shard_reaper import ShardReaper
+from themis_server.gateway.shard_usage import UsageMeter
+from themis_server.gateway.verify.replicas import ReplicaScans
+from themis_server.gateway.verify.verifier import ShardVerifier
 from themis_server.peer import Handler
 
 if TYPE_CHECKING:
@@ -47,7 +47,7 @@ def build_resharding(components: Components, gateway: Gateway) -> Resharding:
         components.topology,
         health,
         clock,
-        components.instruments.cluster,
+        components.instruments,
         is_elected,
         automatic=config.cluster.auto_rebalance,
     )

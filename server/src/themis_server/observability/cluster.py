@@ -59,8 +59,4 @@ class ClusterInstruments:
         self.groups_without_majority: Final = gauge(cluster_definitions.GROUPS_WITHOUT_MAJORITY).labels()
         self.coordinator: Final = gauge(cluster_definitions.COORDINATOR).labels()
         self.metadata_refused: Final = gauge(cluster_definitions.METADATA_REFUSED).labels()
-        self.rebalance_state: Final = gauge(cluster_definitions.REBALANCE_STATE)
-        self.rebalance_moves: Final = gauge(cluster_definitions.REBALANCE_MOVES)
-        self.rebalance_bytes: Final = gauge(cluster_definitions.REBALANCE_BYTES)
-        self.rebalance_stalled: Final = gauge(cluster_definitions.REBALANCE_STALLED).labels()
         self.certificate_expires: Final = gauge(cluster_definitions.CERTIFICATE_EXPIRES)

@@ -215,32 +215,6 @@ CERTIFICATE_EXPIRES: Final = MetricSpec(
     "Expiry of the peer port's certificate, in seconds since 1970; absent without a TLS peer port.",
 )
 
-# Rebalancing. Only the elected controller reports values other than 0.
-
-REBALANCE_STATE: Final = MetricSpec(
-    "themis_rebalance_state",
-    Kind.GAUGE,
-    "On the controller, 1 for the state of the last rebalance: running, paused, canceling, done, failed, canceled.",
-    ("state",),
-)
-REBALANCE_MOVES: Final = MetricSpec(
-    "themis_rebalance_moves",
-    Kind.GAUGE,
-    "On the controller, the moves of the last rebalance by state: pending, running, done, failed, canceled.",
-    ("state",),
-)
-REBALANCE_BYTES: Final = MetricSpec(
-    "themis_rebalance_bytes",
-    Kind.GAUGE,
-    "On the controller, the bytes of the last rebalance, by part: copied, remaining (an estimate).",
-    ("part",),
-)
-REBALANCE_STALLED: Final = MetricSpec(
-    "themis_rebalance_stalled_seconds",
-    Kind.GAUGE,
-    "On the controller, how long a rebalance that is not paused has made no progress.",
-)
-
 CLUSTER_METRICS: Final[tuple[MetricSpec, ...]] = tuple(
     value for value in list(globals().values()) if isinstance(value, MetricSpec)
 )

@@ -192,6 +192,29 @@ BACKUP_INTERVAL: Final = MetricSpec(
 BACKUP_FAILURES: Final = MetricSpec(
     "themis_backup_failures_total", Kind.COUNTER, "Scheduled backups on this node that failed, or whose expiry did."
 )
+REBALANCE_STATE: Final = MetricSpec(
+    "themis_rebalance_state",
+    Kind.GAUGE,
+    "On the controller, 1 for the state of the last rebalance: running, paused, canceling, done, failed, canceled.",
+    ("state",),
+)
+REBALANCE_MOVES: Final = MetricSpec(
+    "themis_rebalance_moves",
+    Kind.GAUGE,
+    "On the controller, the moves of the last rebalance by state: pending, running, done, failed, canceled.",
+    ("state",),
+)
+REBALANCE_BYTES: Final = MetricSpec(
+    "themis_rebalance_bytes",
+    Kind.GAUGE,
+    "On the controller, the bytes of the last rebalance, by part: copied, remaining (an estimate).",
+    ("part",),
+)
+REBALANCE_STALLED: Final = MetricSpec(
+    "themis_rebalance_stalled_seconds",
+    Kind.GAUGE,
+    "On the controller, how long a rebalance that is not paused has made no progress.",
+)
 
 EVENT_LOOP_LAG: Final = MetricSpec(
     "themis_event_loop_lag_seconds",

@@ -6,6 +6,7 @@ import random
 
 import orjson
 import pytest
+from msgspec.structs import replace
 
 from server.tests.unit.inprocess import InProcess, prefix, refused, urn, uuid
 from server.tests.unit.inprocess_cluster import InProcessCluster, document, get, put
@@ -234,6 +235,22 @@ async def test_a_commit_record_is_not_deleted_while_an_intent_needs_it(monkeypat
             await refused(node.gateway.transaction_recovery.expire_once(), ErrorCode.LOCK_TIMEOUT)
         await recover(node)
         assert document(await get(node, other)) == b'{"tx":1}'
+
+
+async def test_an_intent_waits_while_its_home_is_unknown_and_is_aborted_once_its_home_is_deleted():
+    async with InProcess() as node:
+        collection = await node.collection(prefix().text, Action.CREATE_OR_WRITE)
+        driver, group = node.gateway.transaction_service.driver, group_of(node, 1)
+        writes = WriteSet((Write(PUT, collection.id, uuid_to_bytes(uuid(1)), b"{}"),), 1000, 1000, 0, 0)
+        transaction = driver.new_id()
+        await driver.run(Coordinator(transaction, transaction, 99, 1000).prepare({group: writes}))
+        await recover(node, 2)
+        assert node.replicas.by_group[group].view.intents
+        known = node.topology.current
+        node.topology.update(replace(known, epoch=known.epoch + 1, deleted_shards=(99,)))
+        await recover(node)
+        assert not node.replicas.by_group[group].view.intents
+        assert document(await get(node, 1)) is None
 
 
 async def test_a_gateway_whose_clock_is_behind_the_horizon_catches_up():

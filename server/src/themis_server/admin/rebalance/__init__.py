@@ -4,6 +4,4 @@ operations  the operators' requests
 status      the progress of a rebalance
 runner      the elected controller's loop, which carries it out
 records     reads and changes the stored rebalance together with the topology
-retirement  deletes removed shards when their events have expired
-usage       the size and load of each shard
 """

@@ -20,7 +20,7 @@ from themis_server.errors import ThemisServerError
 from themis_server.gateway.cluster_health import ClusterHealth
 from themis_server.metadata.rebalance.job import Job, State, StepState
 from themis_server.metadata.topology import Topology, TopologyView
-from themis_server.observability.cluster import ClusterInstruments
+from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
 
 _STEP_S: Final = 1.0
@@ -41,7 +41,7 @@ class RebalanceRunner:
         view: TopologyView,
         health: ClusterHealth,
         clock: Clock,
-        metrics: ClusterInstruments,
+        metrics: Instruments,
         is_elected: Callable[[], bool],
         *,
         automatic: bool,

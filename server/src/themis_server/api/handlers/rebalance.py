@@ -12,13 +12,13 @@ from themis_server._generated import models
 from themis_server.admin.rebalance.operations import Options, Placed, RebalanceOperations
 from themis_server.admin.rebalance.records import JobRecords
 from themis_server.admin.rebalance.status import Progress, ProgressReader, StepProgress
-from themis_server.admin.verify.verifier import ShardVerifier, checksum
 from themis_server.api.call import Call
 from themis_server.api.catalog import time_of
 from themis_server.api.codec import decode_body
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.files.messages import or_default
+from themis_server.gateway.verify.verifier import ShardVerifier, checksum
 from themis_server.metadata.rebalance import job as jobs
 from themis_server.metadata.rebalance.job import Job
 from themis_server.metadata.topology import shard_id

@@ -30,7 +30,7 @@ def parse_rate(text: str) -> int:
     found = _RATE.fullmatch(text)
     if found is not None and not re.search("[A-Z]i?b", text):  # 100Mb/s would be bits
         power = "kmgt".index(found[2].lower()) + 1 if found[2] else 0
-        rate = float(found[1]) * (1024 if found[3] else 1000) ** power
+        rate: float = float(found[1]) * (1024 if found[3] else 1000) ** power
         if rate == 0 or 1 <= rate <= _RATE_MAX:
             return round(rate)
     raise argparse.ArgumentTypeError(f"must be bytes per second, such as 100MB/s or 8MiB/s, or 0, not {text!r}")

@@ -10,13 +10,13 @@ from collections.abc import Callable
 from functools import partial
 from typing import Final
 
-from themis_server.admin.cluster import TopologyChanges
 from themis_server.errors import ThemisServerError, no_leader
 from themis_server.gateway.cluster_health import ClusterHealth
 from themis_server.gateway.node_calls import NodeCalls
 from themis_server.gateway.shards import Shards
 from themis_server.metadata import shard_changes
 from themis_server.metadata.topology import Shard, shard_id
+from themis_server.metadata.topology_manager import TopologyManager
 from themis_server.observability.log import get_logger
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
@@ -36,7 +36,7 @@ class ShardReaper:
         shards: Shards,
         health: ClusterHealth,
         calls: NodeCalls,
-        changes: TopologyChanges,
+        changes: TopologyManager,
         is_elected: Callable[[], bool],
     ) -> None:
         self._shards = shards

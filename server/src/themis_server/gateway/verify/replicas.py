@@ -16,15 +16,16 @@ from typing import Any, Final, TypeVar
 
 import msgspec
 
-from themis_server.admin.verify.scan import Finding, Scan, ScanReport
 from themis_server.errors import ErrorCode, ThemisServerError, no_leader, not_ready, snapshot_lost
 from themis_server.gateway.node_calls import NodeCalls
 from themis_server.gateway.routing import Routing
+from themis_server.gateway.verify.scan import Finding, Scan, ScanReport
 from themis_server.metadata.topology import shard_id
 from themis_server.metadata.transitions import node_not_found
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
 from themis_server.shard.read_guard import is_state_intact
+from themis_server.shard.replica import Replica
 from themis_server.shard.write_hold import WriteHold
 from themis_server.statemachine.machine import load_state
 from themis_server.storage.engine import CorruptionError, ReadView, ViewLost
@@ -128,7 +129,7 @@ class ReplicaScans:
         if all(found[node_id] == position for node_id in nodes[1:]):
             return Opened(position, nodes, missing)
         for _ in range(_ATTEMPTS_MAX):
-            if agreed := await self._agree(nodes, request, replica.view.applied):
+            if agreed := await self._agree(nodes, request, _applied(replica)):
                 return Opened(agreed, nodes, missing)
         raise not_ready(f"the replicas of {replica.shard_id} did not reach the same log position in time")
 
@@ -166,8 +167,8 @@ class ReplicaScans:
         if replica is None:
             raise not_ready("it has no replica yet")
         state = replica.view
-        if not await replica.applied.watch(lambda: state.applied >= request.position, _CATCH_UP_S):
-            raise not_ready(f"it is {request.position - state.applied:,} log entries behind")
+        if not await replica.applied.watch(lambda: _applied(replica) >= request.position, _CATCH_UP_S):
+            raise not_ready(f"it is {request.position - _applied(replica):,} log entries behind")
         self._close(request.id)
         if sum([scan.view is not None for scan in self._scans.values()]) >= SCANS_MAX:
             detail = f"a node already runs {SCANS_MAX} verifications, which is the limit; wait for them to end"
@@ -214,3 +215,7 @@ class ReplicaScans:
             opened.expiry.cancel()
             if opened.view is not None:
                 opened.view.release()
+
+
+def _applied(replica: Replica) -> int:
+    return load_state(replica.engine, replica.group).applied_index
