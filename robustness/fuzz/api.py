@@ -85,6 +85,8 @@ def _schema(node: Node, directory: Path) -> Path:
         wait["schema"]["maximum"] = wait["example"] = _WAIT_MS
         for example in wait.get("examples", {}).values():
             example["value"] = _WAIT_MS
+    # Two thousand shards would slow down every later request.
+    document["components"]["schemas"]["ShardsAdd"]["properties"]["count"]["maximum"] = 2
     file = directory / "openapi.json"
     file.write_text(json.dumps(document))
     return file

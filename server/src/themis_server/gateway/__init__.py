@@ -18,6 +18,8 @@ again only if it is idempotent. Must not know: HTTP, query plans.
     series/                             time series
     snapshots/                          one state of all shards, for snapshot reads and backups
     feed/                               the change feed
+    verify/                             checks the rows of a shard, and compares its replicas
+    shard_usage, shard_reaper           the size and load of shards; deletes removed ones
     router, routing, shards             uuid to shard, shard to node, operations on any shard
     dispatcher, hedge, leader_watch     forwarding to other nodes, with retries
     session, provenance                 session tokens; which replicas served a request

@@ -18,7 +18,6 @@ from msgspec.structs import replace
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata import moves, transitions
-from themis_server.metadata.shard_map import FIRST_EPOCH
 from themis_server.metadata.topology import Shard, Topology, shard_id
 
 SHARDS_MAX: Final = 2048
@@ -113,7 +112,7 @@ def retire(topology: Topology, group: int) -> Topology:
         raise refused(f"{shard.shard_id} still owns keys")
     if any(move.is_active and group in (move.source, move.target) for move in topology.moves):
         raise refused(f"{shard.shard_id} takes part in a move; wait for it to end")
-    if shard.ranges_since == FIRST_EPOCH:
+    if shard.has_initial_ranges:
         return _without(topology, shard)
     return _with_shard(topology, replace(shard, retired=topology.epoch + 1, pinned=""))
 

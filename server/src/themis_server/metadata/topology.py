@@ -79,6 +79,11 @@ class Shard(msgspec.Struct, frozen=True):
     """The epoch at which it was taken out of service (see `shard_changes`), or 0."""
 
     @property
+    def has_initial_ranges(self) -> bool:
+        """Whether no move has changed its hash ranges."""
+        return self.ranges_since == FIRST_EPOCH
+
+    @property
     def voters(self) -> frozenset[str]:
         """The nodes that should hold a voter."""
         return frozenset(replica.node_id for replica in self.replicas if replica.role == "voter")

@@ -148,6 +148,13 @@ def test_a_removed_shard_keeps_its_replicas_until_it_is_deleted_and_its_number_f
     assert refused.value.code == ErrorCode.PLACEMENT_REFUSED
 
 
+def test_no_data_moves_into_a_removed_shard():
+    world = World(cluster("a", "b"), (1, 2), removes=1)
+    world.end_move()
+    world.settle(lambda last: jobs.start(last, Job("rollback", jobs.inverse(last)), 3, 4))
+    assert (world.job.state, world.topology.moves) == ("failed", ())
+
+
 def test_many_shards_are_added_in_one_epoch_on_the_emptiest_running_nodes():
     before = cluster("a", "a")
     after = shard_changes.add_many(before, 4, set("abc"))

@@ -49,7 +49,7 @@ def advance(topology: Topology, job: Job, is_ready: IsReady, now_ms: int) -> tup
 def obstacle(topology: Topology, job: Job, step: Step, is_ready: IsReady) -> str:
     """Return what a pending move waits for; empty if it may start."""
     source, target = topology.shard(shard_id(step.source)), topology.shard(shard_id(step.target))
-    if source is None or target is None:
+    if source is None or target is None or target.retired:
         return ""  # it fails when it starts
     needed = _voters_needed(topology, source)
     if len(target.voters) < needed:
@@ -110,6 +110,7 @@ def _start_next(
         return job
     begin = partial(moves.begin, source=step.source, target=step.target, ranges=HashRanges(step.ranges), pace=Pace())
     try:
+        shard_changes.require_shard(topology, shard_id(step.target))  # it may have been removed before a retry
         started = replace(step, state="running", move=begin(topology).epoch, started_ms=now_ms)
         changes.append(begin)
     except ThemisServerError as error:
