@@ -22,7 +22,6 @@ from themis_server.statemachine.command import (
     Mutate,
     MutateResult,
     Outcome,
-    Ownership,
     Result,
     SetIndexes,
     SetInitialSize,
@@ -35,6 +34,7 @@ from themis_server.statemachine.command import (
     WrongShard,
 )
 from themis_server.statemachine.version import EPOCH_UNIX_MS
+from themis_server.storage.ownership import Ownership
 
 _Key = tuple[int, bytes]
 

@@ -24,9 +24,10 @@ from themis_server._generated.placement import TokenTable, key_hash
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ThemisServerError
 from themis_server.metadata.topology import Topology, shard_id
-from themis_server.statemachine.command import Ownership, SetOwnership, encode_command
+from themis_server.statemachine.command import SetOwnership, encode_command
 from themis_server.statemachine.version import VERSION_MAX
 from themis_server.storage import keys
+from themis_server.storage.ownership import Ownership
 
 if TYPE_CHECKING:
     from robustness.simulation.process import Process

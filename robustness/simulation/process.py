@@ -7,7 +7,6 @@ known that much later. The main loop is a `SimulatedLoop`.
 
 from __future__ import annotations
 
-import sys
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
@@ -38,7 +37,9 @@ from themis_server.statemachine.intents import Intent
 from themis_server.statemachine.machine import Machine, MachineState
 from themis_server.statemachine.meta import GROUP as METADATA_GROUP
 from themis_server.statemachine.meta import MetadataChange, MetadataMachine
+from themis_server.statemachine.move_commands import Phase
 from themis_server.storage.engine import Overlay
+from themis_server.storage.ownership import ShardOwnership
 
 if TYPE_CHECKING:
     from robustness.simulation.node import SimulatedNode
@@ -77,9 +78,14 @@ class CheckedMachine:
         self.machine.state = state
 
     @property
-    def ownership_epoch(self) -> int:
-        """The machine's ownership epoch."""
-        return self.machine.ownership_epoch
+    def ownership(self) -> ShardOwnership:
+        """Of the wrapped machine."""
+        return self.machine.ownership
+
+    @property
+    def move_phase(self) -> Phase:
+        """Of the wrapped machine."""
+        return self.machine.move_phase
 
     @property
     def intents(self) -> tuple[Intent, ...]:
@@ -215,7 +221,6 @@ class Process:
             self.driver.views[group],
             self.node.clock,
             self.id,
-            lambda: sys.maxsize,  # simulated reads are checked against the log of the shard that served them
         )
         self.hosted.add(replica)
 

@@ -149,6 +149,12 @@ def lock_timeout(shard_id: str) -> ThemisServerError:
     )
 
 
+def ranges_moved(shard_id: str, epoch: int) -> ThemisServerError:
+    """Return the error for a read that must be routed again, by the token table of `epoch`."""
+    detail = f"keys have moved to or from {shard_id} during the read; retry"
+    return ThemisServerError(ErrorCode.STALE_EPOCH, detail, epoch=epoch, retry_after_s=0)
+
+
 def wrong_shard(owner: str | None, epoch: int) -> ThemisServerError:
     """Return the error for a key owned by another node (`owner`: its endpoint, if known) as of topology `epoch`."""
     whom = "another node" if owner is None else owner

@@ -201,7 +201,6 @@ class InProcess:
                 self.driver.views[number],
                 clock,
                 raft_id,
-                lambda: self.topology.table_epoch,
             )
             for number in machines
         )

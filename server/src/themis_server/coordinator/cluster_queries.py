@@ -105,6 +105,7 @@ class FragmentRequest(msgspec.Struct, frozen=True):
     """The caller's release. Each node plans the fragment itself, and another release may plan it differently."""
     profile: bool = False
     snapshot: SnapshotRef | None = None
+    table_epoch: int = 0
 
 
 class FragmentResponse(msgspec.Struct, frozen=True):
@@ -312,6 +313,7 @@ def _to_wire(request: QueryRequest) -> FragmentRequest:
         __version__,
         request.profile,
         snapshot,
+        request.table_epoch,
     )
 
 
@@ -332,6 +334,7 @@ def _from_wire(fragment: FragmentRequest) -> QueryRequest:
         consistency=Consistency(Level(fragment.level), fragment.max_lag_ms, fragment.session, fragment.snapshot),
         use_cache=fragment.remembers,
         fragment_shards=fragment.shards,
+        table_epoch=fragment.table_epoch,
         profile=fragment.profile,
     )
 

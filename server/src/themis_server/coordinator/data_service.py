@@ -103,20 +103,18 @@ class QueryDataService:
     ) -> None:
         self._services = services
         self.reads = reads
-        routing = services.gateway.routing
+        routing, placements = services.gateway.routing, reads.placements()
         self._is_fragment = bool(request.fragment_shards)
         self._may_build = request.is_index_build or self._is_fragment
         """Whether it may take the time to build derived files from scratch."""
         self.wants_build = False
         """Whether a derived file that does not exist yet would have helped it."""
-        self.shards = request.fragment_shards or tuple([place.group for place in routing.placements()])
+        self.shards = request.fragment_shards or tuple([place.group for place in placements])
         """The Raft groups of the shards that it reads: all, or those of a fragment."""
         self.fragment_count = 1
         """On how many nodes its fragments would run."""
         replicas = routing.replicas.by_shard
-        self.has_all_shards = not request.is_snapshot and all(
-            place.shard_id in replicas for place in routing.placements()
-        )
+        self.has_all_shards = not request.is_snapshot and all(place.shard_id in replicas for place in placements)
         """Whether this node has a replica of every shard, which the query may read."""
         self.lease: Lease | None = None
         """Keeps the query's snapshot of all shards open, if it has one."""
@@ -126,9 +124,10 @@ class QueryDataService:
             and not request.fragment_shards
             and releases.at_least(routing.topology.current.release, _FRAGMENTS_SINCE)
         ):
-            places = shards_by_node(routing, request.consistency.snapshot)
+            places = shards_by_node(routing, placements, request.consistency.snapshot)
             self.fragment_count = max(len(places), 1)
-            self._fragments = Fragments(routing.me, request, places, runner, reads.provenance)
+            pinned = msgspec.structs.replace(request, table_epoch=reads.shard_map.epoch)
+            self._fragments = Fragments(routing.me, pinned, places, runner, reads.provenance)
         self._marks: WatchMarks = {}
         """The positions of the write watches before the snapshot was opened."""
         self._derived_marks: Mapping[DerivedKind, WatchMarks] = {}
@@ -271,12 +270,12 @@ class QueryDataService:
             _log.warning("query.files.unavailable", why=str(error))
             return SnapshotInfo(0, {})
         intact = dict(before.items() & self.reads.snapshot_shards().items())
-        ring = self._services.gateway.routing.topology.table_epoch
-        return SnapshotInfo(sequence_number, intact, tuple({place[0] for place in self._marks}), ring)
+        columns, shard_map = tuple({place[0] for place in self._marks}), self.reads.shard_map
+        return SnapshotInfo(sequence_number, intact, columns, shard_map.epoch, dict(shard_map.ranges_since))
 
     async def _find_ring(self, _: FindRing) -> Ring:
-        topology = self._services.gateway.routing.topology
-        return Ring(topology.table_epoch, topology.table.items(), topology.groups)
+        shard_map = self.reads.shard_map
+        return Ring(shard_map.epoch, shard_map.table.items(), dict(shard_map.groups))
 
     def _snapshot_key(self) -> tuple[tuple[int, int], ...]:
         return self.reads.snapshot_key()

@@ -10,7 +10,7 @@ cannot start on its node runs on this one instead: its reads reach the data wher
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from typing import Final, NamedTuple, Protocol
 
@@ -19,7 +19,7 @@ import msgspec
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.provenance import Provenance, ServedBy
-from themis_server.gateway.routing import Routing
+from themis_server.gateway.routing import Placement, Routing
 from themis_server.query.store import FragmentRows, StepProfile
 from themis_server.shard.read_guard import SnapshotRef
 
@@ -97,10 +97,12 @@ class _Result(msgspec.Struct):
 _decode: Final = msgspec.json.Decoder(_Result).decode
 
 
-def shards_by_node(routing: Routing, snapshot: SnapshotRef | None) -> dict[str, tuple[int, ...]]:
+def shards_by_node(
+    routing: Routing, places: Iterable[Placement], snapshot: SnapshotRef | None
+) -> dict[str, tuple[int, ...]]:
     """Return the numbers of the shards that each node leads, or keeps of a snapshot; empty if one has no leader."""
     found: dict[str, list[int]] = {}
-    for place in routing.placements():
+    for place in places:
         leader = routing.leader(place) if snapshot is None else snapshot.nodes.get(place.group)
         if leader is None:
             return {}

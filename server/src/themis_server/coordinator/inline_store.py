@@ -93,11 +93,13 @@ class InlineStore:
         def read(local: LocalView) -> Pairs | None:
             shards = tuple([group for group, _ in local.shards])
             if len(spans) != 1 or not isinstance(spans[0], EntrySpan):
-                return lookup_documents(cache, shards, collection.id, index, spans, count_max)
+                return lookup_documents(local.engine, shards, collection.id, index, spans, count_max)
             keys = cache.lookup_entry(shards, collection.id, index, spans[0].start, count_max)
             if keys is None:
                 return None
-            return [(key[_UUID], stored) for key, stored in zip(keys, cache.multi_get(keys), strict=True) if stored]
+            return [
+                (key[_UUID], stored) for key, stored in zip(keys, local.engine.multi_get(keys), strict=True) if stored
+            ]
 
         found = self._reads.read_local(collection, read)
         if found is None:

@@ -133,7 +133,7 @@ class QueryManager:
         return self._complete_response(request, self._ids.next(), rows, reads)
 
     def _reads(self, request: QueryRequest) -> ReadSession:
-        return self._data.gateway.read_session(request.consistency)
+        return self._data.gateway.read_session(request.consistency, request.table_epoch)
 
     async def run(self, request: QueryRequest) -> FirstResponse:
         """Run a query and return its first batch; raises `ThemisServerError`."""
@@ -190,7 +190,7 @@ class QueryManager:
 
     async def _read_barrier(self, reads: ReadSession) -> bool:
         """Run a read barrier on the local replicas; return whether they cover every shard."""
-        shards = [place.group for place in self._data.gateway.routing.placements()]
+        shards = [place.group for place in reads.placements()]
         return await reads.await_local_barriers(self._data.local_state, shards, self._data.timeout_s) == len(shards)
 
     def _complete_response(self, request: QueryRequest, token: str, rows: Rows, reads: ReadSession) -> FirstResponse:

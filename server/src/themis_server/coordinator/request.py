@@ -45,6 +45,8 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True):
     consistency: Consistency = STRONG
     fragment_shards: tuple[int, ...] = ()
     """For a fragment of a distributed query, the numbers of the shards that it reads."""
+    table_epoch: int = 0
+    """For a fragment, the epoch of the shard map that gives those shards their ranges."""
     idempotency_key: str | None = None
     atomic: bool = False
     """Whether to fail rather than write in parts."""

@@ -109,6 +109,8 @@ async def _keys_in_events(state: Reader, shard: int, collection: int, versions: 
         page = list(state.scan(start, end, _PAGE_EVENTS)) if start < end else []
         for _, stored in page:
             event = events.decode(stored)
+            if isinstance(event, events.MoveEvent):
+                raise StaleFileError("the shard's hash ranges have changed")
             if event.collection == collection:
                 if isinstance(event, events.DropEvent):
                     raise StaleFileError("the collection was dropped")

@@ -23,8 +23,9 @@ from themis_server.gateway.write import Applied, EntityWrite, WriteOptions, Writ
 from themis_server.shard.barriers import wait_for_barriers
 from themis_server.shard.errors import Rejected
 from themis_server.shard.read_guard import Consistency, Level, ReadGrant, ReadRequirement, is_strong
-from themis_server.shard.replica import Replica
+from themis_server.shard.replica import Replica, owned_rows
 from themis_server.statemachine.command import WriteOp
+from themis_server.storage.ownership import ShardOwnership
 from themis_server.storage.pages import values_within
 
 SLICE: Final = 500
@@ -234,7 +235,8 @@ class Batches:
         provenance: Provenance,
     ) -> None:
         before = {shard_id: replica.capture_start(confirmed=shard_id in proven) for shard_id, replica in used.items()}
-        engine = next(iter(used.values())).engine
+        owned = [(replica.group, before[shard_id].ownership) for shard_id, replica in used.items()]
+        engine = owned_rows(next(iter(used.values())).storage, owned)
         values, local.bytes_left = values_within(engine, local.keys[start : start + SLICE], local.bytes_left)
         end = start + len(values)
         for at in range(end, min(start + SLICE, len(local.keys))):
@@ -253,7 +255,8 @@ class Batches:
             local.positions[start:end], local.names[start:end], local.shard_ids[start:end], values, strict=True
         )
         for position, urn, shard_id, stored in places:
-            if (all_valid or shard_id not in invalid) and (stored is not None or current):
+            is_final = stored is not None or (current and _owns(before[shard_id].ownership, urn))
+            if is_final and (all_valid or shard_id not in invalid):
                 results[position] = (urn, stored, None if stored is not None else entity_not_found(urn))
             else:
                 prefix, uuid = urn[:-_UUID_CHARACTERS], urn[-_UUID_CHARACTERS:]
@@ -422,6 +425,10 @@ class Batches:
             group.items.append((position, prefix + uuid))
             group.mutations.append(EntityWrite(op, uuid_to_bytes(uuid), item.document, item.expect, item.name))
         return [group for group in groups.values() if isinstance(group, _WriteGroup)]
+
+
+def _owns(ownership: ShardOwnership, urn: str) -> bool:
+    return uuid_to_bytes(urn[-_UUID_CHARACTERS:]) in ownership.ranges
 
 
 def _add_remote(

@@ -9,6 +9,8 @@ Only the originating node retries. A node that receives a subrequest serves or r
     rejected   nothing happened: retried until `leader_wait_s` has passed (also a full disk, if another node may lead)
     lost       no response, or a deposed leader is silent (see `leader_watch`): reads and writes with an idempotency
                key are retried; any other write has an unknown outcome and is never sent twice
+    moved      a read that was routed by an older shard map than this node now has ends with stale_epoch, and its caller
+               routes it again (see `rerouting`)
     error      never retried: it is the response
 """
 
@@ -21,7 +23,7 @@ from dataclasses import dataclass
 from typing import Any, Final, Generic, TypeVar
 
 from themis_server.clock import Clock
-from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown, snapshot_lost, wrong_shard
+from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown, ranges_moved, snapshot_lost, wrong_shard
 from themis_server.gateway.hedge import Hedge
 from themis_server.gateway.leader_watch import LeaderWatch
 from themis_server.gateway.routing import Placement, Routing
@@ -30,6 +32,7 @@ from themis_server.shard.errors import Reason, Rejected, ResponseLost
 from themis_server.shard.host import ShardHost
 from themis_server.shard.read_guard import Level, SnapshotRef
 from themis_server.shard.wire import Failure, ShardRequest
+from themis_server.storage.ownership import FIRST_EPOCH
 
 P = TypeVar("P")
 R = TypeVar("R")
@@ -119,6 +122,8 @@ class Operation(Generic[P, R]):
     """A time limit below that of all requests."""
     snapshot: SnapshotRef | None = None
     """With `Level.SNAPSHOT`: only the nodes with its views can serve the reads."""
+    is_misrouted: Callable[[Job[P, R]], bool] | None = None
+    """Whether a read of single keys needs another shard by now. By default a read concerns all of a shard's ranges."""
 
 
 class Dispatcher:
@@ -229,6 +234,9 @@ class Dispatcher:
         for job in jobs:
             if not job.is_pending:
                 continue
+            if self._is_misrouted(job, operation):
+                job.error = ranges_moved(job.place.shard_id, self._routing.topology.table_epoch)
+                continue
             if job.waits_until_s is None:
                 job.waits_until_s = now_s + self._limits.leader_wait_s
             if now_s >= min(job.waits_until_s, deadline_s) or self._is_hopeless(job):
@@ -236,6 +244,11 @@ class Dispatcher:
             else:
                 retries.append(job)
         return retries
+
+    def _is_misrouted(self, job: Job[P, R], operation: Operation[P, R]) -> bool:
+        if not operation.read or operation.snapshot is not None or self._routing.topology.table_epoch == FIRST_EPOCH:
+            return False
+        return self._routing.has_moved(job.place) if operation.is_misrouted is None else operation.is_misrouted(job)
 
     def _is_hopeless(self, job: Job[P, R]) -> bool:
         """Whether this node is stopping and no other has the shard."""
@@ -365,6 +378,7 @@ class Dispatcher:
         host = self._routing.host(node_id)
         if host is None:
             return False
+        ranges_since = tuple([job.place.ranges_since for job in jobs])
         request = ShardRequest(
             min([job.epoch for job in jobs]),
             max(int(budget_s * 1000), 1),
@@ -373,6 +387,7 @@ class Dispatcher:
             operation.max_lag_ms,
             operation.bytes_max,
             snapshot=b"" if operation.snapshot is None else operation.snapshot.id,
+            ranges_since=() if ranges_since.count(FIRST_EPOCH) == len(jobs) else ranges_since,
         )
         remote = node_id != self._routing.me
         began_s = self._now_s()

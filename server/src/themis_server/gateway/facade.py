@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from themis_server.clock import Clock
+from themis_server.errors import not_ready
 from themis_server.gateway.batch import Batches
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.commands import CommandBuilder, WriteLimits
@@ -78,9 +79,19 @@ class Gateway:
         """Resolve a collection for a request that begins now."""
         return await self.resolver.resolve(self.context(consistency), name, action)
 
-    def read_session(self, consistency: Consistency) -> ReadSession:
-        """Return a read session for one query. Queries have a time limit of their own, so it has no deadline."""
-        return ReadSession(RequestContext(consistency), self.resolver, self.router, self._shards, self.scanner)
+    def read_session(self, consistency: Consistency, table_epoch: int = 0) -> ReadSession:
+        """Return a read session for one query. Queries have a time limit of their own, so it has no deadline.
+
+        Raises:
+            ThemisServerError: not_ready, if this node lacks the shard map of `table_epoch` (0: the current one).
+        """
+        topology = self.routing.topology
+        shard_map = topology.shard_map_at(table_epoch) if table_epoch else topology.shard_map
+        if shard_map is None:
+            raise not_ready(f"this node does not have the token table of epoch {table_epoch}")
+        return ReadSession(
+            RequestContext(consistency), self.resolver, self.router, self._shards, self.scanner, shard_map
+        )
 
     def require(self, feature: Feature) -> None:
         """Raise not_ready unless every node's release has a feature."""

@@ -13,7 +13,8 @@ from themis_server.observability.log import get_logger
 from themis_server.shard.barriers import wait_for_barriers
 from themis_server.shard.read_guard import ReadGrant, ReadRequirement, is_state_intact
 from themis_server.shard.replica import BARRIER_WAIT_S, Replica, barrier_timeout_s
-from themis_server.storage.engine import BatchReader, EngineError, Reader
+from themis_server.storage.engine import BatchReader, EngineError, Reader, ReadView
+from themis_server.storage.ownership import FIRST_EPOCH
 
 _FLUSHED_BYTES_MIN: Final = 16 << 20
 _FLUSH_EVERY_S: Final = 10.0
@@ -32,6 +33,10 @@ class StateDatabase(WatchableEngine, Reader, Protocol):
         """The size of the memtables."""
         ...
 
+    def snapshot(self) -> ReadView:
+        """Return a point-in-time view."""
+        ...
+
     def flush(self) -> None:
         """Flush the memtables. Slow; releases the GIL."""
         ...
@@ -42,12 +47,21 @@ class LocalView(NamedTuple):
 
     engine: BatchReader
     shards: tuple[tuple[int, int], ...]
-    """The Raft group of each shard, and how many snapshot installations it has begun or finished."""
+    """The Raft group of each shard, and the `generation` of its state."""
+
+
+def generation(installs: int, ranges_since: int) -> int:
+    """Return a number that changes whenever a shard's rows change without being written: by a snapshot or a move."""
+    return installs + ((ranges_since - FIRST_EPOCH) << 32)
 
 
 def intact_shards(replicas: Iterable[Replica]) -> dict[int, int]:
-    """Return the installation count by Raft group, for those replicas whose state is complete."""
-    return {one.group: count for one in replicas if is_state_intact(one.view, count := one.view.installs)}
+    """Return the `generation` by Raft group, for those replicas whose state is complete."""
+    return {
+        one.group: generation(installs, one.view.ownership_ahead.epoch)
+        for one in replicas
+        if is_state_intact(one.view, installs := one.view.installs)
+    }
 
 
 class LocalState:

@@ -18,6 +18,8 @@ class ServedBy(msgspec.Struct, frozen=True, gc=False):
     role: str
     lag_ms: int | None
     version: int
+    others: tuple[ServedBy, ...] = ()
+    """Further shards that contributed, because keys moved there during the read."""
 
 
 class Provenance:
@@ -42,6 +44,8 @@ class Provenance:
             self._lag_ms = max(self._lag_ms, served.lag_ms)
         if served.version > self.session.get(served.shard_id, 0):
             self.session[served.shard_id] = served.version
+        for other in served.others:
+            self.add(other)
 
     def add_write(self, node_id: str, shard_id: str, version: int) -> None:
         """Record a leader's response to a write."""

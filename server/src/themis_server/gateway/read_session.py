@@ -2,6 +2,8 @@
 
 A strong query passes one read barrier per shard. After that the session holds the shard's version, so any replica that
 has reached it can serve the query's further reads.
+
+Its scans keep the shard map that it began with, so each key is in exactly one of them however ranges move meanwhile.
 """
 
 from __future__ import annotations
@@ -11,16 +13,20 @@ from functools import lru_cache
 from typing import Final, TypeVar
 
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.errors import ErrorCode, collection_not_found
+from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found
+from themis_server.gateway import rerouting
 from themis_server.gateway.context import RequestContext
-from themis_server.gateway.local_state import LocalState, LocalView, intact_shards
+from themis_server.gateway.local_state import LocalState, LocalView, generation, intact_shards
 from themis_server.gateway.provenance import Provenance, ServedBy
+from themis_server.gateway.rerouting import PageRequest
 from themis_server.gateway.resolve import Action, QualifiedName, Resolver
 from themis_server.gateway.router import Router
+from themis_server.gateway.routing import Placement
 from themis_server.gateway.scan import Scanner
-from themis_server.gateway.shards import PageRequest, Shards
+from themis_server.gateway.shards import Shards
 from themis_server.indexes.secondary.entries import Span
 from themis_server.metadata import catalog
+from themis_server.metadata.shard_map import ShardMap
 from themis_server.metadata.topology import shard_id as shard_name
 from themis_server.query.store import Collection
 from themis_server.shard.errors import Rejected
@@ -33,7 +39,7 @@ from themis_server.shard.read_guard import (
     is_strong,
     requirement_for,
 )
-from themis_server.shard.replica import Replica
+from themis_server.shard.replica import Replica, owned_rows
 from themis_server.shard.wire import LookupPart
 
 T = TypeVar("T")
@@ -52,10 +58,17 @@ class ReadSession:
     """Reads data for one query, and tracks the version of each shard that it has seen."""
 
     def __init__(
-        self, context: RequestContext, resolver: Resolver, router: Router, shards: Shards, listing: Scanner
+        self,
+        context: RequestContext,
+        resolver: Resolver,
+        router: Router,
+        shards: Shards,
+        listing: Scanner,
+        shard_map: ShardMap,
     ) -> None:
         requested = context.consistency
         self.context = context
+        self.shard_map = shard_map
         self._resolver = resolver
         self._listing = listing
         self._snapshot: tuple[Replica, ...] = ()
@@ -70,6 +83,13 @@ class ReadSession:
         """The shards in which it has waited for all write intents. Later ones belong to concurrent transactions."""
         self.provenance = Provenance(shards.routing.me)
         """Which replicas served the query, and the versions for the client's session token."""
+
+    def placements(self) -> list[Placement]:
+        """Return the shards that its scans read."""
+        return self._shards.routing.placements(self.shard_map)
+
+    def _placement(self, group: int) -> Placement:
+        return self._shards.routing.placement_in(self.shard_map, shard_name(group))
 
     def consistency(self, *shard_ids: str) -> Consistency:
         """Return the consistency that the next read of some shards needs."""
@@ -118,15 +138,24 @@ class ReadSession:
             return None
         begun: list[tuple[Replica, ReadRequirement, ReadStart]] = []
         same = None if self.session or self._synced else requirement_for("", self._requested)
+        ranges_since = self._shards.routing.topology.shard_map.ranges_since
         for replica in replicas:
             need = same or requirement_for(replica.shard_id, self.consistency(replica.shard_id))
             before = replica.begin_read(need)
             if before is None:
                 raise BarrierRequired
+            if before.ownership.epoch != ranges_since[replica.group]:
+                return None
             if before.intents:
                 need = need._replace(collections=() if replica.shard_id in self._awaited_intents else (collection.id,))
             begun.append((replica, need, before))
-        view = LocalView(replicas[0].engine, tuple([(one.group, before.installs) for one, _, before in begun]))
+        view = LocalView(
+            owned_rows(
+                replicas[0].storage,
+                [(one.group, at.ownership) for one, _, at in begun if at.ownership.has_foreign_rows],
+            ),
+            tuple([(one.group, generation(at.installs, at.ownership.epoch)) for one, _, at in begun]),
+        )
         found, seen = read_all(view), list[ServedBy]()
         try:
             for replica, need, before in begun:
@@ -147,10 +176,18 @@ class ReadSession:
 
     async def await_local_barriers(self, local_state: LocalState, shards: Container[int], timeout_s: float) -> int:
         """Wait until this node's replicas of some shards are fresh enough to be read; return how many are."""
+        routing = self._shards.routing
         wanted = [
-            (replica, requirement_for(shard_id, self.consistency(shard_id)))
-            for shard_id, replica in self._shards.routing.replicas.by_shard.items()
-            if replica.group in shards
+            (
+                replica,
+                requirement_for(place.shard_id, self.consistency(place.shard_id))._replace(
+                    ranges_since=place.ranges_since
+                ),
+            )
+            for place in self.placements()
+            if place.group in shards
+            and (replica := routing.replicas.by_group.get(place.group)) is not None
+            and not routing.has_moved(place)
         ]
         found = await local_state.readable(wanted, timeout_s)
         for served in found.values():
@@ -164,8 +201,9 @@ class ReadSession:
         return intact_shards(self._snapshot)
 
     def snapshot_key(self) -> tuple[tuple[int, int], ...]:
-        """Return the group and the installation count of each of those replicas, complete or not."""
-        return tuple(sorted([(replica.group, replica.view.installs) for replica in self._snapshot]))
+        """Return the group and the `generation` of each of those replicas, complete or not."""
+        since = self.shard_map.ranges_since
+        return tuple(sorted([(one.group, generation(one.view.installs, since[one.group])) for one in self._snapshot]))
 
     def find_cached(self, namespace: str, name: str) -> Collection | None:
         """Resolve a collection without waiting; None if this node's catalog does not have it."""
@@ -176,7 +214,7 @@ class ReadSession:
         self, collection: int, group: int, after: bytes | None, count_max: int, bytes_max: int
     ) -> tuple[list[tuple[bytes, bytes]], bool]:
         """Return the next entities of one shard in uuid order, and whether there may be more."""
-        place = self._shards.routing.placement(shard_name(group))
+        place = self._placement(group)
         wanted = PageRequest(place, collection, after, count_max, bytes_max)
         ((page, served),) = await self._shards.pages([wanted], self.consistency(place.shard_id))
         self.observe(served)
@@ -188,7 +226,8 @@ class ReadSession:
         Raises:
             ThemisServerError: collection_not_found, if there is none, or the scan has already produced rows.
         """
-        shard_ids = [shard_name(group) for group in groups]
+        current = self._shards.routing.topology.shard_map
+        shard_ids = [shard_name(group) for group in groups] if current is self.shard_map else list(current.groups)
         if not await self._listing.is_dropped(collection.id, self.consistency(*shard_ids), shard_ids):
             return None
         if found_any:
@@ -198,16 +237,27 @@ class ReadSession:
     async def index_lookup(
         self, collection: int, groups: Sequence[int], index: int, spans: Sequence[Span], count_max: int
     ) -> bytes | None:
-        """Return the uuids in some ranges of an index; None if a shard lacks it, or has more than `count_max`."""
-        places = [self._shards.routing.placement(shard_name(group)) for group in groups]
+        """Return the uuids in some ranges of an index; None if a scan must do instead.
+
+        That is so if a shard lacks the index, has more than `count_max` entries, or has other ranges by now.
+        """
+        places = list(map(self._placement, groups))
+        if any(map(self._shards.routing.has_moved, places)):
+            return None
         consistency = self.consistency(*[place.shard_id for place in places])
         seen = consistency.session
         wanted = [
             (place, LookupPart(place.group, seen.get(place.shard_id, 0), collection, index, tuple(spans), count_max))
             for place in places
         ]
+        try:
+            results = await self._shards.index_lookup(wanted, consistency)
+        except ThemisServerError as error:
+            if rerouting.has_moved(error):
+                return None
+            raise
         uuids = []
-        for found, served in await self._shards.index_lookup(wanted, consistency):
+        for found, served in results:
             if found.uuids is None:
                 return None
             self.observe(served)

@@ -6,6 +6,7 @@ import itertools
 from collections.abc import Callable
 from typing import Final, NamedTuple
 
+from themis_server.metadata.shard_map import ShardMap
 from themis_server.metadata.topology import Node, Topology, TopologyView
 from themis_server.peer.identity import PeerAddress
 from themis_server.shard.host import ShardHost
@@ -13,6 +14,7 @@ from themis_server.shard.local import LocalHost
 from themis_server.shard.remote import Calls, RemoteHost
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
+from themis_server.storage.ownership import FIRST_EPOCH
 
 METADATA: Final = "metadata"
 """The pseudo shard id of the metadata group."""
@@ -24,6 +26,10 @@ class Placement(NamedTuple):
     shard_id: str
     group: int
     nodes: tuple[str, ...]
+    ranges_since: int = FIRST_EPOCH
+    """The epoch of the ranges that a read expects of it (see `ReadRequirement.ranges_since`)."""
+    shard_map: ShardMap | None = None
+    """The map that says which ranges those are."""
 
 
 class Routing:
@@ -58,7 +64,7 @@ class Routing:
         self.me = me
         self.topology = topology
         self.replicas = replicas
-        self._host = host
+        self.local_host = host
         self._calls = calls
         self._leader_of = leader_of
         self._is_down = is_down
@@ -80,9 +86,12 @@ class Routing:
                 shard.group,
                 # Until a membership change completes, the old replicas serve too.
                 tuple(dict.fromkeys([place.node_id for place in (*shard.replicas, *shard.before)])),
+                shard.ranges_since,
+                self.topology.shard_map,
             )
             for shard in sorted(topology.shards, key=lambda shard: shard.shard_id)
         }
+        self._owning = {shard_id: self._placements[shard_id] for shard_id in self.topology.shard_map.groups}
         self._metadata = Placement(METADATA, 0, tuple(place.node_id for place in topology.metadata))
         self._distances = {node.node_id: self._distance(node) for node in topology.nodes}
 
@@ -103,16 +112,33 @@ class Routing:
         self._refresh()
         return self._placements[shard_id]
 
-    def placements(self) -> list[Placement]:
-        """Return the placement of every shard, ordered by id."""
+    def placements(self, shard_map: ShardMap | None = None) -> list[Placement]:
+        """Return the placement of every shard that owns keys, now or in an earlier map, ordered by id."""
         self._refresh()
-        return list(self._placements.values())
+        if shard_map is None or shard_map is self.topology.shard_map:
+            return list(self._owning.values())
+        return [self.placement_in(shard_map, shard_id) for shard_id in shard_map.groups]
+
+    def placement_in(self, shard_map: ShardMap, shard_id: str) -> Placement:
+        """Return the current nodes of a shard, with the ranges that it has in a map."""
+        self._refresh()
+        group, current = shard_map.groups[shard_id], self._placements.get(shard_id)
+        nodes = () if current is None else current.nodes
+        return Placement(shard_id, group, nodes, shard_map.ranges_since[group], shard_map)
+
+    def has_moved(self, place: Placement) -> bool:
+        """Whether a shard's ranges have changed since a placement was looked up, as far as this node knows."""
+        self._refresh()
+        current = self._placements.get(place.shard_id)
+        return bool(place.group and place.ranges_since) and (
+            current is None or current.ranges_since > place.ranges_since
+        )
 
     def local_replicas(self) -> list[Replica] | None:
-        """Return this node's replica of every shard, in the order of their ids; None if it lacks one."""
+        """Return this node's replica of every shard that owns keys, in the order of their ids; None if it lacks one."""
         self._refresh()
         try:
-            return list(map(self.replicas.by_shard.__getitem__, self._placements))
+            return list(map(self.replicas.by_shard.__getitem__, self._owning))
         except KeyError:
             return None
 
@@ -124,7 +150,7 @@ class Routing:
     def host(self, node_id: str) -> ShardHost | None:
         """Return the client for a node; None if its address is unknown."""
         if node_id == self.me:
-            return self._host
+            return self.local_host
         self._refresh()
         node = self._nodes.get(node_id)
         if node is None or not node.peer or self._calls is None:

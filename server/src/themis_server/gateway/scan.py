@@ -9,9 +9,10 @@ from typing import NamedTuple, TypeVar
 from themis_server.gateway.index_progress import build_progress
 from themis_server.gateway.node_calls import STATUS_TIMEOUT_S
 from themis_server.gateway.provenance import Provenance, ServedBy
+from themis_server.gateway.rerouting import PageRequest
 from themis_server.gateway.resolve import CollectionHandle, Resolver
 from themis_server.gateway.routing import Placement
-from themis_server.gateway.shards import PageRequest, Shards
+from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.read_guard import STRONG, Consistency
 
@@ -60,7 +61,9 @@ class Scanner:
     async def is_dropped(self, collection: int, consistency: Consistency, shard_ids: Iterable[str]) -> bool:
         """Whether any of some shards has dropped a collection; a drop empties them one by one."""
         nil_key = collection.to_bytes(4) + bytes(16)
-        fetched = await self._shards.read_many(dict.fromkeys(shard_ids, nil_key), consistency, self._page_bytes_max)
+        fetched = await self._shards.read_many(
+            dict.fromkeys(shard_ids, nil_key), consistency, self._page_bytes_max, probes=True
+        )
         for result in fetched.values():
             if result.error is not None:
                 raise result.error

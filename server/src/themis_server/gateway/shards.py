@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import asyncio
 import math
+from collections import deque
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
@@ -14,10 +15,13 @@ from typing import Final, NamedTuple, Protocol, TypeVar
 
 import msgspec
 
+from themis_server._generated.urn import uuid_from_bytes
 from themis_server.clock import Clock
-from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit
+from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit, ranges_moved
+from themis_server.gateway import rerouting, shard_calls
 from themis_server.gateway.dispatcher import Dispatcher, Job, Operation
 from themis_server.gateway.provenance import ServedBy
+from themis_server.gateway.rerouting import PageRequest
 from themis_server.gateway.routing import Placement, Routing
 from themis_server.metadata.topology import shard_id as shard_name
 from themis_server.shard.errors import Rejected
@@ -66,6 +70,8 @@ from themis_server.statemachine.command import (
     TransactionCommand,
     encode_command,
 )
+from themis_server.statemachine.move_commands import MoveCommand, MoveResult
+from themis_server.storage.ownership import FIRST_EPOCH
 
 P = TypeVar("P")
 R = TypeVar("R")
@@ -91,16 +97,6 @@ class ShardValues:
     served: ServedBy | None = None
     dropped: set[int] = field(default_factory=set)
     error: ThemisServerError | None = None
-
-
-class PageRequest(NamedTuple):
-    """A request for the entities of one shard that follow `after`."""
-
-    place: Placement
-    collection: int
-    after: bytes | None
-    limit: int
-    bytes_max: int
 
 
 class Shards:
@@ -146,7 +142,8 @@ class Shards:
         need = requirement_for(shard_id, consistency)
         replica = self._replicas.by_shard.get(shard_id)
         if replica is not None and (replica.view.is_leader or need.level != Level.STRONG):
-            need = ReadRequirement(need.level, need.max_lag_ms, need.version, None, place)
+            since = self.routing.topology.shard_map.ranges_since.get(replica.group, FIRST_EPOCH)
+            need = ReadRequirement(need.level, need.max_lag_ms, need.version, None, place, since)
             get = partial(replica.get, int.from_bytes(place[:4]), place[4:])
             try:
                 if need.level == Level.STRONG:
@@ -166,20 +163,24 @@ class Shards:
         """Read one entity through the dispatcher, which may also choose this node."""
         need = requirement_for(shard_id, consistency)
         job: Job[ReadPart, ReadResult] = self._read_job(shard_id, place, need)
-        await self._dispatcher.dispatch([job], _reading(_read, consistency))
+        operation = replace(shard_calls.reading(shard_calls.read, consistency), is_misrouted=self._has_moved_keys)
+        await self._dispatcher.dispatch([job], operation)
+        if rerouting.has_moved(job.error):
+            return await self.read_remote(self._owner(place), place, STRONG)
         read = _response(job)
         dropped = int.from_bytes(place[:4]) in read.dropped
         return Entity(read.values[0], _served(job, read), dropped)
 
     async def read_many(
-        self, wanted: Mapping[str, bytes], consistency: Consistency, bytes_max: int
+        self, wanted: Mapping[str, bytes], consistency: Consistency, bytes_max: int, *, probes: bool = False
     ) -> dict[str, ShardValues]:
-        """Read entities of several shards concurrently, with few requests to each node.
+        """Read entities of several shards concurrently, with few requests to each node, even if they move meanwhile.
 
         Args:
             wanted: shard id -> entities, each given by 4 bytes of collection id and 16 of uuid.
             consistency: the level and the session.
             bytes_max: reading stops once the values total this many bytes.
+            probes: ask these very shards, whether or not they own the keys.
         """
         fetched = {shard_id: ShardValues() for shard_id in wanted}
         by_need: dict[tuple[Level, int], list[str]] = {}
@@ -196,14 +197,24 @@ class Shards:
                     )
                     for shard_id, places in left.items()
                 ]
+                for job in jobs if probes else ():
+                    job.place = job.place._replace(ranges_since=0)
                 operation = Operation(
-                    _read, level, max_lag_ms, max(min(bytes_left, _READ_BYTES_MAX), 1), snapshot=consistency.snapshot
+                    shard_calls.read,
+                    level,
+                    max_lag_ms,
+                    max(min(bytes_left, _READ_BYTES_MAX), 1),
+                    snapshot=consistency.snapshot,
+                    is_misrouted=self._has_moved_keys,
                 )
                 await self._dispatch_reads(jobs, operation)
                 left = {}
                 for job in jobs:
                     shard_id = job.place.shard_id
                     result = fetched[shard_id]
+                    if rerouting.has_moved(job.error):
+                        bytes_left -= await self._read_moved(job.part.entity_keys, result, bytes_left)
+                        continue
                     if job.error is not None:
                         result.error = job.error
                         continue
@@ -218,6 +229,31 @@ class Shards:
                     elif rest:
                         left[shard_id] = rest
         return fetched
+
+    async def _read_moved(self, entity_keys: bytes, result: ShardValues, bytes_max: int) -> int:
+        """Read entities from their current owners and append them to `result`; return their size."""
+        owners = [self._owner(key) for key in rerouting.split(entity_keys, ENTITY_KEY_BYTES)]
+        wanted: dict[str, list[bytes]] = {}
+        for owner, key in zip(owners, rerouting.split(entity_keys, ENTITY_KEY_BYTES), strict=True):
+            wanted.setdefault(owner, []).append(key)
+        fetched = await self.read_many({owner: b"".join(keys) for owner, keys in wanted.items()}, STRONG, bytes_max)
+        result.dropped.update(*[part.dropped for part in fetched.values()])
+        if served := [part.served for part in (result, *fetched.values()) if part.served is not None]:
+            result.served = rerouting.served_by_all(served)
+        values, known = {owner: deque(part.values) for owner, part in fetched.items()}, len(result.values)
+        for owner in owners:
+            if not values[owner]:
+                result.error = fetched[owner].error
+                break
+            result.values.append(values[owner].popleft())
+        return sum([len(value or b"") for value in result.values[known:]])
+
+    def _owner(self, entity_key: bytes) -> str:
+        return self.routing.topology.table.shard_for_uuid(uuid_from_bytes(entity_key[4:]))
+
+    def _has_moved_keys(self, job: Job[ReadPart, ReadResult]) -> bool:
+        keys = rerouting.split(job.part.entity_keys, ENTITY_KEY_BYTES)
+        return bool(job.place.ranges_since) and any(self._owner(key) != job.place.shard_id for key in keys)
 
     def _read_job(self, shard_id: str, places: bytes, need: ReadRequirement) -> Job[ReadPart, ReadResult]:
         place = self.routing.placement(shard_id)
@@ -263,7 +299,9 @@ class Shards:
         others = [job for job, (_, command) in zip(jobs, commands, strict=True) if not command.digest]
         for subset, repeatable in ((keyed, True), (others, False)):
             if subset:
-                await self._dispatcher.dispatch(subset, Operation(_mutate, read=False, repeatable=repeatable))
+                await self._dispatcher.dispatch(
+                    subset, Operation(shard_calls.mutate, read=False, repeatable=repeatable)
+                )
         return [_written(job) for job in jobs]
 
     async def transact(
@@ -293,7 +331,7 @@ class Shards:
             # The caller must learn that a commit is in doubt: it may still succeed after a repeat has failed.
             repeatable = not any([isinstance(command, Commit) for _, command in subset])
             await self._dispatcher.dispatch(
-                jobs, Operation(_transact, read=False, repeatable=repeatable, timeout_s=timeout_s)
+                jobs, Operation(shard_calls.transact, read=False, repeatable=repeatable, timeout_s=timeout_s)
             )
             for at, job in zip(positions, jobs, strict=True):
                 results[at] = job.error or (_response(job), job.node_id)
@@ -312,11 +350,27 @@ class Shards:
         Raises:
             ThemisServerError: some shards cannot be read, or their intents remain; it names them.
         """
-        jobs: list[Job[CountPart, CountResult]] = [
-            Job(place, CountPart(place.group, 0, (), awaits_all_intents=True)) for place in self.routing.placements()
-        ]
-        await self._dispatcher.dispatch(jobs, Operation(_count))
-        _require_complete(jobs)
+        _require_complete(await self._count_all(CountPart(1, 0, (), awaits_all_intents=True), STRONG))
+
+    async def move(self, group: int, command: MoveCommand, timeout_s: float) -> MoveResult:
+        """Send a command of a range move to a Raft group; raises `ThemisServerError`."""
+        part = MutatePart(group, encode_command(command))
+        job: Job[MutatePart, MoveResult] = Job(self.routing.placement(shard_name(group)), part)
+        await self._dispatcher.dispatch([job], Operation(shard_calls.move, read=False, timeout_s=timeout_s))
+        return _response(job)
+
+    async def on_every_shard(self, send: Callable[[list[Placement]], Awaitable[None]]) -> None:
+        """Make an idempotent change in every shard that owns keys, or that is about to.
+
+        A move carries such changes to its target up to its cutover. They are repeated if there was one meanwhile.
+        """
+
+        async def attempt() -> None:
+            places = self.routing.placements()
+            await send(places)
+            _require_complete(await self._count_in(places, CountPart(1, 0, ()), STRONG, math.inf))
+
+        await rerouting.repeat_after_moves(attempt)
 
     async def drop_collections(self, collections: Sequence[int]) -> None:
         """Remove collections from every shard.
@@ -324,11 +378,13 @@ class Shards:
         Raises:
             ThemisServerError: not every shard has confirmed it; it is safe to retry.
         """
-        jobs: list[Job[DropPart, DropResult]] = [
-            Job(place, DropPart(place.group, tuple(collections))) for place in self.routing.placements()
-        ]
-        await self._dispatcher.dispatch(jobs, Operation(_drop, read=False))
-        _require_complete(jobs)
+
+        async def send(places: list[Placement]) -> None:
+            jobs = [Job[DropPart, DropResult](place, DropPart(place.group, tuple(collections))) for place in places]
+            await self._dispatcher.dispatch(jobs, Operation(shard_calls.drop, read=False))
+            _require_complete(jobs)
+
+        await self.on_every_shard(send)
 
     # Reading across all shards
 
@@ -342,12 +398,28 @@ class Shards:
         timeout_s: float = math.inf,
     ) -> list[Job[CountPart, CountResult]]:
         """Count entities of collections in every shard; each job has its response or its error."""
-        seen, wanted = consistency.session, tuple(collections)
+        part = CountPart(1, 0, tuple(collections), with_indexes, with_schemas)
+        return await self._count_all(part, consistency, timeout_s)
+
+    async def _count_all(
+        self, part: CountPart, consistency: Consistency, timeout_s: float = math.inf
+    ) -> list[Job[CountPart, CountResult]]:
+        for _ in range(rerouting.ATTEMPTS_MAX):
+            jobs = await self._count_in(self.routing.placements(), part, consistency, timeout_s)
+            if not any(rerouting.has_moved(job.error) for job in jobs):
+                break
+            consistency = STRONG  # the session says nothing about the new owner
+        return jobs
+
+    async def _count_in(
+        self, places: Sequence[Placement], part: CountPart, consistency: Consistency, timeout_s: float
+    ) -> list[Job[CountPart, CountResult]]:
+        seen = consistency.session
         jobs: list[Job[CountPart, CountResult]] = [
-            Job(place, CountPart(place.group, seen.get(place.shard_id, 0), wanted, with_indexes, with_schemas))
-            for place in self.routing.placements()
+            Job(place, msgspec.structs.replace(part, group=place.group, version=seen.get(place.shard_id, 0)))
+            for place in places
         ]
-        await self._dispatch_reads(jobs, _reading(_count, consistency, timeout_s))
+        await self._dispatch_reads(jobs, shard_calls.reading(shard_calls.count, consistency, timeout_s))
         return jobs
 
     @staticmethod
@@ -357,7 +429,7 @@ class Shards:
         return [(job, _response(job)) for job in jobs]
 
     async def pages(self, wanted: Sequence[PageRequest], consistency: Consistency) -> list[tuple[PageResult, ServedBy]]:
-        """Read a page from each of several shards, in request order.
+        """Read a page from each of several shards, in request order: of the ranges in its placement, wherever they are.
 
         Raises:
             ThemisServerError: some shards cannot be read; it names them.
@@ -371,13 +443,24 @@ class Shards:
             )
             jobs.append(job)
             replica = self._replicas.by_shard.get(place.shard_id)
-            done = None if replica is None or need.level == Level.SNAPSHOT else _page_local(replica, job.part, need)
-            if done is not None:
+            if need.level == Level.SNAPSHOT:
+                continue
+            if self.routing.has_moved(place):
+                job.error = ranges_moved(place.shard_id, self.routing.topology.table_epoch)
+            elif replica is not None and (done := _page_local(replica, job, need)) is not None:
                 (pairs, more), served = done
                 job.response = PageResult(served.role, served.lag_ms, served.version, pairs, more)
                 job.responded_s, job.node_id = self._now_s(), self.routing.me
-        await self._dispatch_reads(jobs, _reading(_page, consistency))
-        return [(page, _served(job, page)) for job, page in self.responses(jobs)]
+        await self._dispatch_reads(
+            [job for job in jobs if job.error is None], shard_calls.reading(shard_calls.page, consistency)
+        )
+        _require_complete([job for job in jobs if not rerouting.has_moved(job.error)])
+        return [
+            (job.response, _served(job, job.response))
+            if job.response is not None
+            else await rerouting.moved_page(self.routing, partial(self.pages, consistency=STRONG), request)
+            for job, request in zip(jobs, wanted, strict=True)
+        ]
 
     async def points(
         self, wanted: Sequence[tuple[Placement, PointsPart]], consistency: Consistency
@@ -385,26 +468,26 @@ class Shards:
         """Read points from several shards, in request order.
 
         Raises:
-            ThemisServerError: some shards cannot be read; it names them.
+            ThemisServerError: some shards cannot be read; it names them. With stale_epoch, see `rerouting`.
         """
-        return await self._read_all(wanted, consistency, _points)
+        return await self._read_all(wanted, consistency, shard_calls.points)
 
     async def index_lookup(
         self, wanted: Sequence[tuple[Placement, LookupPart]], consistency: Consistency
     ) -> list[tuple[LookupResult, ServedBy]]:
         """Look up an index in several shards, in request order; raises as `points`."""
-        return await self._read_all(wanted, consistency, _found)
+        return await self._read_all(wanted, consistency, shard_calls.lookup)
 
     async def snapshot_events(self, shard_id: str, after: int, consistency: Consistency) -> Sequence[tuple[int, bytes]]:
         """Return the next (version, event) above `after` that a shard has in a snapshot; none after the last."""
         place = self.routing.placement(shard_id)
         job: Job[SnapshotStep, SnapshotResult] = Job(place, ReadEvents(place.group, after))
-        await self._dispatcher.dispatch([job], _reading(_snapshot, consistency))
+        await self._dispatcher.dispatch([job], shard_calls.reading(shard_calls.snapshot, consistency))
         return _response(job).events
 
     async def feed(self, wanted: Sequence[tuple[Placement, FeedPart]]) -> list[tuple[FeedResult, ServedBy]]:
         """Read the change feed of several shards at their leaders, in request order; raises as `points`."""
-        return await self._read_all(wanted, STRONG, _feed)
+        return await self._read_all(wanted, STRONG, shard_calls.feed)
 
     async def _read_all(
         self,
@@ -413,7 +496,7 @@ class Shards:
         request: Callable[[ShardHost, ShardRequest[P]], Awaitable[list[ReadResultT | Failure]]],
     ) -> list[tuple[ReadResultT, ServedBy]]:
         jobs: list[Job[P, ReadResultT]] = [Job(place, part) for place, part in wanted]
-        await self._dispatch_reads(jobs, _reading(request, consistency))
+        await self._dispatch_reads(jobs, shard_calls.reading(request, consistency))
         return [(found, _served(job, found)) for job, found in self.responses(jobs)]
 
     async def _dispatch_reads(self, jobs: Sequence[Job[P, ReadResultT]], operation: Operation[P, ReadResultT]) -> None:
@@ -458,63 +541,15 @@ class _ReadResponse(Protocol):
     def version(self) -> int: ...
 
 
-def _reading(
-    call: Callable[[ShardHost, ShardRequest[P]], Awaitable[list[R | Failure]]],
-    consistency: Consistency,
-    timeout_s: float = math.inf,
-) -> Operation[P, R]:
-    need = requirement_for("", consistency)
-    return Operation(call, need.level, need.max_lag_ms, timeout_s=timeout_s, snapshot=consistency.snapshot)
-
-
-async def _snapshot(host: ShardHost, request: ShardRequest[SnapshotStep]) -> list[SnapshotResult | Failure]:
-    return await host.snapshot(request)
-
-
-async def _read(host: ShardHost, request: ShardRequest[ReadPart]) -> list[ReadResult | Failure]:
-    return await host.read(request)
-
-
-async def _page(host: ShardHost, request: ShardRequest[PagePart]) -> list[PageResult | Failure]:
-    return await host.page(request)
-
-
-async def _points(host: ShardHost, request: ShardRequest[PointsPart]) -> list[PointsResult | Failure]:
-    return await host.points(request)
-
-
-async def _found(host: ShardHost, request: ShardRequest[LookupPart]) -> list[LookupResult | Failure]:
-    return await host.lookup(request)
-
-
-async def _feed(host: ShardHost, request: ShardRequest[FeedPart]) -> list[FeedResult | Failure]:
-    return await host.feed(request)
-
-
-async def _count(host: ShardHost, request: ShardRequest[CountPart]) -> list[CountResult | Failure]:
-    return await host.count(request)
-
-
-async def _mutate(host: ShardHost, request: ShardRequest[MutatePart]) -> list[WriteResult | Failure]:
-    return await host.mutate(request)
-
-
-async def _transact(host: ShardHost, request: ShardRequest[MutatePart]) -> list[StepResult | Failure]:
-    return await host.transact(request)
-
-
-async def _drop(host: ShardHost, request: ShardRequest[DropPart]) -> list[DropResult | Failure]:
-    return await host.drop(request)
-
-
 def _page_local(
-    replica: Replica, part: PagePart, need: ReadRequirement
+    replica: Replica, job: Job[PagePart, PageResult], need: ReadRequirement
 ) -> tuple[tuple[list[tuple[bytes, bytes]], bool], ReadGrant] | None:
     """Read a page from the local replica if it can serve it without waiting; else None."""
+    part = job.part
     try:
         return replica.read_now(
             lambda: replica.page(part.collection, part.after, part.limit, part.bytes_max),
-            need._replace(version=part.version, collections=(part.collection,)),
+            need._replace(version=part.version, collections=(part.collection,), ranges_since=job.place.ranges_since),
         )
     except Rejected:
         return None
@@ -555,7 +590,7 @@ def _require_complete(jobs: Sequence[Job[P, R]]) -> None:
     failed = [job for job in jobs if job.error is not None]
     if not failed:
         return
-    first = failed[0].error
+    first = next((job.error for job in failed if rerouting.has_moved(job.error)), failed[0].error)
     assert first is not None
     names = ", ".join(job.place.shard_id for job in failed[:_NAMED_MAX])
     more = f" and {len(failed) - _NAMED_MAX} more" if len(failed) > _NAMED_MAX else ""

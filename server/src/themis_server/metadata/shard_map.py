@@ -3,13 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from typing import Final
 
 from themis_server._generated.placement import TokenTable
 from themis_server.storage.hash_ranges import HashRanges
-
-FIRST_EPOCH: Final = 1
-"""The `ranges_since` of a shard that no move has changed."""
 
 
 class ShardMap:

@@ -16,8 +16,9 @@ import msgspec
 
 from themis_server._generated.placement import TokenTable, build_token_table, shard_name
 from themis_server.metadata import packed_tokens, releases
-from themis_server.metadata.shard_map import FIRST_EPOCH, ShardMap
+from themis_server.metadata.shard_map import ShardMap
 from themis_server.storage.hash_ranges import Ranges
+from themis_server.storage.ownership import FIRST_EPOCH
 
 KEY: Final = "/topology"
 NODES: Final = "/nodes/"

@@ -542,18 +542,7 @@ class Node:
             self._replicas.remove(group)
         for group in sorted(frozenset(views) - frozenset(self._replicas.by_group)):
             name = METADATA if group == meta.GROUP else topologies.shard_id(group)
-            self._replicas.add(
-                Replica(
-                    name,
-                    group,
-                    self._stores.cache,
-                    pending,
-                    views[group],
-                    self._clock,
-                    self._me,
-                    lambda: self._view.table_epoch,
-                )
-            )
+            self._replicas.add(Replica(name, group, self._stores.cache, pending, views[group], self._clock, self._me))
 
     def _is_down(self, node_id: str) -> bool:
         return self._metadata.nodes.health(node_id) == "down"

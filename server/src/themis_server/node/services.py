@@ -78,6 +78,7 @@ from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.store import MetadataStore
 from themis_server.metadata.topology import TopologyView
 from themis_server.metadata.topology_manager import TopologyManager
+from themis_server.node.moves import move_service
 from themis_server.node.resharding import build_resharding
 from themis_server.node.transaction_metrics import watch_transactions
 from themis_server.observability.instruments import Instruments
@@ -171,6 +172,9 @@ def build_services(components: Components) -> Services:
         request_timeout_s=limits.request_timeout_s,
     )
     watch_transactions(gateway, components.instruments)
+    moves = move_service(
+        components.shards, components.topology_manager, components.state, components.instruments, clock
+    )
     changes = CatalogChanges(
         components.freshness,
         components.store,
@@ -282,6 +286,7 @@ def build_services(components: Components) -> Services:
     jobs: dict[str, Callable[[], Awaitable[None]]] = {
         "foreign-key-validation": gateway.references.run,
         **resharding.jobs,
+        "moves": moves.run,
         "import-sweep": imports.sweep,
         "unique-indexes": partial(unique.run, lambda: components.coordinator() == me),
         "intent-recovery": gateway.transaction_recovery.resolve_intents,

@@ -181,6 +181,13 @@ SNAPSHOT_HOLD: Final = MetricSpec(
     (),
     _REQUEST_SECONDS,
 )
+CUTOVER_HOLD: Final = MetricSpec(
+    "themis_move_cutover_seconds",
+    Kind.HISTOGRAM,
+    "How long writes to a moving range waited for a cutover that this node drove.",
+    (),
+    _REQUEST_SECONDS,
+)
 BACKUP_LAST_SUCCESS: Final = MetricSpec(
     "themis_backup_last_success_timestamp_seconds",
     Kind.GAUGE,

@@ -108,6 +108,7 @@ class Instruments:
         self.intents_recovered: Final = counter(definitions.INTENTS_RECOVERED).labels()
         self.snapshots_open: Final = gauge(definitions.SNAPSHOTS_OPEN).labels()
         self.snapshot_hold_seconds: Final = histogram(definitions.SNAPSHOT_HOLD).labels()
+        self.cutover_seconds: Final = histogram(definitions.CUTOVER_HOLD).labels()
         self.backup_last_success: Final = gauge(definitions.BACKUP_LAST_SUCCESS).labels()
         self.backup_interval: Final = gauge(definitions.BACKUP_INTERVAL).labels()
         self.backup_failures: Final = counter(definitions.BACKUP_FAILURES).labels()

@@ -475,14 +475,14 @@ class Group:
     def publish_version_bound(self) -> None:
         """Publish the greatest version that the upcoming state write can contain, before it becomes visible."""
         self.view.version_ahead = self.machine.state.last_version
-        self.view.ownership_epoch = self.machine.ownership_epoch
+        self.view.ownership_ahead = self.machine.ownership
 
     def publish_applied(self) -> None:
         """Publish the applied index and version, after the state write."""
         state = self.machine.state
         self.view.intents = self.machine.intents
+        self.view.ownership, self.view.move_phase = self.machine.ownership, self.machine.move_phase
         self.view.applied, self.view.version, self.view.rules = state.applied_index, state.last_version, state.rules
-        self.view.ownership_epoch = self.machine.ownership_epoch
 
     def refresh_lease(self) -> None:
         """Publish the lease expiry."""

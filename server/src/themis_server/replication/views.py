@@ -13,6 +13,8 @@ import msgspec
 
 from themis_server.replication.membership import NO_MEMBERS, Members
 from themis_server.statemachine.intents import Intent
+from themis_server.statemachine.move_commands import Phase
+from themis_server.storage.ownership import UNASSIGNED, ShardOwnership
 
 
 class GroupView:
@@ -31,7 +33,9 @@ class GroupView:
         "leader",
         "lease_until_s",
         "members",
-        "ownership_epoch",
+        "move_phase",
+        "ownership",
+        "ownership_ahead",
         "quiesced",
         "released",
         "removed",
@@ -61,8 +65,11 @@ class GroupView:
         """
         self.intents: tuple[Intent, ...] = ()
         """The unresolved write intents. Published before `version`, so it has all that are open up to that version."""
-        self.ownership_epoch = 0
-        """The token table epoch as of which the shard owns its key ranges."""
+        self.ownership: ShardOwnership = UNASSIGNED
+        """The hash ranges that the shard owns."""
+        self.ownership_ahead: ShardOwnership = UNASSIGNED
+        """Replaced before a state write that changes them becomes visible, like `version_ahead`."""
+        self.move_phase = Phase.IDLE
         self.rules = 0
         """The active rules version (see `statemachine.rules`)."""
         self.installs = 0

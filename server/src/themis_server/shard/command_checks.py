@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import struct
 from collections.abc import Callable, Iterable
 from typing import Final, TypeVar
 
@@ -9,7 +10,9 @@ import msgspec
 import orjson
 
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.indexes.secondary import layouts
 from themis_server.shard import points
+from themis_server.statemachine import idempotency, move_rows
 from themis_server.statemachine.command import (
     Commit,
     ExpireTransactions,
@@ -24,13 +27,27 @@ from themis_server.statemachine.command import (
     Write,
     WriteOp,
 )
+from themis_server.statemachine.move_commands import (
+    AdoptRanges,
+    BeginMove,
+    ChecksumRows,
+    ImportRows,
+    MoveCommand,
+    PurgeRows,
+    ReleaseRanges,
+)
+from themis_server.statemachine.version import VERSION_MAX
+from themis_server.storage import values
+from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.values import NAME_BYTES_MAX
+from themis_server.timeseries import rows as point_rows
 
 T = TypeVar("T")
 
 _ID_BYTES: Final = 16
 """Of a uuid, a digest and a transaction id."""
 _COLLECTION_MAX: Final = 0xFFFF_FFFF
+_REVISION_BYTES: Final = 8
 _GROUP_MAX: Final = 0xFFFF
 _SIGNED_64_MAX: Final = (1 << 63) - 1
 _RETENTION_MAX_MS: Final = 1 << 48
@@ -38,9 +55,12 @@ _SAFE_DEPTH: Final = 200
 """orjson may be unable to encode documents that nest deeper."""
 _OPS: Final = {int(op) for op in WriteOp}
 _WITH_DOCUMENT: Final = (WriteOp.PUT, WriteOp.PATCH)
+_KEY_BYTES: Final = {move_rows.ENTITY: 21, move_rows.POINTS: 33, move_rows.RECORD: 17, move_rows.FENCE: 6}
+"""The lengths of the keys of imported rows; the other kinds have five bytes."""
 
 _decode_mutate = msgspec.msgpack.Decoder(Mutate).decode
 _decode_step: Callable[[bytes], TransactionCommand] = msgspec.msgpack.Decoder(TransactionCommand).decode
+_decode_move: Callable[[bytes], MoveCommand] = msgspec.msgpack.Decoder(MoveCommand).decode
 _decode_change = msgspec.msgpack.Decoder(MetadataTransaction | LeaseGrant | LeaseEnd).decode
 
 
@@ -76,6 +96,54 @@ def checked_step(command: bytes, bytes_max: int) -> TransactionCommand:
     if not is_valid:
         raise _invalid_request(f"an invalid {type(step).__name__} command")
     return step
+
+
+def check_move(command: bytes, bytes_max: int) -> None:
+    """Validate a command of a range move."""
+    step = _decoded(command, bytes_max, _decode_move)
+    try:
+        match step:
+            case BeginMove():
+                is_valid = bool(HashRanges(step.ranges))
+            case ImportRows():
+                is_valid = 0 <= step.source_version <= VERSION_MAX and all([_is_valid_row(*row) for row in step.rows])
+            case ChecksumRows() | PurgeRows():
+                is_valid = step.limit > 0
+            case ReleaseRanges():
+                is_valid = 1 <= step.target <= _GROUP_MAX and step.epoch > 0
+            case AdoptRanges():
+                is_valid = 1 <= step.source <= _GROUP_MAX and step.epoch > 0 and 0 <= step.source_version <= VERSION_MAX
+            case _:
+                is_valid = True
+    except (
+        ValueError,
+        IndexError,
+        struct.error,
+        msgspec.MsgspecError,
+        values.UnreadableValue,
+        point_rows.CorruptPoints,
+    ) as error:
+        raise _invalid_request(f"an invalid {type(step).__name__} command: {error}") from error
+    if not is_valid:
+        raise _invalid_request(f"an invalid {type(step).__name__} command")
+
+
+def _is_valid_row(key: bytes, value: bytes | None) -> bool:
+    """Whether an imported row can be applied; raises the errors of decoding it."""
+    kind = next((kind for kind in move_rows.ALL if key.startswith(kind)), None)
+    if kind is None or len(key) != _KEY_BYTES.get(kind, 5):
+        return False
+    if value is None:
+        return True
+    if kind == move_rows.ENTITY:
+        _check_document(value[values.parse_header(value)[2] :])
+    elif kind == move_rows.POINTS and key[move_rows.SERIES] == point_rows.MULTI_SERIES:
+        point_rows.check(value)
+    elif kind == move_rows.INDEXES:
+        layouts.decode(value)
+    elif kind == move_rows.RECORD:
+        idempotency.uuids_of(value)
+    return kind not in (move_rows.SCHEMA, move_rows.FENCE) or len(value) == _REVISION_BYTES
 
 
 def check_change(command: bytes, bytes_max: int) -> None:

@@ -95,7 +95,7 @@ def _read_events(replica: Replica, part: FeedPart, cursor: FeedCursor, head: Fee
     version, witness, size = cursor.version, cursor.witness, 0
     for key, encoded in found:
         version, event = int.from_bytes(key[-_VERSION_BYTES:]), events.decode(encoded)
-        if event.collection != part.collection or not isinstance(event, events.ChangeEvent):
+        if not isinstance(event, events.ChangeEvent) or event.collection != part.collection:
             continue
         witness = version
         item = _item(replica, version, event)

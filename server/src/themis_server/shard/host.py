@@ -30,6 +30,7 @@ from themis_server.shard.wire import (
     WriteResult,
 )
 from themis_server.statemachine.command import StepResult
+from themis_server.statemachine.move_commands import MoveResult
 
 
 class ShardHost(Protocol):
@@ -77,6 +78,10 @@ class ShardHost(Protocol):
 
     async def transact(self, request: ShardRequest[MutatePart]) -> list[StepResult | Failure]:
         """Run steps of transactions."""
+        ...
+
+    async def move(self, request: ShardRequest[MutatePart]) -> list[MoveResult | Failure]:
+        """Run steps of range moves."""
         ...
 
     async def drop(self, request: ShardRequest[DropPart]) -> list[DropResult | Failure]:

@@ -15,7 +15,7 @@ from themis_server.indexes.secondary.lookup import lookup_keys, uuids_by_span
 from themis_server.metadata.topology import TopologyView
 from themis_server.shard import feed_reads, points
 from themis_server.shard.barriers import wait_for_barriers
-from themis_server.shard.command_checks import check_change, checked_mutate, checked_step
+from themis_server.shard.command_checks import check_change, check_move, checked_mutate, checked_step
 from themis_server.shard.errors import Reason, Rejected
 from themis_server.shard.read_guard import Level, ReadGrant, ReadRequirement
 from themis_server.shard.replica import Replica, barrier_timeout_s
@@ -56,6 +56,8 @@ from themis_server.statemachine.command import (
     KeyReused,
     StepResult,
 )
+from themis_server.statemachine.move_commands import MoveResult
+from themis_server.storage.ownership import FIRST_EPOCH
 from themis_server.storage.pages import STEP
 
 T = TypeVar("T")
@@ -117,6 +119,10 @@ class LocalHost:
         self._snapshots = snapshots
         self._command_bytes_max = command_bytes_max
         self._idempotency_retention_ms = idempotency_retention_ms
+        self.requests = 0
+        """How many reads and entity writes it has served."""
+        self.is_busy: Callable[[], bool] = lambda: False
+        """Whether this node has other work than moves, for their pacing."""
 
     # Reads
 
@@ -152,10 +158,10 @@ class LocalHost:
                 schemas, references = None, []
                 if part.with_schemas:
                     schemas = [
-                        (replica.schema(number), replica.schema_reports.get(number)) for number in part.collections
+                        (replica.schema(number), replica.reports.schemas.get(number)) for number in part.collections
                     ]
                     references = [
-                        one for one in replica.reference_reports.values() if one.collection in part.collections
+                        one for one in replica.reports.references.values() if one.collection in part.collections
                     ]
                 return replica.view.rules > 0, statistics, built if part.with_indexes else None, schemas, references
 
@@ -223,6 +229,7 @@ class LocalHost:
         to_result: Callable[[T, ReadGrant], ReadResultT],
     ) -> list[ReadResultT | Failure]:
         """Serve each part at once if it needs no read barrier, and the others once all their barriers have ended."""
+        self.requests += 1
         if request.level == Level.SNAPSHOT:
             return await self._each_snapshot_read(request, make_reader, to_result)
         level, max_lag_ms, timeout_s = Level(request.level), request.max_lag_ms, request.budget_ms / 1000
@@ -231,10 +238,10 @@ class LocalHost:
         for at, part in enumerate(request.parts):
             try:
                 replica = self._replica(part.group)
-                self._check_table(request.epoch)
+                since = request.ranges_since[at] if request.ranges_since else FIRST_EPOCH
                 read_storage, need = (
                     make_reader(replica, part),
-                    ReadRequirement(level, max_lag_ms, part.version, *_footprint(part)),
+                    ReadRequirement(level, max_lag_ms, part.version, *_footprint(part), since),
                 )
                 done = replica.read_now(read_storage, need)
                 if done is None:
@@ -298,6 +305,7 @@ class LocalHost:
 
     async def mutate(self, request: ShardRequest[MutatePart]) -> list[WriteResult | Failure]:
         """Write entities."""
+        self.requests += 1
 
         async def write(replica: Replica, part: MutatePart) -> WriteResult:
             encoded, mutate = part.command, checked_mutate(part.command, self._command_bytes_max)
@@ -321,6 +329,17 @@ class LocalHost:
             return await replica.transact(checked_step(part.command, 2 * self._command_bytes_max), part.command)
 
         return await self._each_write(request, transact)
+
+    async def move(self, request: ShardRequest[MutatePart]) -> list[MoveResult | Failure]:
+        """Run steps of range moves."""
+
+        async def move(replica: Replica, part: MutatePart) -> MoveResult:
+            check_move(part.command, 2 * self._command_bytes_max)
+            result = await replica.propose(part.command)
+            assert isinstance(result, MoveResult)
+            return msgspec.structs.replace(result, is_busy=self.is_busy())
+
+        return await self._each_write(request, move)
 
     async def drop(self, request: ShardRequest[DropPart]) -> list[DropResult | Failure]:
         """Remove collections from shards."""
@@ -371,15 +390,6 @@ class LocalHost:
                 owner=None,
             )
         return replica
-
-    def _check_table(self, epoch: int) -> None:
-        """Reject reads routed by an outdated token table. For writes the state machine checks this."""
-        if epoch < self._topology.table_epoch:
-            raise Rejected(
-                Reason.STALE_EPOCH,
-                f"the keys were routed by the topology of epoch {epoch}, but the token table has changed since",
-                epoch=self._topology.epoch,
-            )
 
 
 def _footprint(part: _ReadingPart) -> tuple[Sequence[int] | None, bytes]:

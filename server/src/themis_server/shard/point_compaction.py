@@ -15,8 +15,9 @@ from themis_server.errors import ThemisServerError
 from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
-from themis_server.statemachine import version
+from themis_server.statemachine import move_rows, version
 from themis_server.statemachine.command import CompactPoints, ExpirePoints, encode_command
+from themis_server.statemachine.move_commands import Phase
 from themis_server.statemachine.points import DELETED
 from themis_server.statemachine.rules import POINTS
 from themis_server.storage import keys
@@ -51,7 +52,8 @@ class PointCompactor:
         for collection in collections:
             for replica in list(self._replicas.by_group.values()):
                 view = replica.view
-                if view.is_leader and view.rules >= POINTS and replica.group != METADATA_GROUP:
+                is_ready = view.rules >= POINTS and view.move_phase == Phase.IDLE  # a move compares rows by their keys
+                if view.is_leader and is_ready and replica.group != METADATA_GROUP:
                     with suppress(ThemisServerError, ViewLost):
                         await self._expire(replica, collection, now_ms)
                         await self._compact(replica, collection, now_ms)
@@ -67,11 +69,14 @@ class PointCompactor:
         for bucket in list(_buckets(replica.engine, replica.group, collection.id)):
             view = self._snapshot()
             try:
+                move = move_rows.load_record(view, replica.group)
+                if move.phase != Phase.IDLE:
+                    return
                 due = await asyncio.to_thread(_due, view, replica.group, collection.id, bucket, now_ms)
             finally:
                 view.release()
             for step in due:
-                command = CompactPoints(collection.id, bucket, step.replaced, step.blocks)
+                command = CompactPoints(collection.id, bucket, step.replaced, step.blocks, move.id)
                 await replica.propose(encode_command(command))
 
 

@@ -30,6 +30,8 @@ import msgspec
 
 from themis_server.replication.membership import Members
 from themis_server.statemachine.intents import Intent
+from themis_server.statemachine.move_commands import Phase
+from themis_server.storage.ownership import FIRST_EPOCH, UNASSIGNED, ShardOwnership
 
 Role = Literal["leader", "follower", "learner"]
 
@@ -82,6 +84,8 @@ class ReadRequirement(NamedTuple):
     """The collections that are read; None for any."""
     entity_keys: bytes = b""
     """If not empty, only these entities are read: 4 bytes of collection and 16 of uuid each."""
+    ranges_since: int = 0
+    """`Shard.ranges_since` in the topology that routed the read; 0 if it may be served whatever the shard owns."""
 
 
 def is_strong(consistency: Consistency) -> bool:
@@ -135,8 +139,18 @@ class View(Protocol):
         ...
 
     @property
-    def ownership_epoch(self) -> int:
-        """The token table epoch as of which the shard owns its key ranges."""
+    def ownership(self) -> ShardOwnership:
+        """The hash ranges that the shard owns."""
+        ...
+
+    @property
+    def ownership_ahead(self) -> ShardOwnership:
+        """The newest ownership that a read of the state can have seen."""
+        ...
+
+    @property
+    def move_phase(self) -> Phase:
+        """The phase of the shard's latest move."""
         ...
 
     @property
@@ -175,8 +189,7 @@ class ReadStart(msgspec.Struct, frozen=True, gc=False):
     fresh_at_s: float
     installs: int
     confirmed: bool = False
-    table_epoch: int = 0
-    """Of this node's token table."""
+    ownership: ShardOwnership = UNASSIGNED
     intents: tuple[Intent, ...] = ()
 
 
@@ -198,7 +211,7 @@ class Verdict(Enum):
     UNSEEN = "unseen"
     """The replica has not applied the session's version."""
     MOVED = "moved"
-    """The shard's key ranges changed after this node's token table, so the key may be elsewhere."""
+    """The replica's hash ranges are not those that the read was routed by; either side may be the stale one."""
     NO_STATE = "no_state"
     """The replica has no state yet, is installing a snapshot, or was removed; or a past state is needed."""
 
@@ -216,7 +229,7 @@ def check_read(raft_id: int, view: View, need: ReadRequirement, before: ReadStar
     # A replica that knows no voters is new, and waits for its first snapshot.
     if not is_state_intact(view, before.installs) or not view.members.voters:
         return Verdict.NO_STATE
-    if view.ownership_epoch > before.table_epoch:
+    if view.ownership_ahead is not before.ownership or (need.ranges_since and _is_misrouted(before.ownership, need)):
         return Verdict.MOVED
     if before.intents and not before.confirmed and blocking_intents(before.intents, need):
         return Verdict.NEEDS_BARRIER
@@ -237,6 +250,16 @@ def check_read(raft_id: int, view: View, need: ReadRequirement, before: ReadStar
     if need.level == Level.BOUNDED and (lag_ms is None or lag_ms > need.max_lag_ms):
         return Verdict.TOO_OLD if before.confirmed else Verdict.NEEDS_BARRIER
     return ReadGrant(role_of(raft_id, view), lag_ms, view.version_ahead)
+
+
+def _is_misrouted(ownership: ShardOwnership, need: ReadRequirement) -> bool:
+    """Whether a shard does not own the entities of a read, or has other ranges than a read of all its rows assumes."""
+    if not need.entity_keys or not ownership.is_assigned:
+        return ownership.epoch != need.ranges_since
+    if ownership.epoch == need.ranges_since == FIRST_EPOCH:
+        return False
+    size, keys = _ENTITY_KEY_BYTES, need.entity_keys
+    return not all([keys[at + 4 : at + size] in ownership.ranges for at in range(0, len(keys), size)])
 
 
 def blocking_intents(intents: Sequence[Intent], need: ReadRequirement) -> list[Intent]:

@@ -39,6 +39,7 @@ from themis_server.shard.wire import (
     encode,
 )
 from themis_server.statemachine.command import StepResult
+from themis_server.statemachine.move_commands import MoveResult
 
 T = TypeVar("T")
 
@@ -52,6 +53,7 @@ FEED: Final = "shard.feed"
 WATCH: Final = "shard.watch"
 MUTATE: Final = "shard.mutate"
 TRANSACT: Final = "shard.transact"
+MOVE: Final = "shard.move"
 DROP: Final = "shard.drop"
 CHANGE: Final = "meta.change"
 
@@ -68,6 +70,7 @@ _decode_feed = msgspec.msgpack.Decoder(ShardResponse[FeedResult | Failure]).deco
 _decode_watch = msgspec.msgpack.Decoder(ShardResponse[WatchResult | Failure]).decode
 _decode_write = msgspec.msgpack.Decoder(ShardResponse[WriteResult | Failure]).decode
 _decode_step = msgspec.msgpack.Decoder(ShardResponse[StepResult | Failure]).decode
+_decode_move = msgspec.msgpack.Decoder(ShardResponse[MoveResult | Failure]).decode
 _decode_drop = msgspec.msgpack.Decoder(ShardResponse[DropResult | Failure]).decode
 _decode_change = msgspec.msgpack.Decoder(ShardResponse[ChangeResult | Failure]).decode
 
@@ -126,6 +129,10 @@ class RemoteHost:
     async def transact(self, request: ShardRequest[MutatePart]) -> list[StepResult | Failure]:
         """Run steps of transactions."""
         return await self._call(TRANSACT, request, _decode_step)
+
+    async def move(self, request: ShardRequest[MutatePart]) -> list[MoveResult | Failure]:
+        """Run steps of range moves."""
+        return await self._call(MOVE, request, _decode_move)
 
     async def drop(self, request: ShardRequest[DropPart]) -> list[DropResult | Failure]:
         """Remove collections from shards."""

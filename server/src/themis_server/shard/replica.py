@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import asyncio
 import copy
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from functools import partial
-from typing import Final, TypeVar
+from typing import Final, NamedTuple, TypeVar
 
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, key_reused, lock_timeout, outcome_unknown
@@ -47,8 +47,11 @@ from themis_server.statemachine.command import (
     WrongShard,
     encode_command,
 )
-from themis_server.storage import keys
+from themis_server.statemachine.move_commands import Fenced, Phase
+from themis_server.statemachine.move_rows import points_within
+from themis_server.storage import keys, ownership
 from themis_server.storage.engine import BatchReader
+from themis_server.storage.ownership import OwnedRows, RowFilter, ShardOwnership
 
 T = TypeVar("T")
 
@@ -59,11 +62,29 @@ BARRIER_WAIT_S: Final = 0.25
 """How long a read that another replica could also serve waits for a read barrier here."""
 INTENT_WAIT_S: Final = 5.0
 """How long a read waits for write intents: enough for an election in a transaction's home shard, and its recovery."""
+_CUTOVER_WAIT_S: Final = 0.4
+"""Together with a wait for locks it is below the dispatcher's first timeout, so a caller gets a definite answer."""
 
 
 def barrier_timeout_s(level: Level, timeout_s: float | None) -> float | None:
     """Return how long a read waits for its barrier, in seconds; None uses the node's time limit."""
     return timeout_s if level == Level.STRONG else min(timeout_s or BARRIER_WAIT_S, BARRIER_WAIT_S)
+
+
+class ValidationReports(NamedTuple):
+    """The violations in the ranges that a shard has owned since an epoch."""
+
+    epoch: int
+    schemas: dict[int, SchemaReport]
+    """By collection (see `shard.schema_validation`)."""
+    references: dict[tuple[int, int], ReferenceReport]
+    """By collection and revision (see `gateway.foreign_keys.validation`)."""
+
+
+def owned_rows(storage: BatchReader, shards: Iterable[tuple[int, ShardOwnership]]) -> BatchReader:
+    """Return a reader that hides the rows which some shards store but do not own."""
+    rows = RowFilter(shards)
+    return OwnedRows(storage, rows, points_within) if rows else storage
 
 
 class Replica:
@@ -82,24 +103,21 @@ class Replica:
         view: View,
         clock: Clock,
         raft_id: int,
-        table_epoch: Callable[[], int],
     ) -> None:
         self.shard_id = shard_id
         self.group = group
-        self.engine = engine
+        self.storage = engine
+        """All stored rows, including those of a range that the shard is importing or has given away."""
         self.view = view
         self.applied = pending.applied
         self._pending = pending
         self._now_s = clock.monotonic_s
         self._raft_id = raft_id
-        self._table_epoch = table_epoch
+        self._pinned: ShardOwnership | None = None
         self._barriers = BarrierBatcher(group, pending, clock)
         self._lock_queue = LockQueue(shard_id, view, pending.applied, clock)
         self._prefixes: dict[int, bytes] = {}
-        self.schema_reports: dict[int, SchemaReport] = {}
-        """The results of this node's schema validation scans, by collection (see `shard.schema_validation`)."""
-        self.reference_reports: dict[tuple[int, int], ReferenceReport] = {}
-        """The same for foreign keys, by collection and revision (see `gateway.foreign_keys.validation`)."""
+        self._reports = ValidationReports(0, {}, {})
         self._before_collection = keys.entity_prefix(group, 0)[:-_COLLECTION_BYTES]
 
     # Writing
@@ -113,17 +131,17 @@ class Replica:
         """
         encoded = encoded or encode_command(command)
         result = await self._pending.propose(self.group, encoded)
+        if isinstance(result, Fenced):
+            result = await self._propose_after_cutover(encoded, result)
         if isinstance(result, Locked):
-            result = await self._lock_queue.propose_when_free(
-                command, partial(self._pending.propose, self.group, encoded)
-            )
+            result = await self._lock_queue.propose_when_free(command, partial(self.propose, encoded))
         if isinstance(result, MutateResult | KeyReused):
             return result
         raise self._write_error(result)
 
     async def transact(self, command: TransactionCommand, encoded: bytes = b"") -> StepResult:
         """Propose a transaction command; raises as `mutate` does, and idempotency_key_reused."""
-        propose = partial(self._pending.propose, self.group, encoded or encode_command(command))
+        propose = partial(self.propose, encoded or encode_command(command))
         must_queue = isinstance(command, Prepare) and self._lock_queue.must_queue(command)
         result = Locked() if must_queue else await propose()
         if isinstance(result, Locked):
@@ -151,13 +169,31 @@ class Replica:
 
     async def drop_collection(self, collection: int) -> None:
         """Permanently remove a collection's entities from this shard."""
-        await self._pending.propose(self.group, encode_command(DropCollection(collection)))
+        await self.propose(encode_command(DropCollection(collection)))
 
     async def propose(self, command: bytes) -> Result:
         """Propose an encoded command, which must be one for a group of this kind; return its result."""
         result = await self._pending.propose(self.group, command)
         assert result is not None
-        return result
+        return await self._propose_after_cutover(command, result) if isinstance(result, Fenced) else result
+
+    async def _propose_after_cutover(self, command: bytes, fenced: Fenced) -> Result:
+        """Propose a command again once the move that held it back has gone on; raises `Rejected` if that takes long."""
+        until_s = self._now_s() + _CUTOVER_WAIT_S
+        while (left_s := until_s - self._now_s()) > 0:
+            if not await self.await_phase_change(fenced.phase, left_s):
+                break
+            result = await self._pending.propose(self.group, command)
+            assert result is not None
+            if not isinstance(result, Fenced):
+                return result
+            fenced = result
+        detail = f"keys of {self.shard_id} are being handed over between shards; nothing was written, so retry"
+        raise Rejected(Reason.BUSY, detail, self.view.leader, retry_after_s=1)
+
+    async def await_phase_change(self, phase: Phase, timeout_s: float) -> bool:
+        """Wait until the shard's move has left a phase; False after a timeout."""
+        return await self.applied.watch(lambda: self.view.move_phase != phase, timeout_s)
 
     async def change(self, command: bytes) -> TransactionResult:
         """Propose an encoded command of the metadata."""
@@ -300,7 +336,7 @@ class Replica:
             max(view.fresh_at_s, self._barriers.confirmed_s),
             view.installs,
             confirmed,
-            self._table_epoch(),
+            view.ownership,
             view.intents,  # last: it then covers the version and the freshness above
         )
 
@@ -328,8 +364,8 @@ class Replica:
                 retry_after_s=1,
             )
         if verdict is Verdict.MOVED:
-            epoch = self.view.ownership_epoch
-            detail = f"the key ranges of {self.shard_id} changed in epoch {epoch}, which this node has not seen; retry"
+            epoch = self.view.ownership.epoch
+            detail = f"keys are moving to or from {self.shard_id}, whose ranges are those of epoch {epoch}; retry"
             return Rejected(Reason.STALE_EPOCH, detail, leader, epoch=epoch, retry_after_s=1)
         if verdict is Verdict.TOO_OLD:
             lag_ms = lag_between(before.fresh_at_s, self._now_s())
@@ -350,10 +386,28 @@ class Replica:
 
     # Raw reads, without a consistency guarantee
 
+    @property
+    def ownership(self) -> ShardOwnership:
+        """The hash ranges that the shard owns in the state that is read."""
+        return self._pinned or self.view.ownership
+
+    @property
+    def engine(self) -> BatchReader:
+        """The state, without the rows that the shard does not own."""
+        owned = self._pinned or self.view.ownership
+        return owned_rows(self.storage, [(self.group, owned)]) if owned.has_foreign_rows else self.storage
+
+    @property
+    def reports(self) -> ValidationReports:
+        """The results of this node's validation scans. They start over when the shard's ranges change."""
+        if self._reports.epoch != self.ownership.epoch:
+            self._reports = ValidationReports(self.ownership.epoch, {}, {})
+        return self._reports
+
     def reading_from(self, engine: BatchReader) -> Replica:
         """Return this replica with its raw reads directed to a view of its state."""
         other = copy.copy(self)
-        other.engine = engine
+        other.storage, other._pinned = engine, ownership.load(engine, self.group)
         return other
 
     def get(self, collection: int, uuid: bytes) -> bytes | None:
@@ -392,10 +446,6 @@ class Replica:
     def schema(self, collection: int) -> int:
         """Return the schema revision that a collection's documents must be validated against; 0 if it has none."""
         return int.from_bytes(self.engine.get(keys.schema(self.group, collection)) or b"")
-
-    def has_ownership(self) -> bool:
-        """Whether the shard has been assigned its hash ranges."""
-        return self.engine.get(keys.ownership(self.group)) is not None
 
     def last_registered_collection(self) -> int:
         """Return the highest collection number registered in the shard; 0 if there is none."""

@@ -11,8 +11,9 @@ from themis_server.metadata import releases
 from themis_server.metadata.topology import TopologyView
 from themis_server.observability.log import get_logger
 from themis_server.shard.replica import Replica
-from themis_server.statemachine.command import ActivateRules, Ownership, SetOwnership, encode_command
+from themis_server.statemachine.command import ActivateRules, SetOwnership, encode_command
 from themis_server.storage.keys import METADATA_GROUP
+from themis_server.storage.ownership import FIRST_EPOCH, Ownership
 
 _log = get_logger(__name__)
 
@@ -31,14 +32,15 @@ async def activate(replicas: Iterable[Replica], topology: TopologyView) -> None:
 
 
 def _needs_upgrade(replica: Replica, rules: int) -> bool:
-    return replica.view.rules < rules or not replica.has_ownership()
+    return replica.view.rules < rules or not replica.ownership.is_assigned
 
 
 async def _activate(replica: Replica, rules: int, topology: TopologyView) -> None:
     ranges = tuple(topology.table.ranges(replica.shard_id))
+    since = FIRST_EPOCH if (shard := topology.current.shard(replica.shard_id)) is None else shard.ranges_since
     with suppress(ThemisServerError):
         if replica.view.rules < rules:
             await replica.propose(encode_command(ActivateRules(rules)))
             _log.info("shard.rules.begun", shard=replica.shard_id, rules=rules)
         # Revision 1 has no effect if ranges have been assigned in the meantime.
-        await replica.propose(encode_command(SetOwnership(Ownership(1, topology.table_epoch, ranges))))
+        await replica.propose(encode_command(SetOwnership(Ownership(1, since, ranges))))

@@ -56,7 +56,8 @@ class SchemaScanner:
     def __init__(self, replicas: Replicas, catalog: Catalog) -> None:
         self._replicas = replicas
         self._catalog = catalog
-        self._scans: dict[tuple[int, int], _Scan] = {}
+        self._scans: dict[tuple[int, int, int], _Scan] = {}
+        """By group, collection and the epoch of the shard's ranges."""
 
     async def run_once(self, now_s: float) -> bool:
         """Run one step for each unfinished schema in each shard led here; return whether work remains.
@@ -76,7 +77,7 @@ class SchemaScanner:
             if number in self._catalog.by_id
             for replica in led
         ]
-        active = {(replica.group, number) for replica, number, _ in wanted}
+        active = {(replica.group, number, replica.ownership.epoch) for replica, number, _ in wanted}
         self._scans = {scan_key: scan for scan_key, scan in self._scans.items() if scan_key in active}
         has_more = False
         for replica, number, schema in wanted:
@@ -90,7 +91,8 @@ class SchemaScanner:
 
     def _check(self, replica: Replica, number: int, schema: Schema, now_s: float) -> bool:
         """Validate the next batch of documents; return whether there may be more."""
-        scan_key = replica.group, number
+        reports = replica.reports
+        scan_key = replica.group, number, reports.epoch
         scan = self._scans.get(scan_key)
         if scan is None or scan.revision != schema.revision or _needs_rescan(scan, replica, number, now_s):
             scan = self._scans[scan_key] = _Scan(
@@ -114,7 +116,7 @@ class SchemaScanner:
         if scanned == _ENTITIES or size >= _BYTES:
             return True
         scan.ended_s = now_s
-        replica.schema_reports[number] = SchemaReport(schema.revision, scan.violations, scan.first)
+        reports.schemas[number] = SchemaReport(schema.revision, scan.violations, scan.first)
         return False
 
 

@@ -16,6 +16,7 @@ from themis_server.shard.remote import (
     DROP,
     FEED,
     LOOKUP,
+    MOVE,
     MUTATE,
     PAGE,
     POINTS,
@@ -59,6 +60,7 @@ def handlers(host: ShardHost) -> Mapping[str, Handler]:
         WATCH: _handler(msgspec.msgpack.Decoder(ShardRequest[WatchPart]).decode, host.watch),
         MUTATE: _handler(msgspec.msgpack.Decoder(ShardRequest[MutatePart]).decode, host.mutate),
         TRANSACT: _handler(msgspec.msgpack.Decoder(ShardRequest[MutatePart]).decode, host.transact),
+        MOVE: _handler(msgspec.msgpack.Decoder(ShardRequest[MutatePart]).decode, host.move),
         DROP: _handler(msgspec.msgpack.Decoder(ShardRequest[DropPart]).decode, host.drop),
         CHANGE: _handler(msgspec.msgpack.Decoder(ShardRequest[ChangePart]).decode, host.change),
     }

@@ -16,7 +16,7 @@ from themis_server.errors import ThemisServerError
 from themis_server.shard.replica import Replica
 from themis_server.statemachine import collection_stats
 from themis_server.statemachine.command import SetInitialSize, encode_command
-from themis_server.storage import keys
+from themis_server.storage import keys, ownership
 from themis_server.storage.engine import ReadView, ViewLost
 from themis_server.storage.keys import METADATA_GROUP
 
@@ -48,8 +48,10 @@ class SizeBackfill:
         view = self._snapshot()
         try:
             size_bytes = -collection_stats.decode(view.get(keys.count(group, collection))).size_bytes
-            for number, (_, stored) in enumerate(view.scan(*keys.entity_range(group, collection)), 1):
-                size_bytes += len(stored)
+            owned = ownership.load(view, group)
+            for number, (key, stored) in enumerate(view.scan(*keys.entity_range(group, collection)), 1):
+                if not owned.has_foreign_rows or key[-16:] in owned.ranges:
+                    size_bytes += len(stored)
                 if number % _SLICE == 0:
                     await asyncio.sleep(_PAUSE_S)
             return SetInitialSize(collection, size_bytes)

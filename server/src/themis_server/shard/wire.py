@@ -53,6 +53,13 @@ class ShardRequest(msgspec.Struct, Generic[P], array_like=True, frozen=True):
     """The response size limit of a read. A truncated result still has at least one entity."""
     snapshot: Annotated[bytes, Meta(max_length=16)] = b""
     """The id of the snapshot that the parts concern, if any."""
+    ranges_since: Annotated[tuple[_Count, ...], Meta(max_length=PARTS_MAX)] = ()
+    """`ReadRequirement.ranges_since` for each part of a read; empty if no move has changed any of their shards."""
+
+    def __post_init__(self) -> None:
+        """Reject epochs that do not match the parts."""
+        if len(self.ranges_since) not in (0, len(self.parts)):
+            raise ValueError(f"{len(self.parts)} parts have {len(self.ranges_since)} epochs")
 
 
 class ReadPart(msgspec.Struct, array_like=True, frozen=True):
@@ -172,7 +179,7 @@ class WatchPart(msgspec.Struct, array_like=True, frozen=True):
 
 
 class MutatePart(msgspec.Struct, array_like=True, frozen=True):
-    """Writes to one shard: an encoded `Mutate` or `TransactionCommand` (see `statemachine.command`)."""
+    """Writes to one shard: an encoded `Mutate`, `TransactionCommand` or `MoveCommand` (see `statemachine.command`)."""
 
     group: _Group
     command: bytes

@@ -77,6 +77,14 @@ class StatsMaintainer:
             stats.size_bytes += len(after)
         self._changed[write.collection] = stats
 
+    def add(self, collection: int, entities: int, size_bytes: int, version: int, overlay: Overlay) -> None:
+        """Account for the rows of a range that the shard adopts, or (negative) releases; `flush` must follow."""
+        key = keys.count(self._shard, collection)
+        stats = self._changed[collection] = self._cache.setdefault(collection, _MutableStats(key, overlay.get(key)))
+        stats.entities += entities
+        stats.size_bytes += size_bytes
+        stats.version = version
+
     def flush(self, overlay: Overlay) -> None:
         """Store the statistics that have changed."""
         for stats in self._changed.values():

@@ -13,6 +13,8 @@ from typing import Final, NamedTuple
 import msgspec
 
 from themis_server.indexes.secondary.entries import Index
+from themis_server.statemachine.move_commands import Fenced, MoveCommand, MoveResult
+from themis_server.storage.ownership import Ownership
 
 FORMAT = b"\x01"
 VIOLATED: Final = -1
@@ -131,17 +133,6 @@ class RegisterCollections(msgspec.Struct, array_like=True, frozen=True, tag="a")
     descriptors: tuple[CollectionDescriptor, ...]
 
 
-class Ownership(msgspec.Struct, array_like=True, frozen=True):
-    """The key hash ranges that a shard owns as of an epoch: inclusive [start, end] pairs in ascending order.
-
-    Each change increments `revision`, so a late or duplicate change has no effect.
-    """
-
-    revision: int = 0
-    epoch: int = 0
-    ranges: tuple[tuple[int, int], ...] = ()
-
-
 class SetOwnership(msgspec.Struct, array_like=True, frozen=True, tag="o"):
     """Change the hash ranges that a shard owns."""
 
@@ -192,6 +183,8 @@ class CompactPoints(msgspec.Struct, array_like=True, frozen=True, tag="p"):
     bucket: int
     replaced: tuple[tuple[bytes, int], ...]
     rows: tuple[tuple[bytes, int, bytes], ...]
+    last_move: int = 0
+    """The shard's latest move when the rows were read. A later one may have changed them."""
 
 
 class ExpirePoints(msgspec.Struct, array_like=True, frozen=True, tag="w"):
@@ -376,6 +369,7 @@ Command = (
     | TrimEvents
     | ActivateRules
     | TransactionCommand
+    | MoveCommand
     | MetadataTransaction
     | LeaseGrant
     | LeaseEnd
@@ -535,4 +529,6 @@ class TransactionResult(NamedTuple):
     lease: int = 0
 
 
-Result = MutateResult | KeyReused | WrongShard | StaleSchema | Locked | StepResult | TransactionResult
+Result = (
+    MutateResult | KeyReused | WrongShard | StaleSchema | Locked | Fenced | StepResult | MoveResult | TransactionResult
+)

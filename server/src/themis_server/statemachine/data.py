@@ -12,6 +12,7 @@ from themis_server.statemachine.command import (
     SUCCEEDED,
     ActivateRules,
     BackfillIndex,
+    Command,
     Commit,
     CompactPoints,
     CompareAndSwap,
@@ -54,12 +55,15 @@ from themis_server.statemachine.events import EventWriter
 from themis_server.statemachine.indexes import BackfillProgress, IndexMaintainer
 from themis_server.statemachine.intents import Intent
 from themis_server.statemachine.machine import load_state, save_state
+from themis_server.statemachine.move_commands import Fenced, MoveCommand, MoveResult, Phase
+from themis_server.statemachine.moves import MoveParticipant, ShardParts
 from themis_server.statemachine.ownership import OwnedRanges
 from themis_server.statemachine.points import PointWriter
 from themis_server.statemachine.schemas import SchemaRevisions
 from themis_server.statemachine.transactions import Participant
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay, Reader
+from themis_server.storage.ownership import ShardOwnership
 from themis_server.timeseries.rows import series_of
 
 
@@ -95,6 +99,19 @@ class DataMachine:
         self._transactions = Participant(
             shard, reader, self.state, self._entities, self._owned, self._schemas, self._store_receipt
         )
+        parts = ShardParts(
+            self.state,
+            self._entities,
+            self._statistics,
+            self._indexes,
+            self._points,
+            self._schemas,
+            self._owned,
+            self._dropped,
+            self._drop,
+            self._import_record,
+        )
+        self._moves = MoveParticipant(shard, reader, parts)
 
     @property
     def intents(self) -> tuple[Intent, ...]:
@@ -102,9 +119,14 @@ class DataMachine:
         return self._transactions.intents
 
     @property
-    def ownership_epoch(self) -> int:
-        """The token table epoch as of which the shard owns its key ranges."""
-        return self._owned.epoch
+    def ownership(self) -> ShardOwnership:
+        """The hash ranges that the shard owns."""
+        return self._owned.current
+
+    @property
+    def move_phase(self) -> Phase:
+        """The phase of the shard's latest move."""
+        return self._moves.record.phase
 
     def _create_listeners(self) -> tuple[ChangeListener, ...]:
         """Return the change listeners of the active rules version, in call order."""
@@ -121,49 +143,79 @@ class DataMachine:
             now_ms = version.to_unix_ms(entry.proposed)
             proposed = self._sanitize_clock(entry.proposed, overlay) if self.state.rules else entry.proposed
             for command in entry.commands:
-                if isinstance(command, Mutate):
+                if self._moves.is_source:
+                    results.append(self._apply_as_source(command, proposed, now_ms, overlay))
+                elif isinstance(command, Mutate):
                     results.append(self._mutate(command, proposed, now_ms, overlay))
-                elif isinstance(command, TransactionCommand):
-                    results.append(self._transact(command, proposed, now_ms, overlay))
-                elif isinstance(command, DropCollection):
-                    results.append(self._drop(command.collection, proposed, overlay))
-                elif isinstance(command, RegisterCollections):
-                    results.append(self._register_collections(command, overlay))
-                elif isinstance(command, SetOwnership):
-                    results.append(TransactionResult(self._owned.change(command.ownership, overlay), 0))
-                elif isinstance(command, SetInitialSize):
-                    self._statistics.add_initial_size(command.collection, command.size_bytes, overlay)
-                    results.append(MutateResult(()))
-                elif isinstance(command, SetIndexes):
-                    if command.collection not in self._dropped:
-                        self._indexes.set(command, overlay)
-                    results.append(MutateResult(()))
-                elif isinstance(command, SetSchema):
-                    if command.collection not in self._dropped:
-                        self._schemas.set(command, overlay)
-                    results.append(MutateResult(()))
-                elif isinstance(command, BackfillIndex):
-                    self._run_backfill(command, partial(self._indexes.backfill, command, overlay))
-                    results.append(MutateResult(()))
-                elif isinstance(command, CompactPoints):
-                    self._points.compact(command, overlay)
-                    results.append(MutateResult(()))
-                elif isinstance(command, ExpirePoints):
-                    self._points.expire(command, overlay)
-                    results.append(MutateResult(()))
-                elif isinstance(command, TrimEvents):
-                    results.append(self._trim(command.version, overlay))
-                elif isinstance(command, ActivateRules):
-                    results.append(self._activate_rules(command.rules, overlay))
                 else:
-                    raise UnreadableEntry(
-                        f"shard {self.shard} received a {type(command).__name__} command, which is not for data shards"
-                    )
+                    results.append(self._apply_command(command, proposed, now_ms, overlay))
         self.state.applied_index, self.state.applied_term = index, term
         save_state(overlay, self.shard, self.state)
         return results
 
-    def _activate_rules(self, rules_version: int, overlay: Overlay) -> Result:
+    def _apply_as_source(self, command: Command, proposed: int, now_ms: int, overlay: Overlay) -> Result:
+        """Apply a command while a range is moving away, and let the move see its effects."""
+        # The target has received the last changes, and these concern all of a shard's keys.
+        if self.move_phase == Phase.SEALED and isinstance(command, DropCollection | SetSchema | SetWriteFence):
+            return Fenced(Phase.SEALED)
+        effects = Overlay(overlay)
+        result = self._apply_command(command, proposed, now_ms, effects)
+        if self._moves.is_source:
+            self._moves.observe(effects, overlay)
+            self._moves.seal_if_drained(self.intents, effects)
+        overlay.take(effects)
+        return result
+
+    def _apply_command(self, command: Command, proposed: int, now_ms: int, overlay: Overlay) -> Result:
+        if isinstance(command, Mutate):
+            return self._mutate(command, proposed, now_ms, overlay)
+        if isinstance(command, TransactionCommand):
+            return self._transact(command, proposed, now_ms, overlay)
+        if isinstance(command, MoveCommand):
+            if self.state.rules < rules.MOVES:
+                return MoveResult(self._moves.record)
+            return self._moves.apply(command, proposed, overlay)
+        match command:
+            case DropCollection():
+                return self._drop(command.collection, proposed, overlay)
+            case SetOwnership():
+                return TransactionResult(self._owned.change(command.ownership, overlay), 0)
+            case _:
+                self._maintain(command, overlay)
+                return MutateResult(())
+
+    def _maintain(self, command: Command, overlay: Overlay) -> None:
+        """Apply a command of a leader's background jobs."""
+        move = self._moves.record
+        match command:
+            case RegisterCollections():
+                self._register_collections(command, overlay)
+            case SetInitialSize():
+                self._statistics.add_initial_size(command.collection, command.size_bytes, overlay)
+            case SetIndexes():
+                if command.collection not in self._dropped:
+                    self._indexes.set(command, overlay)
+            case SetSchema():
+                if command.collection not in self._dropped:
+                    self._schemas.set(command, overlay)
+            case BackfillIndex():
+                self._run_backfill(command, partial(self._indexes.backfill, command, overlay))
+            case CompactPoints():
+                if move.phase == Phase.IDLE and move.id == command.last_move:
+                    self._points.compact(command, overlay)
+            case ExpirePoints():
+                if move.phase == Phase.IDLE:
+                    self._points.expire(command, overlay)
+            case TrimEvents():
+                self._trim(command.version, overlay)
+            case ActivateRules():
+                self._activate_rules(command.rules, overlay)
+            case _:
+                raise UnreadableEntry(
+                    f"shard {self.shard} received a {type(command).__name__} command, which is not for data shards"
+                )
+
+    def _activate_rules(self, rules_version: int, overlay: Overlay) -> None:
         if rules_version > rules.NEWEST:
             raise UnreadableEntry(
                 f"shard {self.shard} requires rules version {rules_version}; this release supports up to {rules.NEWEST}"
@@ -173,7 +225,6 @@ class DataMachine:
         if rules_version > self.state.rules:
             self.state.rules = rules_version
             self._entities.listeners = self._create_listeners()
-        return MutateResult(())
 
     def _mutate(self, command: Mutate, proposed: int, now_ms: int, overlay: Overlay) -> Result:
         if self.state.rules < rules.NEWEST and self.state.rules < _required_rules(command):
@@ -187,8 +238,8 @@ class DataMachine:
                     return KeyReused()
                 outcomes = tuple([Outcome(status, at) for status, at in record.outcomes])
                 return MutateResult(outcomes, True, self.state.last_version)
-        if command.table_epoch < self._owned.epoch and self._owned.any_foreign(_uuids(command)):
-            return WrongShard(self._owned.epoch)
+        if command.table_epoch < self._owned.trusted_from and (misrouted := self._misrouted(command)):
+            return misrouted
         if self._schemas.fences and (fence := self._schemas.required_fence(command.writes)) > command.catalog_revision:
             return StaleSchema(fence)
         if self._transactions.is_blocked(command):
@@ -202,6 +253,9 @@ class DataMachine:
         if command.digest:
             self._store_record(command, outcomes, now_ms, overlay)
         return MutateResult(outcomes, False, self.state.last_version)
+
+    def _misrouted(self, command: Mutate) -> WrongShard | Fenced | None:
+        return self._owned.rejection(command.table_epoch, _uuids(command))
 
     def _transact(self, command: TransactionCommand, proposed: int, now_ms: int, overlay: Overlay) -> Result:
         if self.state.rules < rules.TRANSACTIONS:
@@ -223,8 +277,8 @@ class DataMachine:
                 return StepResult(StepStatus.DONE, self.state.last_version)
 
     def _swap(self, command: Mutate, swap: CompareAndSwap, now_ms: int, overlay: Overlay) -> Result:
-        if command.table_epoch < self._owned.epoch and self._owned.any_foreign(_uuids(command)):
-            return WrongShard(self._owned.epoch)
+        if command.table_epoch < self._owned.trusted_from and (misrouted := self._misrouted(command)):
+            return misrouted
         record = idempotency.load_record(overlay, self.shard, command.digest, now_ms)
         if record is not None and record.fingerprint != command.fingerprint:
             return KeyReused()
@@ -266,6 +320,9 @@ class DataMachine:
             records_max=receipt.records_max,
             value=receipt.value,
         )
+
+    def _import_record(self, digest: bytes, stored: bytes, overlay: Overlay) -> None:
+        idempotency.import_record(overlay, self.shard, self.state, self._expiries, digest, stored)
 
     def _apply_each(self, command: Mutate, proposed: int, overlay: Overlay) -> tuple[Outcome, ...]:
         bytes_max = command.document_bytes_max
@@ -331,21 +388,20 @@ class DataMachine:
         for listener in self._entities.listeners:
             listener.drop(collection, version, overlay)
         self._schemas.drop(collection, overlay)
+        self._moves.drop(collection, overlay)
         self._dropped.add(collection)
         return MutateResult((), version=version)
 
-    def _trim(self, version: int, overlay: Overlay) -> Result:
+    def _trim(self, version: int, overlay: Overlay) -> None:
         version = min(version, self.state.last_version + 1)
         if version > int.from_bytes(overlay.get(keys.horizon(self.shard)) or b""):
             overlay.delete_range(keys.event(self.shard, 0), keys.event(self.shard, version))
             overlay.put(keys.horizon(self.shard), version.to_bytes(8))
-        return MutateResult(())
 
-    def _register_collections(self, command: RegisterCollections, overlay: Overlay) -> Result:
+    def _register_collections(self, command: RegisterCollections, overlay: Overlay) -> None:
         for descriptor in command.descriptors:
             if descriptor.collection not in self._dropped:
                 overlay.put(keys.collection(self.shard, descriptor.collection), encode_descriptor(descriptor))
-        return MutateResult(())
 
 
 def _required_rules(command: Mutate) -> int:

@@ -2,6 +2,7 @@
 
     0x01  flags:1  previous:8  kind:1  collection:4  uuid:16  name...   the row with that key changed
     0x02  collection:4                                                  a collection was dropped
+    0x03  is_incoming:1  shard:2  version:8  epoch:8                    hash ranges came from or went to that shard
     0x94  ...                                                           a change under rules version 0 (MessagePack)
 
 `flags` holds the operation (put, patch, delete) and whether the collection's change feed was on. An event does not
@@ -21,10 +22,12 @@ from themis_server.storage.engine import Overlay
 
 _CHANGED: Final = 1
 _DROPPED: Final = 2
+_MOVED: Final = 3
 _IN_FEED: Final = 0x80
 _ENTITY: Final = b"E"
 _CHANGE = struct.Struct(">BBQcI16s")
 _DROP = struct.Struct(">BI")
+_MOVE = struct.Struct(">B?HQQ")
 
 
 class ChangeEvent(NamedTuple):
@@ -47,6 +50,17 @@ class DropEvent(NamedTuple):
     """A collection and all its data were removed from the shard."""
 
     collection: int
+
+
+class MoveEvent(NamedTuple):
+    """The shard adopted or released hash ranges. Their rows have no events here."""
+
+    is_incoming: bool
+    shard: int
+    """The other shard."""
+    version: int
+    """If incoming: the version at which the other shard released them."""
+    epoch: int
 
 
 class LegacyEvent(msgspec.Struct, array_like=True, frozen=True):
@@ -93,7 +107,12 @@ class EventWriter:
         overlay.put(keys.event(self._shard, version), _DROP.pack(_DROPPED, collection))
 
 
-def decode(event: bytes) -> ChangeEvent | DropEvent:
+def encode_move(event: MoveEvent) -> bytes:
+    """Return the stored form of the event of a move."""
+    return _MOVE.pack(_MOVED, *event)
+
+
+def decode(event: bytes) -> ChangeEvent | DropEvent | MoveEvent:
     """Decode a stored event; raises `UnreadableEvent`."""
     try:
         if event[0] == _CHANGED:
@@ -102,6 +121,8 @@ def decode(event: bytes) -> ChangeEvent | DropEvent:
             return ChangeEvent(flags & ~_IN_FEED, kind, collection, uuid, previous, bool(flags & _IN_FEED), name)
         if event[0] == _DROPPED:
             return DropEvent(_DROP.unpack(event)[1])
+        if event[0] == _MOVED:
+            return MoveEvent(*_MOVE.unpack(event)[1:])
         legacy = _legacy_decoder.decode(event)
     except (IndexError, struct.error, UnicodeDecodeError, msgspec.MsgspecError) as error:
         raise UnreadableEvent(f"cannot decode a change event: {error}") from error

@@ -17,6 +17,7 @@ from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
 
 _EVICTIONS_PER_WRITE = 2
+_UUID_BYTES = 16
 _EXPIRY_AT = len(keys.idempotency_expiry_range(0)[0])
 _PREFETCH = 500
 """How many keys of the expiry index are read at once."""
@@ -91,6 +92,21 @@ def load_record(overlay: Overlay, shard: int, digest: bytes, now_ms: int) -> Rec
     return record if record.expires_ms > now_ms else None
 
 
+def uuids_of(stored: bytes) -> list[bytes]:
+    """Return the entities that a stored record refers to."""
+    uuids = _decoder.decode(stored).uuids
+    return [uuids[at : at + _UUID_BYTES] for at in range(0, len(uuids), _UUID_BYTES)]
+
+
+def import_record(
+    overlay: Overlay, shard: int, state: MachineState, expiries: ExpiryQueue, digest: bytes, stored: bytes
+) -> None:
+    """Store a record that comes with a moved range."""
+    expires_ms = _decoder.decode(stored).expires_ms
+    _put(overlay, shard, state, expiries, digest, expires_ms, stored)
+    state.oldest_expiry_ms = min(state.oldest_expiry_ms, expires_ms)
+
+
 def store_record(
     overlay: Overlay,
     shard: int,
@@ -107,6 +123,21 @@ def store_record(
     value: bytes = b"",
 ) -> None:
     """Store a request's outcomes, and evict a few records that are due."""
+    record = fingerprint, expires_ms, tuple([(int(status), version) for status, version in outcomes])
+    appended = (uuids, value) if value else (uuids,) if state.rules else ()
+    _put(overlay, shard, state, expiries, digest, expires_ms, _encoder.encode((*record, *appended)))
+    _evict(overlay, shard, state, expiries, now_ms, records_max)
+
+
+def _put(
+    overlay: Overlay,
+    shard: int,
+    state: MachineState,
+    expiries: ExpiryQueue,
+    digest: bytes,
+    expires_ms: int,
+    stored: bytes,
+) -> None:
     key = keys.idempotency(shard, digest)
     old = overlay.get(key)
     if old is None:
@@ -115,13 +146,10 @@ def store_record(
         expired = keys.idempotency_expiry(shard, _decoder.decode(old).expires_ms, digest)
         overlay.delete(expired)
         expiries.discard(expired)
-    record = fingerprint, expires_ms, tuple([(int(status), version) for status, version in outcomes])
-    appended = (uuids, value) if value else (uuids,) if state.rules else ()
-    overlay.put(key, _encoder.encode((*record, *appended)))
+    overlay.put(key, stored)
     expiry = keys.idempotency_expiry(shard, expires_ms, digest)
     overlay.put(expiry, b"")
     expiries.add(expiry)
-    _evict(overlay, shard, state, expiries, now_ms, records_max)
 
 
 def _evict(

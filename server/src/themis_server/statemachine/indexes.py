@@ -141,6 +141,11 @@ class IndexMaintainer:
         is_empty = next(overlay.scan(*keys.entity_range(self._shard, collection), 1), None) is None
         return COMPLETE if is_empty else b""
 
+    @property
+    def is_building(self) -> bool:
+        """Whether some index is incomplete."""
+        return any(not built.is_complete for layout in self._layouts.values() for built in layout.built)
+
     # Commands
 
     def rebuild_geo(self, overlay: Overlay) -> None:

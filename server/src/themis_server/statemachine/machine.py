@@ -9,8 +9,10 @@ import msgspec
 from themis_server.statemachine import rules
 from themis_server.statemachine.command import Result
 from themis_server.statemachine.intents import Intent
+from themis_server.statemachine.move_commands import Phase
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
+from themis_server.storage.ownership import ShardOwnership
 
 
 class MachineState(msgspec.Struct, array_like=True):
@@ -55,8 +57,13 @@ class Machine(Protocol):
     state: MachineState
 
     @property
-    def ownership_epoch(self) -> int:
-        """The token table epoch as of which the group owns its key ranges."""
+    def ownership(self) -> ShardOwnership:
+        """The hash ranges that the group owns."""
+        ...
+
+    @property
+    def move_phase(self) -> Phase:
+        """The phase of its latest move."""
         ...
 
     @property

@@ -23,8 +23,10 @@ from themis_server.statemachine.command import (
 )
 from themis_server.statemachine.intents import Intent
 from themis_server.statemachine.machine import load_state, save_state
+from themis_server.statemachine.move_commands import Phase
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
+from themis_server.storage.ownership import UNASSIGNED, ShardOwnership
 
 GROUP = 0
 _LEASES = "\x00leases/"
@@ -105,9 +107,14 @@ class MetadataMachine:
         self.changes: list[MetadataChange] = []
 
     @property
-    def ownership_epoch(self) -> int:
-        """Always 0: the metadata is not sharded."""
-        return 0
+    def ownership(self) -> ShardOwnership:
+        """Never assigned: the metadata is not sharded."""
+        return UNASSIGNED
+
+    @property
+    def move_phase(self) -> Phase:
+        """Always idle."""
+        return Phase.IDLE
 
     @property
     def intents(self) -> tuple[Intent, ...]:

@@ -1,55 +1,71 @@
-"""The hash ranges that a shard owns, as part of its replicated state.
+"""The hash ranges that a shard owns, as part of its replicated state, and which writes it therefore accepts.
 
 Writes are routed by a token table that may be stale. Each write therefore carries the epoch of its table, and a shard
 whose ranges have changed since then checks the key hashes. A shard never accepts a write for a key that it does not
-own.
+own, nor for one in a range that is being handed over.
 """
 
 from __future__ import annotations
 
-from bisect import bisect_left
-from collections.abc import Iterable
+import math
+from collections.abc import Sequence
 
-import msgspec
-
-from themis_server._generated.placement import key_hash
-from themis_server._generated.urn import uuid_from_bytes
-from themis_server.statemachine.command import Ownership
-from themis_server.storage import keys
+from themis_server.statemachine.command import WrongShard
+from themis_server.statemachine.move_commands import Fenced, Phase
+from themis_server.storage import keys, ownership
 from themis_server.storage.engine import Overlay, Reader
-
-_encoder = msgspec.msgpack.Encoder()
-_decoder = msgspec.msgpack.Decoder(Ownership)
+from themis_server.storage.hash_ranges import HashRanges
+from themis_server.storage.ownership import Ownership, ShardOwnership
 
 
 class OwnedRanges:
-    """The hash ranges of a shard. Until ranges are first assigned, the shard accepts all keys."""
+    """The hash ranges of a shard."""
 
     def __init__(self, reader: Reader, shard: int) -> None:
         self._key = keys.ownership(shard)
-        stored = reader.get(self._key)
-        self._load(Ownership() if stored is None else _decoder.decode(stored))
+        self.current = ownership.load(reader, shard)
+        """Replaced on every change, so that it can be published as it is."""
+        self.trusted_from: float = self.current.record.epoch
+        """Writes routed by a table of this epoch or later need no call of `rejection`."""
+        self._move, self._phase, self._moving = 0, Phase.IDLE, HashRanges()
 
-    def _load(self, ownership: Ownership) -> None:
-        self._revision = ownership.revision
-        self.epoch = ownership.epoch
-        """Writes routed by a table of this epoch or later need no ownership check."""
-        self._starts = [start for start, _ in ownership.ranges]
-        self._ends = [end for _, end in ownership.ranges]
+    def set_move(self, move: int, phase: Phase, ranges: HashRanges) -> None:
+        """Follow the shard's latest move."""
+        self._move, self._phase, self._moving = move, phase, ranges
+        self.trusted_from = math.inf if phase in (Phase.SEALED, Phase.IMPORTING) else self.current.record.epoch
 
-    def change(self, ownership: Ownership, overlay: Overlay) -> bool:
+    def change(self, record: Ownership, overlay: Overlay) -> bool:
         """Replace the ranges. Return False unless the revision is the next one (a late or duplicate command)."""
-        if ownership.revision != self._revision + 1:
+        if record.revision != self.current.record.revision + 1:
             return False
-        self._load(ownership)
-        overlay.put(self._key, _encoder.encode(ownership))
+        self.current = ShardOwnership(record)
+        self.set_move(self._move, self._phase, self._moving)
+        overlay.put(self._key, ownership.encode(record))
         return True
 
-    def any_foreign(self, uuids: Iterable[bytes]) -> bool:
-        """Whether any of these keys belongs to another shard."""
-        return not all([self._owns(uuid) for uuid in uuids])
+    def update(
+        self, overlay: Overlay, epoch: int = 0, ranges: HashRanges | None = None, *, has_foreign_rows: bool
+    ) -> None:
+        """Record whether there are foreign rows, and optionally new ranges as of an epoch."""
+        old = self.current.record
+        pairs = old.ranges if ranges is None else ranges.pairs
+        self.change(Ownership(old.revision + 1, epoch or old.epoch, pairs, has_foreign_rows), overlay)
 
-    def _owns(self, uuid: bytes) -> bool:
-        value = key_hash(uuid_from_bytes(uuid))
-        at = bisect_left(self._ends, value)
-        return at < len(self._ends) and self._starts[at] <= value
+    def rejection(self, table_epoch: int, uuids: Sequence[bytes]) -> WrongShard | Fenced | None:
+        """Return why the shard does not accept writes to some keys now; None if it does."""
+        phase, current = self._phase, self.current
+        if phase == Phase.SEALED and self._is_moving(uuids):
+            return Fenced(phase)
+        if phase == Phase.IMPORTING and self._is_moving(uuids):
+            # A table from after the move began routes them here only if the move is committed.
+            return Fenced(phase) if table_epoch > self._move else WrongShard(current.record.epoch)
+        if table_epoch < current.record.epoch and not all([uuid in current.ranges for uuid in uuids]):
+            return WrongShard(current.record.epoch)
+        return None
+
+    def is_draining(self, uuids: Sequence[bytes]) -> bool:
+        """Whether no new lock may be granted on some keys."""
+        return self._phase == Phase.DRAINING and self._is_moving(uuids)
+
+    def _is_moving(self, uuids: Sequence[bytes]) -> bool:
+        return any(uuid in self._moving for uuid in uuids)

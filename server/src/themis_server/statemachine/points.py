@@ -30,6 +30,12 @@ class PointWriter:
         """The collection and header of the last row whose series all exist; the next row usually has the same."""
         self._has_points: dict[int, bool] = {}
 
+    def clear_caches(self) -> None:
+        """Forget which series and points exist, after a move has added or removed some."""
+        self._known.clear()
+        self._last_known = None
+        self._has_points.clear()
+
     # Writing
 
     def has_missing_series(self, rows: tuple[PointRow, ...], writes: tuple[Write, ...], overlay: Overlay) -> bool:

@@ -23,6 +23,7 @@ need them.
    - geo indexes cover clockwise polygons and geometry collections; indexes on a geometry are rebuilt
    - an idempotency record may have a value, which is set by compare-and-swap
    - transactions: write intents, locks, transaction records and write fences
+   - range moves
 """
 
 from __future__ import annotations
@@ -37,6 +38,7 @@ NAMED_DELETES: Final = 3
 GEO_SHAPES: Final = 3
 RECORDS: Final = 3
 TRANSACTIONS: Final = 3
+MOVES: Final = 3
 NEWEST: Final = 3
 SINCE: Final = {1: "0.2", 2: "0.3", 3: "0.4"}
 """The release that all nodes must run before each rules version is activated."""

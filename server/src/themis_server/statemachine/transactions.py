@@ -35,12 +35,12 @@ from themis_server.statemachine.command import (
     StepStatus,
     WriteOp,
     WriteSet,
-    WrongShard,
     started_us,
 )
 from themis_server.statemachine.entities import EntityWriter
 from themis_server.statemachine.intents import Intent, LockTable, StoredIntent, TransactionRecord
 from themis_server.statemachine.machine import MachineState
+from themis_server.statemachine.move_commands import Fenced, Phase
 from themis_server.statemachine.ownership import OwnedRanges
 from themis_server.statemachine.schemas import SchemaRevisions
 from themis_server.storage import keys
@@ -158,7 +158,7 @@ class Participant:
         result = self._try_commit(command, proposed, now_ms, overlay)
         if isinstance(result, StepResult) and result.status == StepStatus.COMMITTED:
             self._record(transaction, TransactionRecord(True, command.intents, result.outcomes), overlay)
-        elif not isinstance(result, Locked):  # the leader proposes a blocked command again
+        elif not isinstance(result, Locked | Fenced):  # the leader proposes a blocked command again
             self._record(transaction, TransactionRecord(False), overlay)
         return result
 
@@ -216,16 +216,23 @@ class Participant:
         overlay.put(keys.transaction_horizon(self._shard), intents.encode(self._horizon))
 
     def _rejection(self, command: Prepare | Commit, anchors: tuple[bytes, ...]) -> Result | None:
-        """Return why the writes cannot be evaluated now: a stale token table or catalog, or a lock."""
+        """Return why the writes cannot be evaluated now: a stale token table or catalog, a cutover, or a lock."""
         write_set, owned = command.write_set, self._owned
         writes = write_set.writes
-        if write_set.table_epoch < owned.epoch and owned.any_foreign([*anchors, *[write.uuid for write in writes]]):
-            return WrongShard(owned.epoch)
+        uuids = [*anchors, *[write.uuid for write in writes]]
+        if write_set.table_epoch < owned.trusted_from and (misrouted := owned.rejection(write_set.table_epoch, uuids)):
+            return misrouted
+        # A transaction that already has locks here must be able to finish.
+        if isinstance(command, Prepare) and owned.is_draining(uuids) and not self._has_intent(command.transaction):
+            return Fenced(Phase.DRAINING)
         if (required := self._schemas.required_catalog(writes)) > write_set.catalog_revision:
             return StaleSchema(required)
         if self.is_blocked(command, command.transaction):
             return Locked()
         return None
+
+    def _has_intent(self, transaction: bytes) -> bool:
+        return any(intent.transaction == transaction for intent in self.intents)
 
     def _evaluate(
         self, write_set: WriteSet, proposed: int, last_version: int, overlay: Overlay

@@ -10,6 +10,10 @@
       'F' shard:2 version:8                   change feed event: the row that this version changed
       'G' shard:2                             the hash ranges that the shard owns, and since which epoch
       'G' shard:2 'F'                         the version of the oldest retained event
+      'G' shard:2 'M'                         the progress of the shard's latest range move
+      'G' shard:2 'R'                         the ranges of that move
+      'G' shard:2 'L' number:8                the move log: a key that changed in the range during the move
+      'G' shard:2 'T' collection:4            the tally of a collection's rows in the range
       'I' shard:2 digest:16                   the result of an idempotent write
       'J' shard:2 expires_ms:8 digest:16      the same records by expiry time
       'O' shard:2 collection:4                the collection's indexes and their backfill progress
@@ -208,6 +212,46 @@ def ownership(shard: int) -> bytes:
 def horizon(shard: int) -> bytes:
     """Key of the version of the oldest retained change feed event."""
     return _GROUP.pack(b"G", shard) + b"F"
+
+
+def move_record(shard: int) -> bytes:
+    """Key of the progress of a shard's latest move."""
+    return _GROUP.pack(b"G", shard) + b"M"
+
+
+def move_ranges(shard: int) -> bytes:
+    """Key of the hash ranges of a shard's latest move."""
+    return _GROUP.pack(b"G", shard) + b"R"
+
+
+def move_log(shard: int, number: int) -> bytes:
+    """Key of an entry of the move log."""
+    return _GROUP.pack(b"G", shard) + b"L" + number.to_bytes(8)
+
+
+def move_log_range(shard: int) -> tuple[bytes, bytes]:
+    """[start, end) of a shard's move log."""
+    return _GROUP.pack(b"G", shard) + b"L", _GROUP.pack(b"G", shard) + b"M"
+
+
+def move_tally(shard: int, collection: int) -> bytes:
+    """Key of the tally of a collection's rows in the range that is moving."""
+    return _GROUP.pack(b"G", shard) + b"T" + collection.to_bytes(4)
+
+
+def move_tallies_range(shard: int) -> tuple[bytes, bytes]:
+    """[start, end) of the tallies of a shard's move."""
+    return _GROUP.pack(b"G", shard) + b"T", _GROUP.pack(b"G", shard) + b"U"
+
+
+def without_shard(key: bytes) -> bytes:
+    """Return a key of a shard's state without the shard number."""
+    return key[:1] + key[_GROUP.size :]
+
+
+def with_shard(key: bytes, shard: int) -> bytes:
+    """The inverse of `without_shard`."""
+    return _GROUP.pack(key[:1], shard) + key[1:]
 
 
 def idempotency(shard: int, digest: bytes) -> bytes:

@@ -31,6 +31,22 @@ class KeyReader(Protocol):
         ...
 
 
+class PagedReader(KeyReader, Protocol):
+    """A reader whose scans yield many rows at a time (see `storage.read_only_instance`)."""
+
+    def scan(self, start: bytes, end: bytes) -> Iterator[list[Pair]]:
+        """Yield the pairs with start <= key < end in key order."""
+        ...
+
+    def scan_values(self, start: bytes, end: bytes) -> Iterator[list[bytes]]:
+        """Like `scan`, but yields only values."""
+        ...
+
+    def scan_keys(self, start: bytes, end: bytes, *, descends: bool = False) -> Iterator[list[bytes]]:
+        """Like `scan`, but yields only keys, optionally in descending order."""
+        ...
+
+
 def paged(pairs: Iterable[Pair]) -> Iterator[list[Pair]]:
     """Yield pairs in pages, none of them empty."""
     return _paged(iter(pairs), bytes_of)

@@ -260,11 +260,15 @@ def check(row: bytes) -> None:
 def filter_row(row: bytes, wanted: frozenset[bytes]) -> bytes:
     """Filter a row to the wanted series; return b"" if it has none of them."""
     series = series_of(row)
+    return row if series and wanted.issuperset(series) else canonical_part(row, wanted)
+
+
+def canonical_part(row: bytes, wanted: frozenset[bytes]) -> bytes:
+    """Like `filter_row`, but always encoded anew: the bytes do not depend on the other series of the row."""
+    series = series_of(row)
     positions = {position: uuid for position, uuid in enumerate(series) if uuid in wanted}
     if not positions:
         return b""
-    if len(positions) == len(series):
-        return row
     renumbered = np.full(len(series), -1, np.int64)
     renumbered[list(positions)] = np.arange(len(positions))
     filtered: list[Chunk] = []
@@ -279,6 +283,20 @@ def filter_row(row: bytes, wanted: frozenset[bytes]) -> bytes:
             ]
             filtered.append(_chunk(runs.astype("<u4"), lengths, np.frombuffer(chunk.times, "<i8")[part], columns))
     return _head(positions.values()) + _encode(filtered)
+
+
+def join_rows(first: bytes, second: bytes) -> bytes:
+    """Return one row with the points of two that have no series in common; either may be empty."""
+    if not first or not second:
+        return first or second
+    series = series_of(first)
+    shifted = [
+        msgspec.structs.replace(
+            chunk, series=(np.frombuffer(chunk.series, "<u4") + len(series)).astype("<u4").tobytes()
+        )
+        for chunk in _chunks(second)
+    ]
+    return _head(series + series_of(second)) + _encode(_chunks(first) + shifted)
 
 
 def _read(chunk: Chunk, count: int) -> Iterator[tuple[StoredColumn, NDArray[Any], NDArray[np.bool_]]]:

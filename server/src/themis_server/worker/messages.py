@@ -259,7 +259,9 @@ class SnapshotInfo(msgspec.Struct, array_like=True, frozen=True):
     columns: tuple[int, ...] = ()
     """Collections that may have column files."""
     ring_epoch: int = 0
-    """The topology epoch of the current key placement."""
+    """The epoch of the query's token table."""
+    ranges_since: dict[int, int] = {}
+    """The epoch of each shard's ranges in that table. A shard that has others in the snapshot is not readable."""
 
 
 class FindRing(msgspec.Struct, array_like=True, frozen=True, tag=35):

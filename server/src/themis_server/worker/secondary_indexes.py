@@ -12,8 +12,7 @@ from themis_server.indexes.secondary.entries import Span
 from themis_server.indexes.secondary.key_encoding import ordering_prefix
 from themis_server.indexes.secondary.layouts import IndexLayout, decode
 from themis_server.storage import keys
-from themis_server.storage.pages import Pair, entities_at, paged, values_at
-from themis_server.storage.read_only_instance import ReadOnlyInstance
+from themis_server.storage.pages import PagedReader, Pair, entities_at, paged, values_at
 
 _BATCH_MAX: Final = 256
 _FIRST_ORDERED_BATCH: Final = 16
@@ -34,7 +33,7 @@ Pairs = list[tuple[bytes, bytes]]
 class IndexReader:
     """The secondary indexes of some shards in one snapshot."""
 
-    def __init__(self, state: ReadOnlyInstance, shards: Sequence[int]) -> None:
+    def __init__(self, state: PagedReader, shards: Sequence[int]) -> None:
         self._state = state
         self._shards = shards
 

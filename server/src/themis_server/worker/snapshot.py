@@ -11,7 +11,7 @@ All scans of a query see the same snapshot, until it writes.
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Sequence
-from functools import partial
+from functools import lru_cache, partial
 from pathlib import Path
 from typing import Final
 
@@ -19,8 +19,9 @@ import msgspec
 
 from themis_server._generated.placement import TokenTable
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.storage import keys
+from themis_server.storage import keys, ownership
 from themis_server.storage.engine import EngineError
+from themis_server.storage.pages import PagedReader
 from themis_server.storage.read_only_instance import ReadOnlyInstance
 from themis_server.worker.channel import Channel
 from themis_server.worker.memory import MemoryLimit
@@ -28,6 +29,7 @@ from themis_server.worker.messages import FindRing, LogWarning, OpenSnapshot, Ri
 from themis_server.worker.secondary_indexes import IndexReader
 
 _ATTEMPTS_MAX: Final = 3
+_OWNERSHIPS_MAX: Final = 1024
 _snapshot_info = msgspec.msgpack.Decoder(SnapshotInfo)
 _ring = msgspec.msgpack.Decoder(Ring)
 
@@ -50,7 +52,7 @@ class Snapshot:
 
     def __init__(
         self,
-        state: ReadOnlyInstance,
+        state: PagedReader,
         shards: frozenset[int],
         columns: Collection[int] = (),
         placement: Callable[[], Placement | None] = lambda: None,
@@ -107,6 +109,7 @@ class SnapshotSource:
         self._data = data
         self._state: ReadOnlyInstance | None = None
         self._placement: Placement | None = None
+        self._decode_ownership = lru_cache(_OWNERSHIPS_MAX)(ownership.decode)
 
     def snapshot(self, channel: Channel, limit: MemoryLimit) -> Snapshot | None:
         """Return a snapshot of the shards that may be read locally; None if there is none."""
@@ -134,7 +137,7 @@ class SnapshotSource:
 
     def _placement_at(self, epoch: int, channel: Channel) -> Placement | None:
         """Return the key placement as of an epoch; None if it has changed since."""
-        if self._placement is None or self._placement.epoch < epoch:
+        if self._placement is None or self._placement.epoch != epoch:
             self._placement = Placement(
                 _ring.decode(channel.wait_reply(channel.request(FindRing(channel.next_number()))))
             )
@@ -153,8 +156,18 @@ class SnapshotSource:
             shards = frozenset(
                 shard for shard, installs in current.installs.items() if installs == info.installs[shard]
             )
-        return (
-            Snapshot(state, shards, info.columns, partial(self._placement_at, info.ring_epoch, channel))
-            if shards
-            else None
+        stored = state.multi_get([keys.ownership(shard) for shard in shards])
+        owned = [
+            (shard, found)
+            for shard, found in zip(shards, map(self._decode_ownership, stored), strict=True)
+            if found.epoch == info.ranges_since.get(shard, ownership.FIRST_EPOCH)
+        ]
+        if not owned:
+            return None
+        rows = ownership.RowFilter(owned)
+        return Snapshot(
+            ownership.OwnedPages(state, rows) if rows else state,
+            frozenset([shard for shard, _ in owned]),
+            info.columns,
+            partial(self._placement_at, info.ring_epoch, channel),
         )

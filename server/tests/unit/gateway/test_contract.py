@@ -42,8 +42,9 @@ from themis_server.observability import definitions
 from themis_server.observability.metrics import Counter
 from themis_server.query.store import Mutation
 from themis_server.shard.read_guard import STRONG
-from themis_server.statemachine.command import Ownership, SetOwnership, WriteOp, encode_command
+from themis_server.statemachine.command import SetOwnership, WriteOp, encode_command
 from themis_server.storage import keys, values
+from themis_server.storage.ownership import Ownership
 from themis_server.timeseries.json_input import parse_points
 
 USERS = prefix().text
@@ -257,7 +258,8 @@ async def move_unnoticed(cluster):
         ranges = ((0, 2**64 - 1),) if shard_id == heir else ()
         await replica.propose(encode_command(SetOwnership(Ownership(2, FLIP, ranges))))
     tokens = tuple((token, heir) for token, _ in cluster.topology.tokens)
-    topology = msgspec.structs.replace(cluster.topology, epoch=FLIP, tokens=tokens, tokens_since=FLIP)
+    shards = tuple(msgspec.structs.replace(shard, ranges_since=FLIP) for shard in cluster.topology.shards)
+    topology = msgspec.structs.replace(cluster.topology, epoch=FLIP, tokens=tokens, tokens_since=FLIP, shards=shards)
     return stale, others, topology, stale.replicas.by_shard[heir]
 
 

@@ -15,7 +15,8 @@ from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
 from themis_server.metadata.topology import Topology
 from themis_server.shard.replica import Replica
-from themis_server.statemachine.command import Ownership, SetOwnership, WriteOp, encode_command
+from themis_server.statemachine.command import SetOwnership, WriteOp, encode_command
+from themis_server.storage.ownership import Ownership
 
 _FLIP = 9
 

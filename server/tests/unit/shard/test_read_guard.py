@@ -15,6 +15,7 @@ from themis_server.shard.read_guard import (
     check_read,
     lag_between,
 )
+from themis_server.storage.ownership import UNASSIGNED, ShardOwnership
 
 ME = 1
 NOW_S = 100.0
@@ -30,7 +31,8 @@ class View:
     version_ahead: int = 60
     rules: int = 0
     lease_until_s: float = 0.0
-    ownership_epoch: int = 0
+    ownership: ShardOwnership = UNASSIGNED
+    ownership_ahead: ShardOwnership = UNASSIGNED
     fresh_at_s: float = -inf
     installs: int = 0
     removed: bool = False

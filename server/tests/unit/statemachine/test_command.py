@@ -17,7 +17,6 @@ from themis_server.statemachine.command import (
     MetadataOp,
     MetadataTransaction,
     Mutate,
-    Ownership,
     RegisterCollections,
     SetInitialSize,
     SetOwnership,
@@ -30,6 +29,7 @@ from themis_server.statemachine.command import (
     encode_command,
     encode_entry,
 )
+from themis_server.storage.ownership import Ownership
 
 numbers = st.integers(0, 2**53 - 1)
 writes = st.builds(

@@ -14,13 +14,13 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.statemachine.command import (
     Mutate,
     MutateResult,
-    Ownership,
     Result,
     SetOwnership,
     TransactionResult,
     WrongShard,
 )
 from themis_server.storage import keys
+from themis_server.storage.ownership import Ownership
 
 ALL = ((0, HASH_MAX),)
 

@@ -11,13 +11,13 @@ from themis_server.statemachine.command import (
     ExpirePoints,
     Mutate,
     MutateResult,
-    Ownership,
     PointRow,
     SetOwnership,
     Status,
     Write,
 )
 from themis_server.storage import keys
+from themis_server.storage.ownership import Ownership
 from themis_server.timeseries.columns import Kind
 from themis_server.timeseries.rows import RawPoints, RowBuilder
 

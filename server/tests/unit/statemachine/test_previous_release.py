@@ -26,7 +26,6 @@ from themis_server.statemachine.command import (
     DropCollection,
     ExpirePoints,
     Mutate,
-    Ownership,
     RegisterCollections,
     SetIndexes,
     SetInitialSize,
@@ -41,6 +40,7 @@ from themis_server.statemachine.command import (
 from themis_server.statemachine.data import DataMachine
 from themis_server.storage.engine import Overlay
 from themis_server.storage.memory import MemoryEngine
+from themis_server.storage.ownership import Ownership
 from tools import previous
 
 _ENTRIES = 400

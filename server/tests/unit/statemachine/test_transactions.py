@@ -13,7 +13,6 @@ from themis_server.statemachine.command import (
     Locked,
     Mutate,
     Outcome,
-    Ownership,
     Prepare,
     Push,
     Receipt,
@@ -31,6 +30,7 @@ from themis_server.statemachine.command import (
 )
 from themis_server.statemachine.data import DataMachine
 from themis_server.storage import keys, values
+from themis_server.storage.ownership import Ownership
 
 
 def tx(started_us):

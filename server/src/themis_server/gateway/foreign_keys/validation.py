@@ -18,8 +18,9 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.index_progress import build_progress
+from themis_server.gateway.rerouting import PageRequest
 from themis_server.gateway.router import Router
-from themis_server.gateway.shards import PageRequest, Shards
+from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.service import TransactionService
 from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.metadata.foreign_keys import ForeignKey, InvalidReference, Reference
@@ -83,7 +84,8 @@ class ReferenceValidator:
         self._transactions = transactions
         self._now_s = clock.monotonic_s
         self._fenced: set[_Definition] = set()
-        self._scans: dict[tuple[int, _Definition], _Scan] = {}
+        self._scans: dict[tuple[int, int, _Definition], _Scan] = {}
+        """By group, the epoch of the shard's ranges, and definition."""
 
     # For catalog changes
 
@@ -145,11 +147,11 @@ class ReferenceValidator:
         led = [replica for replica in replicas.values() if replica.view.is_leader]
         wanted = [(replica, definition) for definition in sorted(definitions) for replica in led]
         self._fenced &= definitions
-        active = {(replica.group, definition) for replica, definition in wanted}
+        active = {(replica.group, replica.ownership.epoch, definition) for replica, definition in wanted}
         self._scans = {scan_key: scan for scan_key, scan in self._scans.items() if scan_key in active}
         for replica in replicas.values():
-            for obsolete in replica.reference_reports.keys() - definitions:
-                del replica.reference_reports[obsolete]
+            for obsolete in replica.reports.references.keys() - definitions:
+                del replica.reports.references[obsolete]
         has_more = False
         for replica, definition in wanted:
             try:
@@ -159,7 +161,11 @@ class ReferenceValidator:
         return has_more
 
     async def _step(self, replica: Replica, definition: _Definition) -> bool:
-        (number, revision), scan = definition, self._scans.get((replica.group, definition))
+        reports, place = replica.reports, self._shards.routing.placement(replica.shard_id)
+        if place.ranges_since != reports.epoch:  # a cutover is under way
+            return False
+        scan_key = replica.group, reports.epoch, definition
+        (number, revision), scan = definition, self._scans.get(scan_key)
         if scan is not None and scan.ended_s is not None:
             if not scan.violated or self._now_s() < scan.ended_s + _RESCAN_S:
                 return False
@@ -175,10 +181,8 @@ class ReferenceValidator:
             versions = [counted.versions for _, counted in counts]
             if scan is not None and scan.versions == versions:
                 return False
-            scan = self._scans[replica.group, definition] = _Scan(versions)
-        request = PageRequest(
-            self._shards.routing.placement(replica.shard_id), number, scan.after, _ENTITIES, _PAGE_BYTES
-        )
+            scan = self._scans[scan_key] = _Scan(versions)
+        request = PageRequest(place, number, scan.after, _ENTITIES, _PAGE_BYTES)
         ((page, _),) = await self._shards.pages([request], STRONG)
         for (uuid, stored), violated in (await self._violations(keys, page.pairs)).items():
             scan.violated |= violated
@@ -189,7 +193,7 @@ class ReferenceValidator:
             scan.after = page.pairs[-1][0]
             return True
         scan.ended_s = self._now_s()
-        replica.reference_reports[definition] = ReferenceReport(
+        reports.references[definition] = ReferenceReport(
             number, revision, scan.violations, scan.first, sorted(scan.violated)
         )
         return False

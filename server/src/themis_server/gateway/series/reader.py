@@ -15,6 +15,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.provenance import Provenance
+from themis_server.gateway.rerouting import repeat_after_moves
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.series.range_extension import extended, surrounding
 from themis_server.gateway.series.writer import MODEL
@@ -124,6 +125,18 @@ class PointReader:
         bytes_max: int,
     ) -> tuple[dict[bytes, Points], int]:
         """Return the points of series (None: of all) between two times, and how many bytes were read for them."""
+        read = partial(self._read_points, collection, consistency, provenance, series, times, bytes_max)
+        return await repeat_after_moves(read)
+
+    async def _read_points(
+        self,
+        collection: Collection,
+        consistency: Consistency,
+        provenance: Provenance,
+        series: Sequence[bytes] | None,
+        times: tuple[int, int],
+        bytes_max: int,
+    ) -> tuple[dict[bytes, Points], int]:
         by_shard: dict[str, list[bytes]] = {}
         for uuid in series or ():
             by_shard.setdefault(self._router.shard_of(uuid_from_bytes(uuid)), []).append(uuid)

@@ -23,6 +23,7 @@ from themis_server.gateway.features import Feature
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.resolve import CollectionHandle, Resolver
 from themis_server.gateway.router import Router
+from themis_server.gateway.routing import Placement
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.attempts import LEASE_MAX_MS, LEASE_MS, Attempts
 from themis_server.gateway.transactions.driver import Driver
@@ -395,12 +396,15 @@ class TransactionService:
         """
         self._router.require(Feature.TRANSACTIONS)
         command = SetWriteFence(collection.id, revision)
-        replies = await self.driver.send({place.group: command for place in self._shards.routing.placements()})
-        for reply in replies.values():
-            if isinstance(reply, ThemisServerError):
-                raise reply
-            if reply.status == StepStatus.RULES_TOO_OLD:
-                raise rules_too_old()
+
+        async def send(places: list[Placement]) -> None:
+            for reply in (await self.driver.send({place.group: command for place in places})).values():
+                if isinstance(reply, ThemisServerError):
+                    raise reply
+                if reply.status == StepStatus.RULES_TOO_OLD:
+                    raise rules_too_old()
+
+        await self._shards.on_every_shard(send)
         await self._shards.await_intents()
 
 

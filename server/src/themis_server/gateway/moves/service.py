@@ -1,0 +1,208 @@
+"""Runs a mover for each move whose source shard this node leads, and performs the mover's effects."""
+
+from __future__ import annotations
+
+import asyncio
+import math
+from collections.abc import Awaitable, Callable
+from contextlib import closing, suppress
+from functools import partial
+from typing import Final, NamedTuple
+
+from themis_server.clock import Clock
+from themis_server.errors import ThemisServerError
+from themis_server.gateway.moves import mover, pacing
+from themis_server.gateway.moves.mover import AwaitSeal, ChangeTopology, Effect, Interrupted, ReadSource, Rest, Send
+from themis_server.gateway.shards import Shards
+from themis_server.metadata.topology import Move, Topology, shard_id
+from themis_server.observability.log import get_logger
+from themis_server.shard.read_guard import is_state_intact
+from themis_server.shard.replica import Replica
+from themis_server.statemachine.move_commands import AdoptRanges, MoveResult, Phase, ReportMove, Seal, Unseal
+from themis_server.storage.engine import EngineError, ReadView
+
+_POLL_S: Final = 0.05
+"""How soon a new leader of a source shard takes over. A cutover may be waiting for it."""
+_RETRY_MAX_S: Final = 2.0
+_DRAIN_S: Final = 0.1
+"""How long the first attempt at a cutover waits for locks; each later one waits longer."""
+_DRAIN_MAX_S: Final = 1.0
+_URGENT_TIMEOUT_S: Final = 1.0
+_STATUS_TIMEOUT_S: Final = 2.0
+_log = get_logger(__name__)
+_warnings = _log.limited(burst=3, interval_s=60.0)
+
+ChangeFunction = Callable[[Callable[[Topology], Topology]], Awaitable[Topology]]
+"""Applies a transition to the stored topology (see `metadata.topology_manager`)."""
+
+
+class MoveProgress(NamedTuple):
+    """How far a move is."""
+
+    phase: str
+    """starting, copying, verifying, cutover or purging."""
+    copied_bytes: int
+    copied_rows: int
+    backlog: int
+    """How many changes the target has yet to receive."""
+
+
+class _Superseded(Exception):
+    """The move has changed, or this node no longer leads its source."""
+
+
+class MoveService:
+    """The range moves of one node. Event loop only."""
+
+    def __init__(
+        self,
+        shards: Shards,
+        change: ChangeFunction,
+        take_view: Callable[[], ReadView],
+        is_busy: Callable[[], bool],
+        clock: Clock,
+    ) -> None:
+        self.shards = shards
+        self.change = change
+        self.take_view = take_view
+        self.is_busy = is_busy
+        self.now_s = clock.monotonic_s
+        self.on_cutover: Callable[[float], None] = lambda held_s: None
+        """Called with the time for which each attempt at a cutover held back writes."""
+
+    async def run(self) -> None:
+        """Drive moves until canceled."""
+        topology, running = self.shards.routing.topology, dict[int, asyncio.Task[None]]()
+        async with asyncio.TaskGroup() as tasks:
+            while True:
+                running = {move_id: task for move_id, task in running.items() if not task.done()}
+                active = [move for move in topology.current.moves if move.is_active]
+                for move in active:
+                    if move.id not in running and self.led_source(move) is not None:
+                        running[move.id] = tasks.create_task(self._drive(move.id), name=f"move-{move.id}")
+                with suppress(TimeoutError):
+                    async with asyncio.timeout(_POLL_S if active else None):
+                        await topology.newer(topology.epoch)
+
+    def led_source(self, move: Move) -> Replica | None:
+        """Return the local replica of a move's source, if it leads."""
+        replica = self.shards.routing.replicas.by_group.get(move.source)
+        return replica if replica is not None and replica.view.is_leader else None
+
+    async def _drive(self, move_id: int) -> None:
+        topology, retry_s = self.shards.routing.topology, _POLL_S
+        while (move := topology.current.move(move_id)) is not None and move.is_active:
+            if (source := self.led_source(move)) is None:
+                return
+            try:
+                await _Run(self, move, source).to_end()
+                retry_s = _POLL_S
+            except _Superseded:
+                continue
+            except (Interrupted, EngineError) as why:
+                _warnings.warning("move.delayed", move=move_id, source=source.shard_id, why=str(why))
+                retry_s = min(2 * retry_s, _RETRY_MAX_S)
+            if (move := topology.current.move(move_id)) is not None and move.is_active:
+                is_holding = move.state == "committed" or source.view.move_phase in (Phase.DRAINING, Phase.SEALED)
+                await asyncio.sleep(_POLL_S if is_holding else retry_s)
+
+    async def progress(self, move: Move) -> MoveProgress:
+        """Ask the shards of a move how far it is; raises `ThemisServerError` if one is unavailable."""
+        ask = partial(self.shards.move, command=ReportMove(move.id), timeout_s=_STATUS_TIMEOUT_S)
+        source, target = [result.record for result in await asyncio.gather(ask(move.source), ask(move.target))]
+        if not source.id == target.id == move.id:
+            return MoveProgress("starting", 0, 0, 0)
+        if move.state != "copying":
+            return MoveProgress("purging", target.size_bytes, target.rows, 0)
+        phase = "copying" if target.cursor is not None else "cutover" if source.is_verified else "verifying"
+        return MoveProgress(phase, target.size_bytes, target.rows, max(source.logged - target.logged, 0))
+
+
+class _Run:
+    """One run of the mover, and the storage view that it reads."""
+
+    def __init__(self, service: MoveService, move: Move, source: Replica) -> None:
+        self._service = service
+        self._move = move
+        self._source = source
+        self._view: ReadView | None = None
+        self._is_busy: dict[int, bool] = {}
+        """Whether the leaders of the two shards are busy."""
+        self._sealed_s: float | None = None
+
+    async def to_end(self) -> None:
+        result: object = None
+        try:
+            with closing(mover.advance(self._move)) as steps, suppress(StopIteration):
+                while True:
+                    result = await self._perform(steps.send(result))
+        finally:
+            self._release_view()
+
+    async def _perform(self, effect: Effect) -> object:
+        match effect:
+            case Send():
+                return await self._send(effect)
+            case ChangeTopology():
+                return await self._change(effect)
+            case ReadSource():
+                return self._read_source()
+            case AwaitSeal():
+                drain_s = min(_DRAIN_S * self._move.attempt, _DRAIN_MAX_S)
+                return await self._source.await_phase_change(Phase.DRAINING, drain_s)
+            case Rest():
+                return await self._rest(effect)
+
+    async def _send(self, effect: Send) -> MoveResult | None:
+        service, (group, command, is_urgent) = self._service, effect
+        if isinstance(command, Seal):
+            self._sealed_s = service.now_s()
+        try:
+            result = await service.shards.move(group, command, _URGENT_TIMEOUT_S if is_urgent else math.inf)
+        except ThemisServerError as error:
+            _warnings.warning("move.step.failed", move=self._move.id, shard=shard_id(group), why=error.detail)
+            return None
+        self._is_busy[group] = result.is_busy
+        if isinstance(command, AdoptRanges | Unseal) and self._sealed_s is not None:
+            held_s, self._sealed_s = service.now_s() - self._sealed_s, None
+            service.on_cutover(held_s)
+            is_committed = isinstance(command, AdoptRanges)
+            _log.info("move.cutover", move=self._move.id, committed=is_committed, held_ms=round(held_s * 1000, 1))
+        return result
+
+    async def _change(self, effect: ChangeTopology) -> Topology | None:
+        try:
+            topology = await self._service.change(effect.transition)
+        except ThemisServerError as error:
+            _warnings.warning("move.step.failed", move=self._move.id, shard="metadata", why=error.detail)
+            return None
+        self._move = topology.move(self._move.id) or self._move
+        return topology
+
+    def _read_source(self) -> ReadView:
+        self._release_view()
+        installs = self._source.view.installs
+        self._view = self._service.take_view()
+        if not is_state_intact(self._source.view, installs):
+            raise Interrupted("the state of the local replica is being replaced")
+        return self._view
+
+    def _release_view(self) -> None:
+        if self._view is not None:
+            self._view.release()
+            self._view = None
+
+    async def _rest(self, work: Rest) -> mover.StepSize:
+        service = self._service
+        topology, began_s = service.shards.routing.topology, service.now_s()
+        while True:
+            move = topology.current.move(self._move.id)
+            if move is None or move.state != self._move.state or service.led_source(move) is not self._source:
+                raise _Superseded
+            if move.state == "copying" and move.pace.paused:
+                raise _Superseded
+            rest_s, size = pacing.plan(work, move.pace, is_busy=service.is_busy() or any(self._is_busy.values()))
+            left_s = began_s + rest_s - service.now_s()
+            await asyncio.sleep(min(max(left_s, 0), _RETRY_MAX_S))
+            if left_s <= _RETRY_MAX_S:
+                return size

@@ -1,0 +1,134 @@
+"""Which rows of a shard travel with a hash range, and their tallies. Pure functions, for both ends of a move.
+
+    D O U Q   drop marks, indexes, schema revisions, write fences    all of them, before any data
+    E         entities                                               by uuid; the target derives the index entries
+    W         points and their tombstones                            by series; a row of many series is filtered
+    I         idempotency records                                    if any of their entities is in the range
+
+Events, write intents and transaction records stay where they are.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Final, NamedTuple
+
+import msgspec
+from xxhash import xxh3_64_intdigest
+
+from themis_server.statemachine import idempotency
+from themis_server.statemachine.move_commands import MoveRecord, Row, Tally
+from themis_server.storage import keys
+from themis_server.storage.engine import Overlay, Reader
+from themis_server.storage.hash_ranges import HashRanges
+from themis_server.timeseries import rows as point_rows
+
+DROPPED, INDEXES, SCHEMA, FENCE, ENTITY, POINTS, RECORD = b"D", b"O", b"U", b"QC", b"E", b"W", b"I"
+DATA: Final = (ENTITY, POINTS)
+ALL: Final = (DROPPED, INDEXES, SCHEMA, FENCE, *DATA, RECORD)
+"""The prefixes of the rows' keys, in the order of a copy."""
+SERIES: Final = slice(-24, -8)
+"""Of the key of a row of points."""
+UUID: Final = slice(-16, None)
+_CHECKSUM_MODULUS: Final = 1 << 64
+
+_decode_record: Final = msgspec.msgpack.Decoder(MoveRecord).decode
+_decode_tally: Final = msgspec.msgpack.Decoder(Tally).decode
+
+
+class Slice(NamedTuple):
+    """Consecutive stored rows, and where the next ones begin; None after the last."""
+
+    rows: list[tuple[bytes, bytes]]
+    cursor: bytes | None
+
+
+def load_record(reader: Reader, shard: int) -> MoveRecord:
+    """Return the record of a shard's latest move."""
+    stored = reader.get(keys.move_record(shard))
+    return MoveRecord() if stored is None else _decode_record(stored)
+
+
+def load_tallies(reader: Reader, shard: int) -> dict[int, Tally]:
+    """Return the stored tallies of a shard's move, by collection."""
+    return {int.from_bytes(key[-4:]): _decode_tally(raw) for key, raw in reader.scan(*keys.move_tallies_range(shard))}
+
+
+def store_tallies(overlay: Overlay, shard: int, changes: Mapping[int, Tally]) -> None:
+    """Add to the stored tallies of a shard's move."""
+    for collection, change in changes.items():
+        key = keys.move_tally(shard, collection)
+        stored = overlay.get(key)
+        overlay.put(key, msgspec.msgpack.encode(change if stored is None else _sum(_decode_tally(stored), change, 1)))
+
+
+def scan(reader: Reader, shard: int, kinds: tuple[bytes, ...], cursor: bytes, limit: int, bytes_max: int) -> Slice:
+    """Return the next rows of some kinds, in or outside any range. A cursor is a key; the first one is empty."""
+    rows: list[tuple[bytes, bytes]] = []
+    first = next((at for at, kind in enumerate(kinds) if cursor.startswith(kind)), 0)
+    for kind in kinds[first:]:
+        start = keys.with_shard(cursor if cursor.startswith(kind) else kind, shard)
+        for key, value in reader.scan(start, keys.after_prefix(keys.with_shard(kind, shard)), limit - len(rows)):
+            rows.append((keys.without_shard(key), value))
+            bytes_max -= len(value)
+            if len(rows) == limit or bytes_max <= 0:
+                return Slice(rows, rows[-1][0] + b"\0")
+    return Slice(rows, None)
+
+
+def part_in(ranges: HashRanges, key: bytes, value: bytes | None) -> bytes | None:
+    """Return what travels of a row; None if nothing does."""
+    kind = key[:1]
+    if value is None or (kind == ENTITY and key[UUID] not in ranges):
+        return None
+    if kind == POINTS and key[SERIES] == point_rows.MULTI_SERIES:
+        wanted = frozenset([series for series in point_rows.series_of(value) if series in ranges])
+        return point_rows.canonical_part(value, wanted) or None
+    if kind == POINTS and key[SERIES] not in ranges:
+        return None
+    if kind == RECORD and not any(uuid in ranges for uuid in idempotency.uuids_of(value)):
+        return None
+    return value
+
+
+def points_within(key: bytes, row: bytes, ranges: HashRanges) -> bytes:
+    """Return the points of a row that are in some ranges; empty if there are none."""
+    if key[SERIES] != point_rows.MULTI_SERIES:
+        return row if key[SERIES] in ranges else b""
+    return point_rows.filter_row(row, frozenset([series for series in point_rows.series_of(row) if series in ranges]))
+
+
+def select(ranges: HashRanges, rows: Iterable[tuple[bytes, bytes]]) -> list[Row]:
+    """Return what travels of some rows."""
+    return [(key, part) for key, value in rows if (part := part_in(ranges, key, value)) is not None]
+
+
+def collection_of(key: bytes) -> int:
+    """Return the collection of any row but an idempotency record."""
+    return int.from_bytes(key[1:5] if key[:1] in DATA else key[-4:])
+
+
+def count(tallies: dict[int, Tally], rows: Iterable[Row], sign: int = 1) -> None:
+    """Add the entities and points among some rows to tallies, or subtract them."""
+    for key, value in rows:
+        if value is not None and key[:1] in DATA:
+            is_entity, collection = key[:1] == ENTITY, collection_of(key)
+            row = Tally(int(is_entity), len(value) * is_entity, xxh3_64_intdigest(value, xxh3_64_intdigest(key)))
+            tallies[collection] = _sum(tallies.get(collection, Tally()), row, sign)
+
+
+def combined(tallies: Mapping[int, Tally], others: Mapping[int, Tally], sign: int = 1) -> dict[int, Tally]:
+    """Return the sum or the difference of two sets of tallies, without those that are zero."""
+    sums = {
+        collection: _sum(tallies.get(collection, Tally()), others.get(collection, Tally()), sign)
+        for collection in sorted({*tallies, *others})
+    }
+    return {collection: tally for collection, tally in sums.items() if any(tally)}
+
+
+def _sum(tally: Tally, other: Tally, sign: int) -> Tally:
+    return Tally(
+        tally.entities + sign * other.entities,
+        tally.size_bytes + sign * other.size_bytes,
+        (tally.checksum + sign * other.checksum) % _CHECKSUM_MODULUS,
+    )

@@ -1,0 +1,294 @@
+"""A shard's part in a range move, as its source or its target. The whole protocol: docs/internals/moves.md.
+
+    source   logs every key that changes in the range, and keeps tallies of the range; seals it, releases it, purges it
+    target   stores imported rows without events, outside its statistics, and keeps tallies of them; adopts the range
+
+The tallies of both must be equal before the move commits. They then correct the statistics of both shards.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable
+from typing import Final, NamedTuple
+
+import msgspec
+from msgspec.structs import replace
+
+from themis_server.indexes.secondary import layouts
+from themis_server.statemachine import events, move_rows
+from themis_server.statemachine.changes import EntityChange
+from themis_server.statemachine.collection_stats import StatsMaintainer
+from themis_server.statemachine.command import SetIndexes, SetSchema, SetWriteFence, Write, WriteOp
+from themis_server.statemachine.entities import EntityWriter
+from themis_server.statemachine.indexes import IndexMaintainer
+from themis_server.statemachine.intents import Intent
+from themis_server.statemachine.machine import MachineState
+from themis_server.statemachine.move_commands import (
+    AbortMove,
+    AdoptRanges,
+    BeginMove,
+    ChecksumRows,
+    ConfirmCopy,
+    ImportRows,
+    MoveCommand,
+    MoveRecord,
+    MoveResult,
+    Phase,
+    PurgeRows,
+    ReleaseRanges,
+    Seal,
+    Tally,
+    Unseal,
+)
+from themis_server.statemachine.ownership import OwnedRanges
+from themis_server.statemachine.points import PointWriter
+from themis_server.statemachine.schemas import SchemaRevisions
+from themis_server.storage import keys
+from themis_server.storage.engine import Overlay, Reader
+from themis_server.storage.hash_ranges import HashRanges, Ranges
+from themis_server.timeseries.rows import MULTI_SERIES, join_rows
+
+SOURCE_PHASES: Final = (Phase.EXPORTING, Phase.DRAINING, Phase.SEALED)
+_SLICE_BYTES: Final = 4 << 20
+"""A step that reads stored rows ends early at this size."""
+
+
+class ShardParts(NamedTuple):
+    """The parts of a shard's state machine that a move changes."""
+
+    state: MachineState
+    entities: EntityWriter
+    statistics: StatsMaintainer
+    indexes: IndexMaintainer
+    points: PointWriter
+    schemas: SchemaRevisions
+    owned: OwnedRanges
+    dropped: Collection[int]
+    drop: Callable[[int, int, Overlay], object]
+    """Drops a collection, given the leader's clock reading."""
+    import_record: Callable[[bytes, bytes, Overlay], None]
+    """Stores another shard's idempotency record under its digest."""
+
+
+class MoveParticipant:
+    """Applies the move commands of one shard."""
+
+    def __init__(self, shard: int, reader: Reader, parts: ShardParts) -> None:
+        self._shard = shard
+        self._parts = parts
+        self.record = move_rows.load_record(reader, shard)
+        stored = reader.get(keys.move_ranges(shard))
+        self._ranges = HashRanges(() if stored is None else msgspec.msgpack.decode(stored, type=Ranges))
+        self.is_source = False
+        """Whether `observe` must see the effects of every command."""
+        self._set(self.record)
+
+    def _set(self, record: MoveRecord) -> None:
+        self.record, self.is_source = record, record.phase in SOURCE_PHASES
+        self._parts.owned.set_move(record.id, record.phase, self._ranges)
+
+    def _store(self, record: MoveRecord, overlay: Overlay) -> None:
+        self._set(record)
+        overlay.put(keys.move_record(self._shard), msgspec.msgpack.encode(record))
+
+    def apply(self, command: MoveCommand, proposed: int, overlay: Overlay) -> MoveResult:
+        """Apply a command if the move is in the phase for it."""
+        before = self.record
+        phase = before.phase if command.move == before.id else None
+        match command:
+            case BeginMove() if command.move > before.id and before.phase == Phase.IDLE:
+                self._begin(command, overlay)
+            case ImportRows() if phase == Phase.IMPORTING and command.step == before.step:
+                self._import(command, proposed, overlay)
+                if command.reports_tallies:
+                    return self._result(True, move_rows.load_tallies(overlay, self._shard))
+            case ChecksumRows() if phase == Phase.IMPORTING:
+                return self._checksum(command, overlay)
+            case ConfirmCopy() if phase == Phase.EXPORTING and not before.is_verified:
+                initial = {number: tally for number, tally in command.initial.items() if not self._is_dropped(number)}
+                move_rows.store_tallies(overlay, self._shard, initial)
+                self._store(replace(before, is_verified=True), overlay)
+            case Seal() if phase == Phase.EXPORTING and before.is_verified and command.attempt > before.attempt:
+                self._store(replace(before, phase=Phase.DRAINING, attempt=command.attempt), overlay)
+            case Unseal() if phase in SOURCE_PHASES and command.attempt >= before.attempt:
+                self._store(replace(before, phase=Phase.EXPORTING, attempt=command.attempt), overlay)
+            case ReleaseRanges() if phase == Phase.SEALED:
+                self._release(command, proposed, overlay)
+            case AdoptRanges() if phase == Phase.IMPORTING:
+                self._adopt(command, proposed, overlay)
+            case AbortMove():
+                self._abort(command, phase, overlay)
+            case PurgeRows() if phase == Phase.PURGING:
+                self._purge(command, overlay)
+        return self._result(self.record is not before)
+
+    def _result(self, is_applied: bool, tallies: dict[int, Tally] | None = None) -> MoveResult:
+        dropped = () if tallies is None else tuple(sorted(self._parts.dropped))
+        return MoveResult(self.record, is_applied, self._parts.indexes.is_building, tallies or {}, dropped)
+
+    def _is_dropped(self, collection: int) -> bool:
+        return collection in self._parts.dropped
+
+    def _begin(self, command: BeginMove, overlay: Overlay) -> None:
+        ranges, owned = HashRanges(command.ranges), self._parts.owned
+        misplaced = ranges - owned.current.ranges if command.is_source else ranges & owned.current.ranges
+        if misplaced or not owned.current.is_assigned:
+            return
+        self._ranges = ranges
+        overlay.put(keys.move_ranges(self._shard), msgspec.msgpack.encode(ranges.pairs))
+        if not command.is_source:
+            owned.update(overlay, has_foreign_rows=True)
+        self._store(MoveRecord(command.move, Phase.EXPORTING if command.is_source else Phase.IMPORTING), overlay)
+
+    def _abort(self, command: AbortMove, phase: Phase | None, overlay: Overlay) -> None:
+        if phase == Phase.IMPORTING:
+            self._clear_bookkeeping(overlay)
+            self._store(replace(self.record, phase=Phase.PURGING, cursor=b""), overlay)
+        elif phase in SOURCE_PHASES or (command.move > self.record.id and self.record.phase == Phase.IDLE):
+            self._clear_bookkeeping(overlay)
+            self._store(MoveRecord(command.move), overlay)  # which also voids a delayed `BeginMove`
+
+    def _clear_bookkeeping(self, overlay: Overlay) -> None:
+        overlay.delete_range(*keys.move_log_range(self._shard))
+        overlay.delete_range(*keys.move_tallies_range(self._shard))
+
+    def drop(self, collection: int, overlay: Overlay) -> None:
+        """Handle the removal of a collection."""
+        if self.record.phase != Phase.IDLE:
+            overlay.delete(keys.move_tally(self._shard, collection))
+
+    # The source
+
+    def observe(self, effects: Overlay, earlier: Overlay) -> None:
+        """Log and tally what a command changed in the range. `effects` is an overlay on `earlier`."""
+        changed: list[bytes] = []
+        tallies: dict[int, Tally] = {}
+        for stored_key, value in effects.pending.items():
+            key = keys.without_shard(stored_key)
+            if not key.startswith(move_rows.ALL):
+                continue
+            after = move_rows.part_in(self._ranges, key, value)
+            # A row's part can only vanish with the row, because points are not compacted during a move.
+            is_data = key.startswith(move_rows.DATA) and (after is not None or value is None)
+            before = move_rows.part_in(self._ranges, key, earlier.get(stored_key)) if is_data else None
+            if after != before:
+                changed.append(key)
+                move_rows.count(tallies, [(key, after)])
+                move_rows.count(tallies, [(key, before)], -1)
+        if changed:
+            for number, key in enumerate(sorted(changed), self.record.logged):
+                effects.put(keys.move_log(self._shard, number), key)
+            move_rows.store_tallies(effects, self._shard, tallies)
+            self._store(replace(self.record, logged=self.record.logged + len(changed)), effects)
+
+    def seal_if_drained(self, intents: Iterable[Intent], overlay: Overlay) -> None:
+        """Seal a draining range once it has no lock."""
+        if self.record.phase == Phase.DRAINING and not any(
+            key[4:] in self._ranges for intent in intents for locked in intent.locks for key in locked
+        ):
+            self._store(replace(self.record, phase=Phase.SEALED), overlay)
+
+    def _release(self, command: ReleaseRanges, proposed: int, overlay: Overlay) -> None:
+        owned, version = self._parts.owned, self._parts.entities.next_version(proposed)
+        owned.update(overlay, command.epoch, owned.current.ranges - self._ranges, has_foreign_rows=True)
+        self._hand_over(events.MoveEvent(False, command.target, 0, command.epoch), version, overlay)
+        self._store(replace(self.record, phase=Phase.PURGING, cursor=b"", released_version=version), overlay)
+
+    def _hand_over(self, event: events.MoveEvent, version: int, overlay: Overlay) -> None:
+        sign = 1 if event.is_incoming else -1
+        for collection, tally in move_rows.load_tallies(overlay, self._shard).items():
+            self._parts.statistics.add(collection, sign * tally.entities, sign * tally.size_bytes, version, overlay)
+        self._parts.statistics.flush(overlay)
+        overlay.put(keys.event(self._shard, version), events.encode_move(event))
+        self._clear_bookkeeping(overlay)
+        self._parts.points.clear_caches()
+
+    # The target
+
+    def _import(self, command: ImportRows, proposed: int, overlay: Overlay) -> None:
+        # Later writes here must get greater versions than the imported rows have.
+        self._parts.state.last_version = max(self._parts.state.last_version, command.source_version)
+        tallies: dict[int, Tally] = {}
+        for key, value in command.rows:
+            if key.startswith(move_rows.RECORD):
+                if value is not None:
+                    self._parts.import_record(key[1:], value, overlay)
+            elif self._is_dropped(collection := move_rows.collection_of(key)):
+                continue
+            elif key.startswith(move_rows.DATA):
+                move_rows.count(tallies, [(key, self._replace_part(key, value, overlay))], -1)
+                move_rows.count(tallies, [(key, value)])
+            elif value is not None:
+                self._import_catalog(key, collection, value, proposed, overlay)
+        move_rows.store_tallies(overlay, self._shard, {n: one for n, one in tallies.items() if not self._is_dropped(n)})
+        self._parts.points.clear_caches()
+        record = self.record
+        advanced = replace(
+            record,
+            step=record.step + 1,
+            cursor=command.cursor,
+            logged=command.logged,
+            read_at=command.read_at,
+            rows=record.rows + len(command.rows),
+            size_bytes=record.size_bytes + sum([len(value or b"") for _, value in command.rows]),
+        )
+        self._store(advanced, overlay)
+
+    def _import_catalog(self, key: bytes, collection: int, value: bytes, proposed: int, overlay: Overlay) -> None:
+        parts = self._parts
+        if key.startswith(move_rows.DROPPED):
+            parts.drop(collection, proposed, overlay)
+        elif key.startswith(move_rows.INDEXES):
+            layout = layouts.decode(value)
+            indexes = tuple([built.index for built in layout.built])
+            parts.indexes.set(SetIndexes(collection, layout.revision, layout.namespace, indexes), overlay)
+        elif key.startswith(move_rows.SCHEMA):
+            parts.schemas.set(SetSchema(collection, int.from_bytes(value)), overlay)
+        else:
+            parts.schemas.set_fence(SetWriteFence(collection, int.from_bytes(value)), overlay)
+
+    def _replace_part(self, key: bytes, part: bytes | None, overlay: Overlay) -> bytes | None:
+        """Replace what an entity or a row of points has in the moving range; return what that was."""
+        stored_key = keys.with_shard(key, self._shard)
+        before, after = overlay.get(stored_key), part
+        if key.startswith(move_rows.ENTITY):
+            write = Write(WriteOp.PUT, move_rows.collection_of(key), key[move_rows.UUID], b"")
+            if before != after:
+                self._parts.indexes.on_change(EntityChange(write, before, after, 0), overlay)
+        elif before is not None and key[move_rows.SERIES] == MULTI_SERIES:
+            # Two shards can take the same version for different rows, which then share a key.
+            after = join_rows(move_rows.points_within(key, before, ~self._ranges), part or b"") or None
+            before = move_rows.part_in(self._ranges, key, before)
+        if after is None:
+            overlay.delete(stored_key)
+        else:
+            overlay.put(stored_key, after)
+        return before
+
+    def _checksum(self, command: ChecksumRows, overlay: Overlay) -> MoveResult:
+        found = move_rows.scan(overlay, self._shard, move_rows.DATA, command.cursor, command.limit, _SLICE_BYTES)
+        tallies: dict[int, Tally] = {}
+        move_rows.count(tallies, move_rows.select(self._ranges, found.rows))
+        if found.cursor is None:
+            return self._result(True, tallies)
+        return replace(self._result(True), tallies=tallies, cursor=found.cursor)
+
+    def _adopt(self, command: AdoptRanges, proposed: int, overlay: Overlay) -> None:
+        owned, state = self._parts.owned, self._parts.state
+        state.last_version = max(state.last_version, command.source_version)
+        owned.update(overlay, command.epoch, owned.current.ranges | self._ranges, has_foreign_rows=False)
+        event = events.MoveEvent(True, command.source, command.source_version, command.epoch)
+        self._hand_over(event, self._parts.entities.next_version(proposed), overlay)
+        self._store(replace(self.record, phase=Phase.IDLE), overlay)
+
+    # Both
+
+    def _purge(self, command: PurgeRows, overlay: Overlay) -> None:
+        cursor = self.record.cursor or b""
+        found = move_rows.scan(overlay, self._shard, move_rows.DATA, cursor, command.limit, _SLICE_BYTES)
+        for key, _ in move_rows.select(self._ranges, found.rows):
+            self._replace_part(key, None, overlay)
+        if found.cursor is None:
+            self._parts.owned.update(overlay, has_foreign_rows=False)
+        phase = Phase.IDLE if found.cursor is None else Phase.PURGING
+        self._store(replace(self.record, phase=phase, cursor=found.cursor), overlay)

@@ -1,0 +1,64 @@
+"""Range moves between the shards of in-process nodes, run by the real move service."""
+
+import asyncio
+from contextlib import asynccontextmanager
+
+from themis_server.clock import SystemClock
+from themis_server.gateway.moves.service import MoveService
+from themis_server.metadata import moves
+from themis_server.metadata.topology import Pace, shard_id
+from themis_server.storage.hash_ranges import HashRanges
+
+
+class Moves:
+    """Keeps the topology of some nodes in memory. Nodes in `stale` do not hear of its changes."""
+
+    def __init__(self, nodes):
+        self.nodes = nodes
+        self.topology = nodes[0].topology.current
+        self.stale = []
+
+    async def change(self, transition):
+        await asyncio.sleep(0)
+        self.topology = transition(self.topology)
+        self.announce()
+        return self.topology
+
+    def announce(self):
+        for node in self.nodes:
+            if node not in self.stale:
+                node.topology.update(self.topology)
+                node.routing_changes.announce()
+
+    async def begin(self, source, target, every=1):
+        """Begin to move every n-th range of a shard; return the move's id."""
+        owned = next(node for node in self.nodes if node not in self.stale).topology.shard_map.ranges(shard_id(source))
+        ranges = HashRanges(owned.pairs[::every])
+        return (await self.change(lambda topology: moves.begin(topology, source, target, ranges, Pace()))).epoch
+
+    async def ended(self, move_id):
+        async with asyncio.timeout(30):
+            while self.topology.move(move_id).is_active:
+                await asyncio.sleep(0.001)
+        return self.topology.move(move_id)
+
+    async def move(self, source, target, every=1):
+        """Move ranges, and return once the move is done."""
+        ended = await self.ended(await self.begin(source, target, every))
+        assert ended.state == "done", ended.error
+
+
+@asynccontextmanager
+async def moving(*nodes):
+    """Run the move services of some nodes."""
+    control = Moves(nodes)
+    services = [MoveService(node.shards, control.change, node.state.snapshot, bool, SystemClock()) for node in nodes]
+    tasks = [asyncio.create_task(service.run()) for service in services]
+    try:
+        yield control
+    finally:
+        for task in tasks:
+            task.cancel()
+        for outcome in await asyncio.gather(*tasks, return_exceptions=True):
+            if isinstance(outcome, Exception):
+                raise outcome
