@@ -39,7 +39,7 @@ def build_resharding(components: Components, gateway: Gateway) -> Resharding:
     records = JobRecords(components.store, components.topology_manager)
     usage = UsageMeter(components.shards, gateway.router, components.catalog, health, calls)
     operations = RebalanceOperations(records, usage, health, clock)
-    progress = ProgressReader(health, None, clock)
+    progress = ProgressReader(health, gateway.moves.progress, clock)
     runner = RebalanceRunner(
         operations,
         records,

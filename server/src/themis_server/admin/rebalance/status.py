@@ -76,9 +76,7 @@ class Progress(NamedTuple):
 class ProgressReader:
     """Asks the movers of a rebalance how far they are."""
 
-    def __init__(
-        self, health: ClusterHealth, ask: Callable[[Move], Awaitable[MoverReport]] | None, clock: Clock
-    ) -> None:
+    def __init__(self, health: ClusterHealth, ask: Callable[[Move], Awaitable[MoverReport]], clock: Clock) -> None:
         self._health = health
         self._ask = ask
         self._clock = clock
@@ -99,7 +97,7 @@ class ProgressReader:
 
     async def _running(self, job: Job, step: Step) -> StepProgress:
         move = self._health.topology.move(step.move)
-        if move is None or self._ask is None:
+        if move is None:
             return StepProgress(step)
         if move.state != "copying":
             return StepProgress(step, step.size_bytes if move.committed_at else 0, "cleaning up")
