@@ -171,7 +171,7 @@ class Batches:
         unknown: list[int],
     ) -> None:
         """Separate the reads that local leaders serve, at any level, from the others."""
-        shard_of = self._router.table.shard_for_uuid
+        shard_of = self._shards.routing.shard_map_for(context.consistency).table.shard_for_uuid
         collections: dict[str, int | None] = {}
         for position in range(start, min(start + SLICE, len(urns))):
             text = urns[position]
@@ -291,7 +291,8 @@ class Batches:
                 results[position] = (urns[position], None, handle)
             else:
                 handle = handles.setdefault(prefix, handle)
-                _add_remote(remote, self._router.shard_of(uuid), position, prefix + uuid, handle.collection.id, uuid)
+                shard_id = self._shards.routing.shard_map_for(context.consistency).table.shard_for_uuid(uuid)
+                _add_remote(remote, shard_id, position, prefix + uuid, handle.collection.id, uuid)
 
     async def _resolve(
         self, context: RequestContext, prefix: str, action: Action

@@ -15,6 +15,7 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.commands import outcome_error
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.rerouting import ATTEMPTS_MAX, has_moved
 from themis_server.gateway.resolve import CollectionHandle
 from themis_server.gateway.series.writer import MODEL, raw_points
 from themis_server.statemachine.command import SUCCEEDED, Mutate, PointRow, Status, Write, WriteOp
@@ -47,7 +48,8 @@ class _Partition:
     """The commands for each shard, in order."""
 
     def __init__(self, gateway: Gateway) -> None:
-        self._shard_of = gateway.router.table.shard_for_uuid
+        self.shard_map = gateway.routing.topology.shard_map
+        self._shard_of = self.shard_map.table.shard_for_uuid
         self.bytes_max = gateway.writes.commands.limits.command_bytes_max
         self.parts: dict[str, list[_Part]] = {}
 
@@ -84,8 +86,29 @@ class BulkLoader:
             ValueError: the rows are invalid; the message says why.
             ThemisServerError: some rows may be missing; repeat the call.
         """
-        collection, table_epoch = handle.collection.id, self._gateway.router.table_epoch
-        partition = _Partition(self._gateway)
+        for attempts_left in reversed(range(ATTEMPTS_MAX)):
+            partition = _Partition(self._gateway)
+            await self._fill(partition, handle, deleted, entities, points)
+            try:
+                await self._send(partition, handle, key)
+                return
+            except ThemisServerError as error:
+                if not (
+                    attempts_left
+                    and has_moved(error)
+                    and await self._gateway.router.newer_table(partition.shard_map.epoch)
+                ):
+                    raise
+
+    async def _fill(
+        self,
+        partition: _Partition,
+        handle: CollectionHandle,
+        deleted: Sequence[bytes],
+        entities: Sequence[tuple[bytes, str, bytes]],
+        points: Sequence[tuple[int, bytes, bytes]],
+    ) -> None:
+        collection = handle.collection.id
         for uuid in deleted:
             write = Write(WriteOp.DELETE, collection, uuid, b"", None, False)
             partition.room(partition.owner(uuid), _WRITE_BYTES).writes.append(write)
@@ -100,9 +123,14 @@ class BulkLoader:
             if handle.collection.record.model != MODEL:
                 raise ValueError("only a time series collection can have points")
             await asyncio.to_thread(_add_points, partition, points)
+
+    async def _send(self, partition: _Partition, handle: CollectionHandle, key: str) -> None:
+        shard_map = partition.shard_map
+        # After a move a shard must apply all its commands again: a repeated delete would undo a put that is skipped.
+        keys = {name: f"{key} {name} {shard_map.ranges_since[shard_map.groups[name]]}" for name in partition.parts}
         for wave, parts in enumerate(zip_longest(*partition.parts.values())):
             commands = [
-                (shard_id, self._command(handle, f"{key} {wave}", part, table_epoch))
+                (shard_id, self._command(handle, f"{keys[shard_id]} {wave}", part, shard_map.epoch))
                 for shard_id, part in zip(partition.parts, parts, strict=True)
                 if part is not None
             ]
@@ -111,7 +139,7 @@ class BulkLoader:
     def _command(self, handle: CollectionHandle, key: str, part: _Part, table_epoch: int) -> Mutate:
         builder, collection = self._gateway.writes.commands, handle.collection.id
         points = tuple([PointRow(collection, bucket, row) for bucket, row in (*part.blocks.rows(), *part.rows)])
-        # The contents are part of the digest, because another token table would split the same chunk differently.
+        # The contents are part of the digest, because a node with other limits would split the same chunk differently.
         digest = blake2b(msgspec.msgpack.encode((key, part.writes, points)), digest_size=_DIGEST_BYTES).digest()
         return Mutate(
             tuple(part.writes),

@@ -172,8 +172,6 @@ class Dispatcher:
                 "this operation cannot read with consistency=snapshot; use an AQL query, whose cursor keeps one",
                 parameter="consistency",
             )
-        if snapshot.table_epoch != self._routing.topology.table_epoch:
-            raise snapshot_lost("key ranges have moved between shards since it was taken")
 
     def _sliced(self, jobs: Sequence[Job[P, R]]) -> list[list[Job[P, R]]]:
         size = self._limits.parts_max

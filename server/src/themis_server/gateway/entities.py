@@ -94,7 +94,8 @@ class Entities:
 
     async def _read(self, handle: CollectionHandle, uuid: str, consistency: Consistency) -> Found:
         place = handle.collection.id.to_bytes(4) + uuid_to_bytes(uuid)
-        entity = await self._shards.read_one(self._router.shard_of(uuid), place, consistency)
+        shard_id = self._shards.routing.shard_map_for(consistency).table.shard_for_uuid(uuid)
+        entity = await self._shards.read_one(shard_id, place, consistency)
         if entity.dropped and (replacement := await self._resolver.replacement(handle)) is not None:
             return await self._read(replacement, uuid, consistency)
         return Found(handle.collection, entity.stored, entity.served)

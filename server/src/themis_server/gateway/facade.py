@@ -86,7 +86,7 @@ class Gateway:
             ThemisServerError: not_ready, if this node lacks the shard map of `table_epoch` (0: the current one).
         """
         topology = self.routing.topology
-        shard_map = topology.shard_map_at(table_epoch) if table_epoch else topology.shard_map
+        shard_map = topology.shard_map_at(table_epoch) if table_epoch else self.routing.shard_map_for(consistency)
         if shard_map is None:
             raise not_ready(f"this node does not have the token table of epoch {table_epoch}")
         return ReadSession(

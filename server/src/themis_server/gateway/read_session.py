@@ -226,7 +226,7 @@ class ReadSession:
         Raises:
             ThemisServerError: collection_not_found, if there is none, or the scan has already produced rows.
         """
-        current = self._shards.routing.topology.shard_map
+        current = self._shards.routing.shard_map_for(self._requested)
         shard_ids = [shard_name(group) for group in groups] if current is self.shard_map else list(current.groups)
         if not await self._listing.is_dropped(collection.id, self.consistency(*shard_ids), shard_ids):
             return None
@@ -242,7 +242,7 @@ class ReadSession:
         That is so if a shard lacks the index, has more than `count_max` entries, or has other ranges by now.
         """
         places = list(map(self._placement, groups))
-        if any(map(self._shards.routing.has_moved, places)):
+        if self._requested.snapshot is None and any(map(self._shards.routing.has_moved, places)):
             return None
         consistency = self.consistency(*[place.shard_id for place in places])
         seen = consistency.session
@@ -301,7 +301,8 @@ class ReadSession:
 
     async def _read(self, collection: Collection, uuids: bytes) -> tuple[list[bytes | None], bool]:
         """Return entities, and whether the collection was dropped."""
-        shard_of, prefix = self._router.shard_of, collection.id.to_bytes(4)
+        shard_of = self._shards.routing.shard_map_for(self._requested).table.shard_for_uuid
+        prefix = collection.id.to_bytes(4)
         wanted: dict[str, list[bytes]] = {}
         order: list[str] = []
         for at in range(0, len(uuids), UUID_BYTES):

@@ -6,11 +6,14 @@ import itertools
 from collections.abc import Callable
 from typing import Final, NamedTuple
 
+from themis_server.errors import snapshot_lost
 from themis_server.metadata.shard_map import ShardMap
 from themis_server.metadata.topology import Node, Topology, TopologyView
+from themis_server.metadata.topology import shard_id as shard_name
 from themis_server.peer.identity import PeerAddress
 from themis_server.shard.host import ShardHost
 from themis_server.shard.local import LocalHost
+from themis_server.shard.read_guard import Consistency
 from themis_server.shard.remote import Calls, RemoteHost
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
@@ -111,6 +114,24 @@ class Routing:
         """Return the placement of a shard."""
         self._refresh()
         return self._placements[shard_id]
+
+    def shard_map_for(self, consistency: Consistency) -> ShardMap:
+        """Return the map that routes a read: that of its snapshot, or the current one; raises snapshot_lost."""
+        if consistency.snapshot is None:
+            return self.topology.shard_map
+        shard_map = self.topology.shard_map_at(consistency.snapshot.table_epoch)
+        if shard_map is None:
+            raise snapshot_lost("it was closed")
+        return shard_map
+
+    def placement_for(self, consistency: Consistency, shard_id: str) -> Placement:
+        """Return the placement of a shard for a read. A snapshot keeps shards that have been deleted since."""
+        if consistency.snapshot is None:
+            return self.placement(shard_id)
+        group = self.topology.groups.get(shard_id) or next(
+            group for group in consistency.snapshot.nodes if shard_name(group) == shard_id
+        )
+        return Placement(shard_id, group, (consistency.snapshot.nodes[group],))
 
     def placements(self, shard_map: ShardMap | None = None) -> list[Placement]:
         """Return the placement of every shard that owns keys, now or in an earlier map, ordered by id."""

@@ -76,7 +76,7 @@ class Scanner:
         result = await read(handle)
         if not is_empty(result) or not self._resolver.may_be_stale:
             return result
-        shard_ids = [place.shard_id for place in self._shards.routing.placements()]
+        shard_ids = self._shards.routing.shard_map_for(handle.context.consistency).groups
         if not await self.is_dropped(handle.collection.id, handle.context.consistency, shard_ids):
             return result
         replacement = await self._resolver.replacement(handle)
@@ -143,7 +143,8 @@ class Scanner:
         """
         provenance = Provenance(self._shards.routing.me)
         collection, consistency = handle.collection, handle.context.consistency
-        streams = [_Stream(place, after) for place in self._shards.routing.placements()]
+        routing = self._shards.routing
+        streams = [_Stream(place, after) for place in routing.placements(routing.shard_map_for(consistency))]
         share = max(limit // len(streams) + limit // 8, _SHARE_ITEMS_MIN)
         bytes_max = self._page_bytes_max
         share_bytes = bytes_max // len(streams)

@@ -161,8 +161,7 @@ class Shards:
 
     async def read_remote(self, shard_id: str, place: bytes, consistency: Consistency) -> Entity:
         """Read one entity through the dispatcher, which may also choose this node."""
-        need = requirement_for(shard_id, consistency)
-        job: Job[ReadPart, ReadResult] = self._read_job(shard_id, place, need)
+        job = self._read_job(shard_id, place, consistency)
         operation = replace(shard_calls.reading(shard_calls.read, consistency), is_misrouted=self._has_moved_keys)
         await self._dispatcher.dispatch([job], operation)
         if rerouting.has_moved(job.error):
@@ -191,12 +190,7 @@ class Shards:
         for (level, max_lag_ms), shard_ids in by_need.items():
             left = {shard_id: wanted[shard_id] for shard_id in shard_ids}
             while left:
-                jobs: list[Job[ReadPart, ReadResult]] = [
-                    self._read_job(
-                        shard_id, places, ReadRequirement(level, max_lag_ms, consistency.session.get(shard_id, 0))
-                    )
-                    for shard_id, places in left.items()
-                ]
+                jobs = [self._read_job(shard_id, places, consistency) for shard_id, places in left.items()]
                 for job in jobs if probes else ():
                     job.place = job.place._replace(ranges_since=0)
                 operation = Operation(
@@ -255,9 +249,9 @@ class Shards:
         keys = rerouting.split(job.part.entity_keys, ENTITY_KEY_BYTES)
         return bool(job.place.ranges_since) and any(self._owner(key) != job.place.shard_id for key in keys)
 
-    def _read_job(self, shard_id: str, places: bytes, need: ReadRequirement) -> Job[ReadPart, ReadResult]:
-        place = self.routing.placement(shard_id)
-        return Job(place, ReadPart(place.group, need.version, places))
+    def _read_job(self, shard_id: str, places: bytes, consistency: Consistency) -> Job[ReadPart, ReadResult]:
+        place = self.routing.placement_for(consistency, shard_id)
+        return Job(place, ReadPart(place.group, consistency.session.get(shard_id, 0), places))
 
     # Writing
 
@@ -401,11 +395,17 @@ class Shards:
         part = CountPart(1, 0, tuple(collections), with_indexes, with_schemas)
         return await self._count_all(part, consistency, timeout_s)
 
+    async def leaders(self, places: Sequence[Placement]) -> dict[int, str]:
+        """Return the node that leads each group, once it has the ranges of its placement; raises as `points`."""
+        jobs = await self._count_in(places, CountPart(1, 0, ()), STRONG, math.inf)
+        return {job.place.group: job.node_id for job, _ in self.responses(jobs)}
+
     async def _count_all(
         self, part: CountPart, consistency: Consistency, timeout_s: float = math.inf
     ) -> list[Job[CountPart, CountResult]]:
         for _ in range(rerouting.ATTEMPTS_MAX):
-            jobs = await self._count_in(self.routing.placements(), part, consistency, timeout_s)
+            places = self.routing.placements(self.routing.shard_map_for(consistency))
+            jobs = await self._count_in(places, part, consistency, timeout_s)
             if not any(rerouting.has_moved(job.error) for job in jobs):
                 break
             consistency = STRONG  # the session says nothing about the new owner
@@ -480,7 +480,7 @@ class Shards:
 
     async def snapshot_events(self, shard_id: str, after: int, consistency: Consistency) -> Sequence[tuple[int, bytes]]:
         """Return the next (version, event) above `after` that a shard has in a snapshot; none after the last."""
-        place = self.routing.placement(shard_id)
+        place = self.routing.placement_for(consistency, shard_id)
         job: Job[SnapshotStep, SnapshotResult] = Job(place, ReadEvents(place.group, after))
         await self._dispatcher.dispatch([job], shard_calls.reading(shard_calls.snapshot, consistency))
         return _response(job).events

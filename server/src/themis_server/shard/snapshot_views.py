@@ -35,7 +35,7 @@ from themis_server.shard.snapshot_wire import (
 )
 from themis_server.shard.write_hold import WriteHold
 from themis_server.statemachine.machine import load_state
-from themis_server.storage import keys
+from themis_server.storage import keys, ownership
 from themis_server.storage.engine import Reader, ReadView, ViewLost, multi_get_in_order
 
 T = TypeVar("T")
@@ -239,7 +239,7 @@ def _describe(storage: Reader, replica: Replica, term: int) -> CapturedShard:
     if state.applied_term > term:
         raise _leader_changed()
     horizon = int.from_bytes(storage.get(keys.horizon(replica.group)) or b"")
-    return CapturedShard(replica.group, state.last_version, horizon)
+    return CapturedShard(replica.group, state.last_version, horizon, ownership.load(storage, replica.group).epoch)
 
 
 def _leader_changed() -> Rejected:

@@ -67,6 +67,8 @@ class CapturedShard(msgspec.Struct, array_like=True, frozen=True):
     group: int
     version: int
     horizon: int
+    ranges_since: int
+    """The epoch of the key ranges that it owns in the view."""
 
 
 class SnapshotResult(msgspec.Struct, array_like=True, frozen=True, tag="s"):

@@ -343,15 +343,6 @@ async def test_a_snapshot_survives_a_leader_change_but_not_the_loss_of_a_node():
             assert "node-1" in error.detail
 
 
-async def test_a_snapshot_is_lost_when_the_token_table_changes():
-    async with InProcess() as node:
-        await put(node, 1)
-        async with node.gateway.snapshots.open() as snapshot:
-            epoch = node.topology.epoch + 1
-            node.topology.update(msgspec.structs.replace(node.topology.current, epoch=epoch, tokens_since=epoch))
-            await refused(read(node, snapshot, 1), ErrorCode.SNAPSHOT_LOST)
-
-
 async def test_the_number_of_open_snapshots_is_limited():
     async with InProcess() as node:
         snapshots = node.gateway.snapshots

@@ -137,9 +137,10 @@ class PointReader:
         times: tuple[int, int],
         bytes_max: int,
     ) -> tuple[dict[bytes, Points], int]:
+        shard_map = self._shards.routing.shard_map_for(consistency)
         by_shard: dict[str, list[bytes]] = {}
         for uuid in series or ():
-            by_shard.setdefault(self._router.shard_of(uuid_from_bytes(uuid)), []).append(uuid)
+            by_shard.setdefault(shard_map.table.shard_for_uuid(uuid_from_bytes(uuid)), []).append(uuid)
         first, last = bucket_of(times[0]), bucket_of(times[1] - 1)
         left = [
             (
@@ -155,7 +156,7 @@ class PointReader:
                     min(_AT_ONCE_BYTES, bytes_max),
                 ),
             )
-            for place in self._shards.routing.placements()
+            for place in self._shards.routing.placements(shard_map)
             if series is None or place.shard_id in by_shard
         ]
         by_group: dict[int, PointsResult] = {}

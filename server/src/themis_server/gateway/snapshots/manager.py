@@ -9,15 +9,19 @@ from typing import Any, Final
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.features import Feature
+from themis_server.gateway.rerouting import repeat_after_moves
 from themis_server.gateway.router import Router
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.snapshots.pacing import Pacer
 from themis_server.gateway.snapshots.rounds import Round
 from themis_server.gateway.snapshots.snapshot import Snapshot
+from themis_server.metadata.shard_map import ShardMap
+from themis_server.metadata.topology import Topology
 from themis_server.shard.errors import Rejected
-from themis_server.shard.read_guard import STRONG, Consistency, Level
+from themis_server.shard.read_guard import Consistency, Level
 from themis_server.shard.snapshot_views import VIEW_IDLE_S
 from themis_server.shard.snapshot_wire import Release, Renew
+from themis_server.storage.ownership import FIRST_EPOCH
 
 _RETRY_S: Final = 0.02
 _RENEWALS: Final = 4
@@ -132,10 +136,9 @@ class Snapshots:
 
     async def _run_round(self, waiters: list[asyncio.Future[Lease]]) -> None:
         shards, now_s = self._shards, asyncio.get_running_loop().time
-        topology, shard_map = shards.routing.topology.current, shards.routing.topology.shard_map
-        # Dead nodes and elections are waited for here, where no write is held.
-        leaders = {job.place.group: job.node_id for job, _ in shards.responses(await shards.count((), STRONG))}
-        current, began_s = Round(shards.routing, leaders, shard_map.epoch), now_s()
+        # Dead nodes, elections and cutovers are waited for here, where no write is held.
+        topology, shard_map, leaders = await repeat_after_moves(self._find_leaders)
+        current, began_s = Round(shards.routing, leaders, topology), now_s()
         leases: set[Lease] = set()
         unused = asyncio.Event()
         try:
@@ -154,6 +157,17 @@ class Snapshots:
             if not leases:
                 unused.set()
             self._spawn(self._keep_alive(current, unused), "snapshot-renewal")
+
+    async def _find_leaders(self) -> tuple[Topology, ShardMap, dict[int, str]]:
+        routing = self._shards.routing
+        topology, shard_map = routing.topology.current, routing.topology.shard_map
+        # A shard that has given all its keys away still has change events and commit records.
+        places = [
+            routing.placement(shard.shard_id)
+            for shard in topology.shards
+            if shard.shard_id in shard_map.groups or shard.ranges_since > FIRST_EPOCH
+        ]
+        return topology, shard_map, await self._shards.leaders(places)
 
     async def _keep_alive(self, current: Round, unused: asyncio.Event) -> None:
         while not unused.is_set():

@@ -11,6 +11,10 @@ draining, and no clock is trusted: a node whose hold has expired refuses to capt
 
 The steps of two-phase commit follow each other in the same way. So a cut with a commit record has all intents that it
 covers, resolved or not; a cut with a resolved intent has the commit; and a record is gone only if no intent needs it.
+
+A snapshot is read by the shard map that its round began with, so every view must own exactly the ranges of that map.
+A round that a cutover overtakes is repeated. A source releases its ranges before the target takes a write to them, so
+a cut in which the source still owns them lacks nothing.
 """
 
 from __future__ import annotations
@@ -23,6 +27,7 @@ from typing import Final
 
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.routing import Routing
+from themis_server.metadata.topology import Topology
 from themis_server.shard.errors import Reason, Rejected, ResponseLost, unreachable
 from themis_server.shard.read_guard import SnapshotRef
 from themis_server.shard.snapshot_wire import (
@@ -45,10 +50,11 @@ _CALL_S: Final = 5.0
 class Round:
     """The steps of one snapshot, on the nodes that were found to lead the shards."""
 
-    def __init__(self, routing: Routing, leaders: Mapping[int, str], table_epoch: int) -> None:
-        """`leaders` has the node of every group, as of the token table of `table_epoch`."""
+    def __init__(self, routing: Routing, leaders: Mapping[int, str], topology: Topology) -> None:
+        """`leaders` has the node of every group that has or had keys in `topology`."""
+        self._ranges_since = {shard.group: shard.ranges_since for shard in topology.shards}
         self._routing = routing
-        self.ref = SnapshotRef(secrets.token_bytes(_ID_BYTES), dict(leaders), table_epoch)
+        self.ref = SnapshotRef(secrets.token_bytes(_ID_BYTES), dict(leaders), topology.tokens_since)
         self._groups: dict[str, list[int]] = {}
         for group, node_id in leaders.items():
             self._groups.setdefault(node_id, []).append(group)
@@ -65,10 +71,11 @@ class Round:
         holds = {node_id: Hold(me, tuple(groups)) for node_id, groups in self._groups.items()}
         self.origins = max(held.origins for held in await self._call_all(holds, HOLD_MAX_S))
         captured = await self._call_all(dict.fromkeys(self._groups, Capture()), _CALL_S)
-        return (
-            [shard for result in captured for shard in result.shards],
-            [intent for result in captured for intent in result.intents],
-        )
+        shards = [shard for result in captured for shard in result.shards]
+        if any([shard.ranges_since != self._ranges_since[shard.group] for shard in shards]):
+            raise Rejected(Reason.STALE_EPOCH, "key ranges are being handed over between shards")
+        # A shard is deleted only once it has no commit record.
+        return shards, [intent for result in captured for intent in result.intents if intent.home in self.ref.nodes]
 
     async def settle(self, intents: Sequence[OpenIntent]) -> None:
         """Make the committed ones of the captured intents visible; raises as `capture`."""

@@ -29,7 +29,7 @@ _UNLIMITED: Final = 1 << 62
 class Snapshot:
     """One state of all shards. Collections are given by id; one that did not exist in it is empty.
 
-    Every read raises snapshot_lost if a node with a part of it restarted or is unreachable, or if key ranges moved.
+    Every read raises snapshot_lost if a node with a part of it restarted or is unreachable.
     """
 
     def __init__(
@@ -48,7 +48,7 @@ class Snapshot:
         self.consistency = Consistency(Level.SNAPSHOT, snapshot=ref)
         """Any read of the gateway with this consistency reads the snapshot."""
         self.versions = {shard_id: shard.version for shard_id, shard in self._captured.items()}
-        """The last version of every shard, by shard id. Whatever the snapshot lacks has an event above it."""
+        """The last version of every shard that has or had keys. Whatever the snapshot lacks has an event above it."""
 
     def ranges_since(self, shard_id: str) -> int:
         """Return the epoch that last changed the key ranges of a shard; 0 if it has none."""
@@ -63,7 +63,7 @@ class Snapshot:
         self, collection: int, shard_id: str, after: bytes | None = None
     ) -> AsyncIterator[list[tuple[bytes, bytes]]]:
         """Yield a shard's entities above the uuid `after` in uuid order, as pages of (uuid, stored form)."""
-        place, more = self._shards.routing.placement(shard_id), True
+        place, more = self._shards.routing.placement_for(self.consistency, shard_id), True
         while more:
             wanted = PageRequest(place, collection, after, _PAGE_ITEMS, _PAGE_BYTES)
             ((page, _),) = await self._shards.pages([wanted], self.consistency)
@@ -74,7 +74,7 @@ class Snapshot:
 
     async def points(self, collection: int, shard_id: str) -> AsyncIterator[PointsResult]:
         """Yield a shard's stored rows of points in key order, in pages; each lists all its deleted series."""
-        place = self._shards.routing.placement(shard_id)
+        place = self._shards.routing.placement_for(self.consistency, shard_id)
         part = PointsPart(place.group, 0, collection, b"", bucket_of(TIME_MIN), bucket_of(TIME_MAX), b"", _PAGE_BYTES)
         while True:
             ((page, _),) = await self._shards.points([(place, part)], self.consistency)
