@@ -1114,7 +1114,7 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         status=503,
         title="Snapshot lost",
         meaning="The snapshot that a request or a cursor was reading no longer exists. Rows already returned belong to it.",
-        cause="A node that kept part of the snapshot restarted or is unreachable, or key ranges moved between shards.",
+        cause="A node that kept part of the snapshot restarted or is unreachable.",
         remedy="Run the query or the read again, which takes a new snapshot. A cursor cannot continue.",
         retryable="yes",
     ),

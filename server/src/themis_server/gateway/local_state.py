@@ -13,7 +13,7 @@ from themis_server.observability.log import get_logger
 from themis_server.shard.barriers import wait_for_barriers
 from themis_server.shard.read_guard import ReadGrant, ReadRequirement, is_state_intact
 from themis_server.shard.replica import BARRIER_WAIT_S, Replica, barrier_timeout_s
-from themis_server.storage.engine import BatchReader, EngineError, Reader, ReadView
+from themis_server.storage.engine import BatchReader, EngineError, Reader
 from themis_server.storage.ownership import FIRST_EPOCH
 
 _FLUSHED_BYTES_MIN: Final = 16 << 20
@@ -31,10 +31,6 @@ class StateDatabase(WatchableEngine, Reader, Protocol):
     @property
     def unflushed_bytes(self) -> int:
         """The size of the memtables."""
-        ...
-
-    def snapshot(self) -> ReadView:
-        """Return a point-in-time view."""
         ...
 
     def flush(self) -> None:

@@ -11,6 +11,7 @@ from themis_server.admin.rebalance.runner import RebalanceRunner
 from themis_server.admin.rebalance.status import ProgressReader
 from themis_server.api.handlers.rebalance import RebalanceHandlers
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.moves.service import MoveService
 from themis_server.gateway.shard_reaper import ShardReaper
 from themis_server.gateway.shard_usage import UsageMeter
 from themis_server.gateway.verify.replicas import ReplicaScans
@@ -29,7 +30,7 @@ class Resharding(NamedTuple):
     jobs: Mapping[str, Callable[[], Awaitable[None]]]
 
 
-def build_resharding(components: Components, gateway: Gateway) -> Resharding:
+def build_resharding(components: Components, gateway: Gateway, moves: MoveService) -> Resharding:
     """Build and connect them."""
     config, clock, health, calls = components.config, components.clock, components.standing, components.node_calls
 
@@ -39,7 +40,7 @@ def build_resharding(components: Components, gateway: Gateway) -> Resharding:
     records = JobRecords(components.store, components.topology_manager)
     usage = UsageMeter(components.shards, gateway.router, components.catalog, health, calls)
     operations = RebalanceOperations(records, usage, health, clock)
-    progress = ProgressReader(health, gateway.moves.progress, clock)
+    progress = ProgressReader(health, moves.progress, clock)
     runner = RebalanceRunner(
         operations,
         records,

@@ -173,7 +173,7 @@ def build_services(components: Components) -> Services:
     )
     watch_transactions(gateway, components.instruments)
     moves = move_service(
-        components.shards, components.topology_manager, components.state, components.instruments, clock
+        components.shards, components.topology_manager, components.take_view, components.instruments, clock
     )
     changes = CatalogChanges(
         components.freshness,
@@ -228,7 +228,7 @@ def build_services(components: Components) -> Services:
 
     exports, imports = _build_file_services(components, queries, admit)
     feeds = ChangeHandlers(gateway.feeds)
-    resharding = build_resharding(components, gateway)
+    resharding = build_resharding(components, gateway, moves)
     families = (
         resharding.handlers,
         feeds,

@@ -10,10 +10,10 @@ import msgspec
 from xxhash import xxh3_64
 
 from themis_server.statemachine import collection_stats
-from themis_server.statemachine.command import Ownership
 from themis_server.storage import keys
 from themis_server.storage.engine import Reader
 from themis_server.storage.hash_ranges import HashRanges
+from themis_server.storage.ownership import Ownership
 
 _SLICE_ROWS: Final = 256
 _SLICE_BYTES: Final = 1 << 20
