@@ -256,7 +256,7 @@ async def move_unnoticed(cluster):
     heir = min(stale.replicas.by_shard.keys() - owners)
     for shard_id, replica in stale.replicas.by_shard.items():
         ranges = ((0, 2**64 - 1),) if shard_id == heir else ()
-        await replica.propose(encode_command(SetOwnership(Ownership(2, FLIP, ranges))))
+        await replica.propose(encode_command(SetOwnership(Ownership(2, FLIP, ranges, has_foreign_rows=True))))
     tokens = tuple((token, heir) for token, _ in cluster.topology.tokens)
     shards = tuple(msgspec.structs.replace(shard, ranges_since=FLIP) for shard in cluster.topology.shards)
     topology = msgspec.structs.replace(cluster.topology, epoch=FLIP, tokens=tokens, tokens_since=FLIP, shards=shards)

@@ -35,12 +35,14 @@ from themis_server.statemachine.command import (
     DropCollection,
     MetadataTransaction,
     Mutate,
+    SetOwnership,
     Status,
     Write,
     WriteOp,
     encode_command,
 )
 from themis_server.storage import values
+from themis_server.storage.ownership import Ownership
 
 PEER = Identity("themis", "node-2", 2, "0" * 32, 1, "test")
 UUID = (7).to_bytes(16)
@@ -105,19 +107,17 @@ async def test_a_collection_that_was_dropped_is_named(node: InProcess) -> None:
     assert (read.values, read.dropped) == ([None, None], (3,))
 
 
-async def test_reads_of_keys_that_an_older_token_table_has_placed_are_refused(node: InProcess) -> None:
-    topology, wanted = node.topology.current, ReadPart(1, 0, (1).to_bytes(4) + UUID)
-    swapped = tuple((token, "shard_001") for token, _ in topology.tokens)
-    node.topology.update(msgspec.structs.replace(topology, epoch=8))
-    (before,) = await ask(node, "shard.read", wanted, epoch=1)
-    node.topology.update(msgspec.structs.replace(topology, epoch=9, tokens=swapped, tokens_since=9))
+async def test_a_read_that_expects_other_ranges_than_the_shard_has_is_refused(node: InProcess) -> None:
+    page, key = PagePart(1, 0, 1, None, 10, 1000), ReadPart(1, 0, (1).to_bytes(4) + UUID)
+    await node.replicas.by_group[1].propose(encode_command(SetOwnership(Ownership(2, 9, ()))))
 
-    (after,) = await ask(node, "shard.read", wanted, epoch=8)
-    (now,) = await ask(node, "shard.read", wanted, epoch=9)
+    async def reason(part, ranges_since):
+        request = ShardRequest(9, 1000, (part,), ranges_since=(ranges_since,))
+        (result,) = await (node.host.page if part is page else node.host.read)(request)
+        return getattr(result, "reason", None)
 
-    assert isinstance(before, ReadResult), "replicas moved, but no key"
-    assert after.reason == Reason.STALE_EPOCH
-    assert isinstance(now, ReadResult)
+    assert [await reason(page, since) for since in (1, 9, 10)] == [Reason.STALE_EPOCH, None, Reason.STALE_EPOCH]
+    assert [await reason(key, since) for since in (9, 0)] == [Reason.STALE_EPOCH, None]
 
 
 async def test_a_shard_rejects_a_foreign_key_from_a_request_without_a_table_epoch(node: InProcess) -> None:
