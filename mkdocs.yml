@@ -156,6 +156,7 @@ nav:
       - The write and read paths: internals/paths.md
       - Data access: internals/data-access.md
       - Transactions: internals/transactions.md
+      - Range moves: internals/moves.md
       - Query execution: internals/queries.md
       - Replication: internals/replication.md
       - Cluster management: internals/cluster.md

@@ -110,7 +110,7 @@ def form(plan: Plan, say: Callable[[str], None]) -> ClusterState:
         process.wait_ready(first)
         say(f"{first.id} is ready at {first.endpoint}")
         if others:
-            token = _join_token(first)
+            token = join_token(first)
             for node in others:
                 file = Path(node.settings["cluster.join_token_file"])
                 file.touch(mode=0o600)
@@ -266,7 +266,42 @@ def _issue(directory: Path, nodes: list[NodeState]) -> None:
         certificates.issue_node(authority, node.id, [node.client_host], directory, now=now)
 
 
-def _join_token(node: NodeState) -> str:
+def newcomer(cluster: ClusterState, name: str, token: str, settings: Mapping[str, str]) -> NodeState:
+    """Describe a node that joins a cluster, with a certificate of its CA."""
+    directory = Path(cluster.dir)
+    first = cluster.nodes[0]
+    port = 1 + max(node.client_port for node in cluster.nodes)
+    file = directory / f"{name}.token"
+    file.write_text(token)
+    if not (directory / "certs" / f"{name}.pem").exists():
+        authority = certificates.load_ca(directory / "certs")
+        certificates.issue_node(authority, name, ["127.0.0.1"], directory / "certs", now=datetime.now(UTC))
+    node = NodeState(
+        id=name,
+        endpoint=f"http://127.0.0.1:{port}",
+        peer=f"127.0.0.1:{port + 1000}",
+        data=str(directory / name),
+        log=str(directory / f"{name}.log"),
+        settings={
+            **first.settings,
+            "node.id": name,
+            "node.data_dir": str(directory / name),
+            "node.rack": f"rack-{name}",
+            "http.port": str(port),
+            "peer.port": str(port + 1000),
+            "peer.tls_cert": str(directory / "certs" / f"{name}.pem"),
+            "peer.tls_key": str(directory / "certs" / f"{name}-key.pem"),
+            "cluster.join": first.peer,
+            "cluster.join_token_file": str(file),
+            **settings,
+        },
+    )
+    Path(node.log).unlink(missing_ok=True)
+    return node
+
+
+def join_token(node: NodeState) -> str:
+    """Create a join token."""
     try:
         status, body = process.ask(node, "POST", "/api/admin/join-tokens", {"ttl_s": _TOKEN_TTL_S})
     except (OSError, http.client.HTTPException) as error:

@@ -13,14 +13,12 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
 import httpx
 
 from robustness import processes
-from themis_server.security import certificates
 from tools import ports, previous
 from tools.cluster import forming, log, process
 from tools.cluster.state import ClusterState, NodeState
@@ -183,36 +181,7 @@ class Cluster:
 
 def newcomer(cluster: Cluster, name: str, token: str, **settings: str) -> NodeState:
     """Describe a node that joins the cluster, with a certificate of its CA."""
-    directory = Path(cluster.state.dir)
-    first = cluster.nodes[0]
-    port = 1 + max(node.client_port for node in cluster.nodes)
-    file = directory / f"{name}.token"
-    file.write_text(token)
-    if not (directory / "certs" / f"{name}.pem").exists():
-        authority = certificates.load_ca(directory / "certs")
-        certificates.issue_node(authority, name, ["127.0.0.1"], directory / "certs", now=datetime.now(UTC))
-    node = NodeState(
-        id=name,
-        endpoint=f"http://127.0.0.1:{port}",
-        peer=f"127.0.0.1:{port + 1000}",
-        data=str(directory / name),
-        log=str(directory / f"{name}.log"),
-        settings={
-            **first.settings,
-            "node.id": name,
-            "node.data_dir": str(directory / name),
-            "node.rack": f"rack-{name}",
-            "http.port": str(port),
-            "peer.port": str(port + 1000),
-            "peer.tls_cert": str(directory / "certs" / f"{name}.pem"),
-            "peer.tls_key": str(directory / "certs" / f"{name}-key.pem"),
-            "cluster.join": first.peer,
-            "cluster.join_token_file": str(file),
-            **settings,
-        },
-    )
-    Path(node.log).unlink(missing_ok=True)
-    return node
+    return forming.newcomer(cluster.state, name, token, settings)
 
 
 def join_token(cluster: Cluster) -> str:
