@@ -167,10 +167,22 @@ def _finish(client: Client, options: argparse.Namespace, response: Any) -> int:
     is_unwanted = False
     if options.wait and response["state"] in _ACTIVE:
         wanted = ("done", "canceled") if response["state"] == "canceling" else ("done",)
-        response = _follow(client, response, lambda each: print(each["status"], file=sys.stderr), options.timeout)
+        response = _follow(client, response, _StatusPrinter().show, options.timeout)
         is_unwanted = response["state"] not in wanted
     print_text(_render(response, options))
     return int(is_unwanted)
+
+
+class _StatusPrinter:
+    """Prints a rebalance's status line to standard error whenever it changes."""
+
+    def __init__(self) -> None:
+        self._shown = ""
+
+    def show(self, response: Any) -> None:
+        if response["status"] != self._shown:
+            self._shown = response["status"]
+            print(self._shown, file=sys.stderr)
 
 
 def _follow(client: Client, response: Any, show: Callable[[Any], object], timeout_s: float | None) -> Any:

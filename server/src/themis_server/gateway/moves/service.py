@@ -28,6 +28,7 @@ _DRAIN_S: Final = 0.1
 """How long the first attempt at a cutover waits for locks; each later one waits longer."""
 _DRAIN_MAX_S: Final = 1.0
 _URGENT_TIMEOUT_S: Final = 1.0
+_BUSY_REPORT_S: Final = 3.0
 _STATUS_TIMEOUT_S: Final = 2.0
 _log = get_logger(__name__)
 _warnings = _log.limited(burst=3, interval_s=60.0)
@@ -126,8 +127,8 @@ class _Run:
         self._move = move
         self._source = source
         self._view: ReadView | None = None
-        self._is_busy: dict[int, bool] = {}
-        """Whether the leaders of the two shards are busy."""
+        self._busy_until_s = 0.0
+        """Until when to trust the last answer that a shard's leader is busy."""
         self._sealed_s: float | None = None
 
     async def to_end(self) -> None:
@@ -162,7 +163,7 @@ class _Run:
         except ThemisServerError as error:
             _warnings.warning("move.step.failed", move=self._move.id, shard=shard_id(group), why=error.detail)
             return None
-        self._is_busy[group] = result.is_busy
+        self._busy_until_s = service.now_s() + _BUSY_REPORT_S if result.is_busy else 0.0
         if isinstance(command, AdoptRanges | Unseal) and self._sealed_s is not None:
             held_s, self._sealed_s = service.now_s() - self._sealed_s, None
             service.on_cutover(held_s)
@@ -201,7 +202,7 @@ class _Run:
                 raise _Superseded
             if move.state == "copying" and move.pace.paused:
                 raise _Superseded
-            rest_s, size = pacing.plan(work, move.pace, is_busy=service.is_busy() or any(self._is_busy.values()))
+            rest_s, size = pacing.plan(work, move.pace, is_busy=service.is_busy() or began_s < self._busy_until_s)
             left_s = began_s + rest_s - service.now_s()
             await asyncio.sleep(min(max(left_s, 0), _RETRY_MAX_S))
             if left_s <= _RETRY_MAX_S:

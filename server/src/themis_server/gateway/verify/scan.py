@@ -10,18 +10,18 @@ import msgspec
 from xxhash import xxh3_64
 
 from themis_server.statemachine import collection_stats
+from themis_server.statemachine.move_rows import SERIES
 from themis_server.storage import keys
 from themis_server.storage.engine import Reader
 from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.ownership import Ownership
+from themis_server.timeseries.rows import MULTI_SERIES, series_of
 
 _SLICE_ROWS: Final = 256
 _SLICE_BYTES: Final = 1 << 20
 _OF_COLLECTION: Final = {b"E": "entities", b"A": "index entries", b"W": "points", b"C": "statistics"}
 _OF_SHARD: Final = {b"F": "change events", b"I": "idempotency records", b"Q": "transaction records"}
 _COLLECTION: Final = slice(3, 7)
-_SERIES: Final = slice(11, 27)
-_MANY_SERIES: Final = bytes(16)
 
 
 class Finding(msgspec.Struct, frozen=True):
@@ -114,7 +114,7 @@ class Scan:
         if kind in (b"E", b"A"):
             is_foreign = key[-16:] not in self._allowed
         else:
-            is_foreign = kind == b"W" and key[_SERIES] != _MANY_SERIES and key[_SERIES] not in self._allowed
+            is_foreign = kind == b"W" and any(series not in self._allowed for series in _series(key, value))
         if is_foreign:
             self._foreign[part] += 1
 
@@ -137,3 +137,8 @@ class Scan:
                 yield Finding(
                     collection, f"its entities have {size:,} bytes, but its statistics say {stats.size_bytes:,}"
                 )
+
+
+def _series(key: bytes, row: bytes) -> list[bytes]:
+    """Return the series that a row of points has."""
+    return series_of(row) if key[SERIES] == MULTI_SERIES else [key[SERIES]]
