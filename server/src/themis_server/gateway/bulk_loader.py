@@ -15,7 +15,6 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.commands import outcome_error
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.rerouting import ATTEMPTS_MAX, has_moved
 from themis_server.gateway.resolve import CollectionHandle
 from themis_server.gateway.series.writer import MODEL, raw_points
 from themis_server.statemachine.command import SUCCEEDED, Mutate, PointRow, Status, Write, WriteOp
@@ -86,19 +85,13 @@ class BulkLoader:
             ValueError: the rows are invalid; the message says why.
             ThemisServerError: some rows may be missing; repeat the call.
         """
-        for attempts_left in reversed(range(ATTEMPTS_MAX)):
+
+        async def attempt(_table_epoch: int) -> None:
             partition = _Partition(self._gateway)
             await self._fill(partition, handle, deleted, entities, points)
-            try:
-                await self._send(partition, handle, key)
-                return
-            except ThemisServerError as error:
-                if not (
-                    attempts_left
-                    and has_moved(error)
-                    and await self._gateway.router.newer_table(partition.shard_map.epoch)
-                ):
-                    raise
+            await self._send(partition, handle, key)
+
+        await self._gateway.router.repeat_after_moves(attempt)
 
     async def _fill(
         self,

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from hashlib import blake2b
 
@@ -21,7 +22,7 @@ from themis_server.errors import (
 from themis_server.gateway.edge_endpoints import with_normalized_ends
 from themis_server.gateway.validation import UNVALIDATED, Validation
 from themis_server.metadata.catalog import Collection
-from themis_server.statemachine.command import SUCCEEDED, Mutate, Outcome, Status, Write
+from themis_server.statemachine.command import SUCCEEDED, BatchPart, Mutate, Outcome, Status, Write
 from themis_server.storage.values import NAME_BYTES_MAX
 
 ABSENT = (0,)
@@ -63,6 +64,8 @@ class CommandBuilder:
         table_epoch: int = 0,
         validation: Validation = UNVALIDATED,
         catalog_revision: int = 0,
+        batch: bytes = b"",
+        positions: Sequence[int] = (),
     ) -> Mutate:
         """Return the command for writes to one shard.
 
@@ -77,6 +80,8 @@ class CommandBuilder:
                 key.
             validation: the schema revision that the writes were validated against.
             catalog_revision: `CollectionHandle.catalog_revision`, as of which the collection has no constraints.
+            batch: the `batch_fingerprint`, if the writes are items of a batch.
+            positions: of the writes in that batch.
         """
         limits = self.limits
         if any([write.name and len(write.name.encode()) > NAME_BYTES_MAX for write in writes]):
@@ -104,6 +109,7 @@ class CommandBuilder:
             schema=validation.schema,
             merged_with=validation.merged_with,
             catalog_revision=catalog_revision,
+            part=BatchPart(digest(key), batch, tuple(positions)) if batch else None,
         )
 
 
@@ -133,6 +139,11 @@ def fingerprint(writes: tuple[Write, ...], *, atomic: bool = False) -> bytes:
     if atomic or any([write.name for write in writes]):
         fields.append((atomic, *[write.name for write in writes]))
     return blake2b(_encode(fields), digest_size=_DIGEST_BYTES).digest()
+
+
+def batch_fingerprint(items: Sequence[tuple[object, ...]], *, atomic: bool) -> bytes:
+    """Return the fingerprint of all items of a batch, as the client sent them. It is stored, as `fingerprint` is."""
+    return blake2b(_encode((atomic, items)), digest_size=_DIGEST_BYTES).digest()
 
 
 def rules_too_old() -> ThemisServerError:

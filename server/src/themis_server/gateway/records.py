@@ -9,7 +9,7 @@ from themis_server.gateway.features import Feature
 from themis_server.gateway.router import Router
 from themis_server.gateway.transactions.service import Identity, unwrap_value, wrap_value
 from themis_server.gateway.write import WritePath
-from themis_server.statemachine.command import CompareAndSwap, Mutate, Status, Write, WriteOp
+from themis_server.statemachine.command import CompareAndSwap, Mutate, MutateResult, Status, Write, WriteOp
 from themis_server.statemachine.idempotency import checksum
 
 
@@ -36,20 +36,25 @@ class Records:
             return b""  # none can exist yet, and a read-only query needs none
         self._router.require(Feature.RECORDS)
         place, limits = identity_of(name, fingerprint).digest, self._writes.commands.limits
-        command = Mutate(
-            (Write(WriteOp.CHECK, 0, place, b""),),  # makes the shard check that it owns the hash
-            limits.document_bytes_max,
-            place,
-            fingerprint,
-            self._writes.commands.now_ms() + limits.idempotency_retention_ms,
-            limits.idempotency_records_max,
-            table_epoch=self._router.table_epoch,
-            swap=CompareAndSwap(b"" if expected is None else checksum(wrap_value(expected)), wrap_value(wanted)),
-        )
-        proposed = await self._writes.propose_one(self._router.shard_of(uuid_from_bytes(place)), command)
-        if isinstance(proposed, ThemisServerError):
-            raise proposed
-        result, _ = proposed
+        swap = CompareAndSwap(b"" if expected is None else checksum(wrap_value(expected)), wrap_value(wanted))
+
+        async def attempt(table_epoch: int) -> MutateResult:
+            command = Mutate(
+                (Write(WriteOp.CHECK, 0, place, b""),),  # makes the shard check that it owns the hash
+                limits.document_bytes_max,
+                place,
+                fingerprint,
+                self._writes.commands.now_ms() + limits.idempotency_retention_ms,
+                limits.idempotency_records_max,
+                table_epoch=table_epoch,
+                swap=swap,
+            )
+            proposed = await self._writes.propose_one(self._router.shard_of(uuid_from_bytes(place)), command)
+            if isinstance(proposed, ThemisServerError):
+                raise proposed
+            return proposed[0]
+
+        result = await self._router.repeat_after_moves(attempt)
         (outcome,) = result.outcomes
         if outcome.status == Status.RULES_TOO_OLD:
             raise rules_too_old()

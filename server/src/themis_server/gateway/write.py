@@ -19,9 +19,10 @@ from typing import Final, NamedTuple, Protocol, TypeVar
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, key_reused
-from themis_server.gateway.commands import CommandBuilder, key_in_collection, outcome_error
+from themis_server.gateway.commands import CommandBuilder, batch_fingerprint, key_in_collection, outcome_error
 from themis_server.gateway.features import Feature
 from themis_server.gateway.provenance import Provenance
+from themis_server.gateway.rerouting import has_moved
 from themis_server.gateway.resolve import CollectionHandle, Resolver
 from themis_server.gateway.router import Router
 from themis_server.gateway.shards import Shards
@@ -62,7 +63,7 @@ Proposed = tuple[MutateResult, str] | ThemisServerError
 
 
 class EntityWrite(NamedTuple):
-    """A write to one entity; in a transaction it may be a check."""
+    """A write to one entity; in a transaction it may be a check. Its fields make up `batch_fingerprint`."""
 
     op: WriteOp
     uuid: bytes
@@ -202,6 +203,7 @@ class WritePath:
             self._router.require(Feature.NAMES)
         results: dict[int, Applied | ThemisServerError] = {}
         pending = list(range(len(mutations)))
+        is_keyed_batch = options.idempotency_key is not None and len(mutations) > 1
 
         async def attempt(handle: CollectionHandle, table_epoch: int) -> tuple[None, ThemisServerError | None]:
             nonlocal pending
@@ -211,16 +213,22 @@ class WritePath:
                 return None, None
             # With a key everything is sent again: chunks are numbered, and the applied ones are replayed.
             positions = pending if options.idempotency_key is None else range(len(mutations))
-            waves = await self._partition(handle.collection, mutations, positions, options, results)
-            await self._propose_waves(handle, waves, table_epoch, options, results, provenance)
+            batch = batch_fingerprint(mutations, atomic=options.atomic) if is_keyed_batch else b""
+            latest: dict[int, Applied | ThemisServerError] = {}
+            waves = await self._partition(handle.collection, mutations, positions, options, latest)
+            while table_epoch != self._router.table_epoch:  # the writes of one entity must all go to one shard
+                table_epoch = self._router.table_epoch
+                waves = await self._partition(handle.collection, mutations, positions, options, latest)
+            await self._propose_waves(handle, waves, table_epoch, options, batch, latest, provenance)
+            results.update({at: _most_informative(results.get(at), result) for at, result in latest.items()})
             rejections = {at: error for at in positions if (error := _rejection(results[at])) is not None}
             pending = list(rejections)
             rejection = next(iter(rejections.values()), None)
             if rejection is None or all([at in rejections or _was_skipped(result) for at, result in results.items()]):
                 return None, rejection
-            # Under a new token table the chunks of a key would differ from those that shards have recorded.
-            regroups = options.idempotency_key is not None and rejection.code == ErrorCode.STALE_EPOCH
-            return None, rejection if options.independent and not regroups else None
+            # A move is no failure, so it does not stop the rest.
+            only_moved = all([isinstance(result, Applied) or has_moved(result) for result in results.values()])
+            return None, rejection if options.independent or only_moved else None
 
         try:
             await self.retry(handle, attempt)
@@ -277,6 +285,7 @@ class WritePath:
         waves: list[list[_Chunk]],
         table_epoch: int,
         options: WriteOptions,
+        batch: bytes,
         results: dict[int, Applied | ThemisServerError],
         provenance: Provenance,
     ) -> None:
@@ -300,6 +309,8 @@ class WritePath:
                     table_epoch=table_epoch,
                     validation=validation,
                     catalog_revision=handle.catalog_revision,
+                    batch=batch,
+                    positions=chunk.positions,
                 )
                 chunks.append(chunk)
                 commands.append((chunk.shard_id, command))
@@ -307,7 +318,7 @@ class WritePath:
                 error = self._record(collection, chunk, proposed, results, provenance)
                 if error is not None and not options.independent:
                     stopped = stopped or error
-                elif error is not None and error.code in _REJECTIONS:
+                elif error is not None and error.code in (*_REJECTIONS, ErrorCode.IDEMPOTENCY_KEY_REUSED):
                     rejected[chunk.shard_id] = error
 
     def _record(
@@ -350,6 +361,17 @@ def is_rejection(error: ThemisServerError) -> bool:
 
 def _rejection(result: Applied | ThemisServerError) -> ThemisServerError | None:
     return result if isinstance(result, ThemisServerError) and is_rejection(result) else None
+
+
+def _most_informative(
+    earlier: Applied | ThemisServerError | None, latest: Applied | ThemisServerError
+) -> Applied | ThemisServerError:
+    """Choose between the results of two attempts: that a repeat failed does not undo the first."""
+    if isinstance(earlier, Applied):
+        is_recreated = isinstance(latest, Applied) and latest.collection.id != earlier.collection.id
+        return latest if is_recreated else earlier
+    is_in_doubt = earlier is not None and earlier.code == ErrorCode.OUTCOME_UNKNOWN
+    return earlier if earlier is not None and is_in_doubt and not isinstance(latest, Applied) else latest
 
 
 def _was_skipped(result: Applied | ThemisServerError) -> bool:

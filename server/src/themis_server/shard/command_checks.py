@@ -71,6 +71,12 @@ def checked_mutate(command: bytes, bytes_max: int) -> Mutate:
         raise _invalid_request("an invalid digest or expiry")
     if mutate.swap is not None and not mutate.digest:
         raise _invalid_request("a swap without a digest")
+    if (part := mutate.part) is not None and (
+        mutate.points
+        or not (len(part.digest) == len(part.fingerprint) == len(mutate.digest) == _ID_BYTES)
+        or not (len(set(part.positions)) == len(part.positions) == len(mutate.writes))
+    ):
+        raise _invalid_request("an invalid part of a batch")
     points.check_rows(mutate.points)
     _check_writes(mutate.writes)
     return mutate

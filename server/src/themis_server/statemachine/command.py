@@ -74,6 +74,17 @@ class CompareAndSwap(msgspec.Struct, array_like=True, frozen=True):
     value: bytes
 
 
+class BatchPart(msgspec.Struct, array_like=True, frozen=True):
+    """Which items of a batch with an idempotency key a `Mutate` carries. After a move, a retry is split differently."""
+
+    digest: bytes
+    """Of the one record that a shard keeps for the whole batch."""
+    fingerprint: bytes
+    """Of the whole batch."""
+    positions: tuple[int, ...]
+    """Of each write in the batch."""
+
+
 class Mutate(msgspec.Struct, array_like=True, frozen=True, tag="m"):
     """Entity writes to one shard, applied in one storage batch. Each write succeeds or fails independently.
 
@@ -111,6 +122,8 @@ class Mutate(msgspec.Struct, array_like=True, frozen=True, tag="m"):
     """
     catalog_revision: int = 0
     """The catalog revision that the sender had seen (see `SetWriteFence`)."""
+    part: BatchPart | None = None
+    """From rules version 3 on, writes are recorded and replayed one by one, instead of under `digest`."""
 
 
 class DropCollection(msgspec.Struct, array_like=True, frozen=True, tag="d"):

@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import partial
+from typing import NamedTuple
+
+from msgspec.structs import replace
 
 from themis_server.statemachine import idempotency, legacy_rules, rules, version
 from themis_server.statemachine.changes import ChangeListener
@@ -12,6 +15,7 @@ from themis_server.statemachine.command import (
     SUCCEEDED,
     ActivateRules,
     BackfillIndex,
+    BatchPart,
     Command,
     Commit,
     CompactPoints,
@@ -52,6 +56,7 @@ from themis_server.statemachine.command import (
 )
 from themis_server.statemachine.entities import EntityWriter
 from themis_server.statemachine.events import EventWriter
+from themis_server.statemachine.idempotency import Record
 from themis_server.statemachine.indexes import BackfillProgress, IndexMaintainer
 from themis_server.statemachine.intents import Intent
 from themis_server.statemachine.machine import load_state, save_state
@@ -65,6 +70,12 @@ from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.ownership import ShardOwnership
 from themis_server.timeseries.rows import series_of
+
+
+class _Executed(NamedTuple):
+    """The outcomes of a command that was not rejected."""
+
+    outcomes: tuple[Outcome, ...]
 
 
 class DataMachine:
@@ -231,6 +242,10 @@ class DataMachine:
             return MutateResult((Outcome(Status.RULES_TOO_OLD, 0),) * (len(command.writes) + bool(command.points)))
         if command.swap is not None:
             return self._swap(command, command.swap, now_ms, overlay)
+        if command.part is not None and self.state.rules >= rules.BATCH_RECORDS:
+            record = idempotency.load_record(overlay, self.shard, command.part.digest, now_ms)
+            if record is None or record.batch:
+                return self._mutate_part(command, command.part, record, proposed, now_ms, overlay)
         if command.digest:
             record = idempotency.load_record(overlay, self.shard, command.digest, now_ms)
             if record is not None:
@@ -238,6 +253,35 @@ class DataMachine:
                     return KeyReused()
                 outcomes = tuple([Outcome(status, at) for status, at in record.outcomes])
                 return MutateResult(outcomes, True, self.state.last_version)
+        result = self._execute(command, proposed, overlay)
+        if not isinstance(result, _Executed):
+            return result
+        if command.digest:
+            record = _record_of(command, result.outcomes)
+            self._store_record(command.digest, record, command.records_max, now_ms, overlay)
+        return MutateResult(result.outcomes, False, self.state.last_version)
+
+    def _mutate_part(
+        self, command: Mutate, part: BatchPart, earlier: Record | None, proposed: int, now_ms: int, overlay: Overlay
+    ) -> Result:
+        """Replay the items of a batch that have an outcome, from whichever shard, and execute the others."""
+        if earlier is not None and earlier.batch != part.fingerprint:
+            return KeyReused()
+        known = {} if earlier is None else dict(zip(earlier.positions, earlier.outcomes, strict=True))
+        new = {at: write for at, write in zip(part.positions, command.writes, strict=True) if at not in known}
+        if new:
+            rest = replace(command, writes=tuple(new.values()))
+            result = self._execute(rest, proposed, overlay)
+            if not isinstance(result, _Executed):
+                return result
+            known.update(zip(new, result.outcomes, strict=True))
+            record = replace(_record_of(rest, result.outcomes), batch=part.fingerprint, positions=tuple(new))
+            record = record if earlier is None else idempotency.merged(earlier, record)
+            self._store_record(part.digest, record, command.records_max, now_ms, overlay)
+        return MutateResult(tuple([Outcome(*known[at]) for at in part.positions]), not new, self.state.last_version)
+
+    def _execute(self, command: Mutate, proposed: int, overlay: Overlay) -> _Executed | Result:
+        """Apply the writes of a command, or return why it is rejected."""
         if command.table_epoch < self._owned.trusted_from and (misrouted := self._misrouted(command)):
             return misrouted
         if self._schemas.fences and (fence := self._schemas.required_fence(command.writes)) > command.catalog_revision:
@@ -249,10 +293,7 @@ class DataMachine:
         if (command.schema or self._schemas.revisions) and self._schemas.needs_revalidation(command, overlay):
             return StaleSchema(self._schemas.revisions.get(command.writes[0].collection, 0))
         apply_writes = self._apply_atomically if command.atomic else self._apply_each
-        outcomes = apply_writes(command, proposed, overlay)
-        if command.digest:
-            self._store_record(command, outcomes, now_ms, overlay)
-        return MutateResult(outcomes, False, self.state.last_version)
+        return _Executed(apply_writes(command, proposed, overlay))
 
     def _misrouted(self, command: Mutate) -> WrongShard | Fenced | None:
         return self._owned.rejection(command.table_epoch, _uuids(command))
@@ -286,43 +327,28 @@ class DataMachine:
         if idempotency.checksum(value) != swap.expected:
             return MutateResult((Outcome(Status.PRECONDITION_FAILED, 0),), value=value)
         outcomes = (Outcome(Status.CHECKED, 0),)
-        self._store_record(command, outcomes, now_ms, overlay)
+        self._store_record(command.digest, _record_of(command, outcomes), command.records_max, now_ms, overlay)
         return MutateResult(outcomes)
 
-    def _store_record(self, command: Mutate, outcomes: tuple[Outcome, ...], now_ms: int, overlay: Overlay) -> None:
+    def _store_record(self, digest: bytes, record: Record, records_max: int, now_ms: int, overlay: Overlay) -> None:
         idempotency.store_record(
             overlay,
             self.shard,
             self.state,
             self._expiries,
-            digest=command.digest,
-            fingerprint=command.fingerprint,
-            expires_ms=command.expires_ms,
-            outcomes=outcomes,
-            uuids=b"".join([write.uuid for write in command.writes]),
+            digest=digest,
+            record=record,
             now_ms=now_ms,
-            records_max=command.records_max,
-            value=b"" if command.swap is None else command.swap.value,
+            records_max=records_max,
         )
 
     def _store_receipt(self, receipt: Receipt, outcomes: tuple[Outcome, ...], now_ms: int, overlay: Overlay) -> None:
-        idempotency.store_record(
-            overlay,
-            self.shard,
-            self.state,
-            self._expiries,
-            digest=receipt.digest,
-            fingerprint=receipt.fingerprint,
-            expires_ms=now_ms + receipt.retention_ms,
-            outcomes=outcomes,
-            uuids=receipt.anchor,
-            now_ms=now_ms,
-            records_max=receipt.records_max,
-            value=receipt.value,
-        )
+        record = Record(receipt.fingerprint, now_ms + receipt.retention_ms, outcomes, receipt.anchor, receipt.value)
+        self._store_record(receipt.digest, record, receipt.records_max, now_ms, overlay)
 
-    def _import_record(self, digest: bytes, stored: bytes, overlay: Overlay) -> None:
-        idempotency.import_record(overlay, self.shard, self.state, self._expiries, digest, stored)
+    def _import_record(self, digest: bytes, stored: bytes, proposed: int, overlay: Overlay) -> None:
+        now_ms = version.to_unix_ms(proposed)
+        idempotency.import_record(overlay, self.shard, self.state, self._expiries, digest, stored, now_ms)
 
     def _apply_each(self, command: Mutate, proposed: int, overlay: Overlay) -> tuple[Outcome, ...]:
         bytes_max = command.document_bytes_max
@@ -411,6 +437,11 @@ def _required_rules(command: Mutate) -> int:
     if command.points:
         return rules.POINTS
     return int(command.atomic or any([write.name or write.op == WriteOp.CHECK for write in command.writes]))
+
+
+def _record_of(command: Mutate, outcomes: tuple[Outcome, ...]) -> Record:
+    uuids, value = b"".join([write.uuid for write in command.writes]), command.swap.value if command.swap else b""
+    return Record(command.fingerprint, command.expires_ms, outcomes, uuids, value)
 
 
 def _uuids(command: Mutate) -> list[bytes]:

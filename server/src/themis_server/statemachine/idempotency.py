@@ -2,6 +2,9 @@
 
 A record is evicted when it expires or when there are more than `records_max`, earliest expiry first. Each write that
 adds a record evicts up to two, so no single entry pays for a full cleanup.
+
+The record of a batch has outcomes by position. An outcome stays true wherever its entity moves, so the records that
+two shards have of one batch can be merged.
 """
 
 from __future__ import annotations
@@ -11,7 +14,6 @@ from hashlib import blake2b
 
 import msgspec
 
-from themis_server.statemachine.command import Outcome
 from themis_server.statemachine.machine import MachineState
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
@@ -35,6 +37,12 @@ class Record(msgspec.Struct, array_like=True, frozen=True):
     """
     value: bytes = b""
     """The value set by a `CompareAndSwap`: a query's journal, or a lock. Or that of a `Receipt`."""
+    batch: bytes = b""
+    """The fingerprint of the whole batch, if the outcomes are those of some of its items. `fingerprint` is then that of
+    the command which had exactly these items; empty if there were several.
+    """
+    positions: tuple[int, ...] = ()
+    """Of each outcome in the batch."""
 
 
 class ExpiryQueue:
@@ -94,17 +102,41 @@ def load_record(overlay: Overlay, shard: int, digest: bytes, now_ms: int) -> Rec
 
 def uuids_of(stored: bytes) -> list[bytes]:
     """Return the entities that a stored record refers to."""
-    uuids = _decoder.decode(stored).uuids
+    return _split(_decoder.decode(stored).uuids)
+
+
+def _split(uuids: bytes) -> list[bytes]:
     return [uuids[at : at + _UUID_BYTES] for at in range(0, len(uuids), _UUID_BYTES)]
 
 
+def merged(own: Record, other: Record) -> Record:
+    """Combine two records of one digest. Of two states of one record, `other` is the later."""
+    expires_ms = max(own.expires_ms, other.expires_ms)
+    if own.batch and own.batch == other.batch:
+        items = _items(own) | _items(other)
+        if len(items) == len(other.positions):
+            return msgspec.structs.replace(other, expires_ms=expires_ms)
+        outcomes, uuids = zip(*items.values(), strict=True)
+        return Record(b"", expires_ms, outcomes, b"".join(uuids), b"", own.batch, tuple(items))
+    if own.uuids == other.uuids:
+        return other
+    # Different requests have used the key. No fingerprint matches this record, so neither is applied again.
+    return Record(b"", expires_ms, (), b"".join(dict.fromkeys(_split(own.uuids + other.uuids))))
+
+
+def _items(record: Record) -> dict[int, tuple[tuple[int, int], bytes]]:
+    return dict(zip(record.positions, zip(record.outcomes, _split(record.uuids), strict=True), strict=True))
+
+
 def import_record(
-    overlay: Overlay, shard: int, state: MachineState, expiries: ExpiryQueue, digest: bytes, stored: bytes
+    overlay: Overlay, shard: int, state: MachineState, expiries: ExpiryQueue, digest: bytes, stored: bytes, now_ms: int
 ) -> None:
-    """Store a record that comes with a moved range."""
-    expires_ms = _decoder.decode(stored).expires_ms
-    _put(overlay, shard, state, expiries, digest, expires_ms, stored)
-    state.oldest_expiry_ms = min(state.oldest_expiry_ms, expires_ms)
+    """Store a record that comes with a moved range, merged with the shard's own."""
+    record = _decoder.decode(stored)
+    if (own := load_record(overlay, shard, digest, now_ms)) is not None:
+        record = merged(own, record) if record.expires_ms > now_ms else own
+    _put(overlay, shard, state, expiries, digest, record.expires_ms, _encode(record, state))
+    state.oldest_expiry_ms = min(state.oldest_expiry_ms, record.expires_ms)
 
 
 def store_record(
@@ -114,19 +146,21 @@ def store_record(
     expiries: ExpiryQueue,
     *,
     digest: bytes,
-    fingerprint: bytes,
-    expires_ms: int,
-    outcomes: tuple[Outcome, ...],
-    uuids: bytes,
+    record: Record,
     now_ms: int,
     records_max: int,
-    value: bytes = b"",
 ) -> None:
     """Store a request's outcomes, and evict a few records that are due."""
-    record = fingerprint, expires_ms, tuple([(int(status), version) for status, version in outcomes])
-    appended = (uuids, value) if value else (uuids,) if state.rules else ()
-    _put(overlay, shard, state, expiries, digest, expires_ms, _encoder.encode((*record, *appended)))
+    _put(overlay, shard, state, expiries, digest, record.expires_ms, _encode(record, state))
     _evict(overlay, shard, state, expiries, now_ms, records_max)
+
+
+def _encode(record: Record, state: MachineState) -> bytes:
+    """Leave out unused fields at the end, so that older rules versions store the bytes that their releases do."""
+    if record.batch:
+        return _encoder.encode(record)
+    appended = (record.uuids, record.value) if record.value else (record.uuids,) if state.rules else ()
+    return _encoder.encode((record.fingerprint, record.expires_ms, record.outcomes, *appended))
 
 
 def _put(

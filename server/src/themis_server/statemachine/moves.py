@@ -66,8 +66,8 @@ class ShardParts(NamedTuple):
     dropped: Collection[int]
     drop: Callable[[int, int, Overlay], object]
     """Drops a collection, given the leader's clock reading."""
-    import_record: Callable[[bytes, bytes, Overlay], None]
-    """Stores another shard's idempotency record under its digest."""
+    import_record: Callable[[bytes, bytes, int, Overlay], None]
+    """Stores another shard's idempotency record under its digest, given the leader's clock reading."""
 
 
 class MoveParticipant:
@@ -212,7 +212,7 @@ class MoveParticipant:
         for key, value in command.rows:
             if key.startswith(move_rows.RECORD):
                 if value is not None:
-                    self._parts.import_record(key[1:], value, overlay)
+                    self._parts.import_record(key[1:], value, proposed, overlay)
             elif self._is_dropped(collection := move_rows.collection_of(key)):
                 continue
             elif key.startswith(move_rows.DATA):

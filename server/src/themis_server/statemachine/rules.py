@@ -22,6 +22,7 @@ need them.
    - the event of a delete has the entity's name
    - geo indexes cover clockwise polygons and geometry collections; indexes on a geometry are rebuilt
    - an idempotency record may have a value, which is set by compare-and-swap
+   - a batch has one idempotency record in a shard, with an outcome for each position
    - transactions: write intents, locks, transaction records and write fences
    - range moves
 """
@@ -37,6 +38,7 @@ SCHEMAS: Final = 2
 NAMED_DELETES: Final = 3
 GEO_SHAPES: Final = 3
 RECORDS: Final = 3
+BATCH_RECORDS: Final = 3
 TRANSACTIONS: Final = 3
 MOVES: Final = 3
 NEWEST: Final = 3

@@ -165,6 +165,9 @@ class Participant:
     def _try_commit(self, command: Commit, proposed: int, now_ms: int, overlay: Overlay) -> Result:
         receipt, state = command.receipt, self._state
         if receipt is not None and (earlier := idempotency.load_record(overlay, self._shard, receipt.digest, now_ms)):
+            # A former owner keeps its copy of a record, whose value may have been swapped since.
+            if misrouted := self._owned.rejection(command.write_set.table_epoch, (receipt.anchor,)):
+                return misrouted
             if earlier.fingerprint != receipt.fingerprint:
                 return KeyReused()
             replayed = tuple([Outcome(*outcome) for outcome in earlier.outcomes])

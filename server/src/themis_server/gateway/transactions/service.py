@@ -167,12 +167,18 @@ class TransactionService:
                 await attempts.current.lock(entity_keys)
             except (Retry, ThemisServerError) as problem:
                 await self.driver.release(attempts.current.coordinator)
-                if not _is_contention(problem) or attempts.is_out_of_time:
+                if attempts.is_out_of_time or not await self._may_repeat(attempts.current, problem):
                     return None
                 await attempts.back_off(problem, self.driver.random.random())
             else:
                 return attempts.current
             attempts.begin_next()
+
+    async def _may_repeat(self, failed: Transaction, problem: Retry | ThemisServerError) -> bool:
+        """Whether an attempt only lost against other writes or a move. Waits for the token table after a move."""
+        if isinstance(problem, Retry) or problem.code == ErrorCode.LOCK_TIMEOUT:
+            return True
+        return problem.code == ErrorCode.STALE_EPOCH and await self._router.newer_table(failed.table_epoch)
 
     async def run(
         self,
@@ -193,7 +199,6 @@ class TransactionService:
         doubt: ThemisServerError | None = None
         stale = 0
         while True:
-            table_epoch = self._router.table_epoch
             try:
                 try:
                     report = await self._attempt(attempts, request, provenance)
@@ -213,7 +218,7 @@ class TransactionService:
                     raise doubt or error from None
                 self.attempts["retried"] += 1
                 if is_stale:
-                    await self._refresh(request, error, table_epoch, doubt)
+                    await self._refresh(request, error, attempts.current.table_epoch, doubt)
                     if options.keeps_schemas and error.code == ErrorCode.SCHEMA_CHANGED:
                         raise doubt or error from None
                 await attempts.back_off(problem, self.driver.random.random())
@@ -379,7 +384,7 @@ class TransactionService:
                 finally:
                     await self.driver.release(transaction.coordinator)
             except (Retry, ThemisServerError) as problem:
-                if not _is_contention(problem):
+                if not await self._may_repeat(transaction, problem):
                     raise
                 if attempts.is_out_of_time:
                     raise _contention() from None
@@ -445,10 +450,6 @@ def _results(
             write = msgspec.structs.replace(buffered, expect=write.expect)
         results.append(Applied(outcome, write, item.handle.collection, replayed))
     return results
-
-
-def _is_contention(problem: Retry | ThemisServerError) -> bool:
-    return isinstance(problem, Retry) or problem.code == ErrorCode.LOCK_TIMEOUT
 
 
 def _contention(what: str = "kept losing against concurrent writes") -> ThemisServerError:

@@ -135,7 +135,7 @@ class Transaction:
         self._environment = environment
         self._anchor = anchor
         self._limits = environment.commands.limits
-        self._table_epoch = environment.router.table_epoch
+        self.table_epoch = environment.router.table_epoch
         self._catalog_revision: int | None = None
         self._stored: dict[bytes, bytes | None] = {}
         self._read_bytes = 0
@@ -317,7 +317,7 @@ class Transaction:
 
     def _write_set(self, writes: tuple[Write, ...]) -> WriteSet:
         limits, revision = self._limits, self._catalog_revision or 0
-        return WriteSet(writes, limits.document_bytes_max, limits.atomic_bytes_max, self._table_epoch, revision)
+        return WriteSet(writes, limits.document_bytes_max, limits.atomic_bytes_max, self.table_epoch, revision)
 
     def _check_replies(self, sent: Mapping[int, WriteSet], replies: Mapping[int, Reply]) -> dict[int, StepResult]:
         """Record the failures of requested items, and raise for any other problem; return the results."""
