@@ -4439,7 +4439,7 @@ components:
         The caller's session: comma-separated `shard_id:version` pairs, with the greatest version per shard from earlier
         responses. The read waits briefly or moves to another replica until these versions are applied. Send the relevant
         shards or all; shards that the request does not touch, or that no longer exist, are ignored. The header may be
-        repeated to stay within the header size limit. Writes ignore it.
+        repeated to stay within the header size limit. Always include the entry `_epoch`, if you have one. Writes ignore it.
       required: false
       schema:
         type: string
@@ -4643,7 +4643,7 @@ components:
       description: |
         The versions of the shards that the response touched, as comma-separated `shard_id:version` pairs; for a write, the
         version written. Keep the greatest version per shard and send it with your reads. Omitted if more than 256 shards
-        were touched.
+        were touched. Once ranges have moved, the entry `_epoch` has the epoch of the token table; keep it like a shard's.
       required: false
       schema: {type: string, minLength: 1, maxLength: 32768, pattern: '^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}:[1-9][0-9]{0,15}(,[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}:[1-9][0-9]{0,15})*$'}
       example: shard_001:347839217664000

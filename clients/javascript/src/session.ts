@@ -14,6 +14,7 @@ export const SESSION_HEADER = "Themis-Session";
 /** What of it fits into a header line, with its name and room to spare. */
 export const SESSION_BYTES_MAX = 8000;
 
+const EPOCH = "_epoch";
 const SHARDS_MAX = 4096;
 const ENTRY = /^[ \t]*([A-Za-z0-9_][A-Za-z0-9_.-]{0,62}):([1-9][0-9]{0,15})[ \t]*$/;
 
@@ -60,16 +61,16 @@ export class Session {
 
   /** All of it, in the order of shard ids; "" if there is nothing. */
   token(): string {
-    return [...this.#seen.keys()]
-      .sort()
-      .map((shardId) => this.entry(shardId))
-      .join(",");
+    return this.#render([...this.#seen.keys()].sort());
   }
 
-  /** What was seen of one shard; "" if there is nothing. */
+  /** What a read of one shard needs: its version, and the epoch in case the key has moved. May be "". */
   entry(shardId: string): string {
-    const version = this.#seen.get(shardId);
-    return version === undefined ? "" : `${shardId}:${String(version)}`;
+    return this.#render([EPOCH, shardId].filter((name) => this.#seen.has(name)));
+  }
+
+  #render(names: string[]): string {
+    return names.map((name) => `${name}:${String(this.#seen.get(name))}`).join(",");
   }
 
   #raise(shardId: string, version: number): void {

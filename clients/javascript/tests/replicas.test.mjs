@@ -527,3 +527,12 @@ test("options of many nodes that cannot work are refused", () => {
     assert.throws(() => new ThemisClient({ endpoints, ...options }), ConfigurationError, JSON.stringify(options));
   }
 });
+
+test("the epoch goes with every shard", () => {
+  const session = new Session();
+  session.note("_epoch:7,s2:5");
+  assert.deepEqual(
+    [session.entry("s1"), session.entry("s2"), session.token()],
+    ["_epoch:7", "_epoch:7,s2:5", "_epoch:7,s2:5"],
+  );
+});

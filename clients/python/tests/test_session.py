@@ -84,3 +84,10 @@ def test_a_client_gives_and_takes_a_token_without_io(kind: type[ThemisClient | A
         without.merge_session("a:1")
     without.forget_session()
     assert without.session_token == ""
+
+
+def test_the_epoch_goes_with_every_shard() -> None:
+    session = Session()
+    session.note("_epoch:7,shard_2:5")
+    session.note("_epoch:6,shard_2:4")
+    assert (session.entry("shard_1"), session.entry("shard_2")) == ("_epoch:7", "_epoch:7,shard_2:5")

@@ -19,6 +19,7 @@ HEADER: Final = "Themis-Session"
 HEADER_BYTES_MAX: Final = 8000
 """The largest session token that fits in a header line, with a margin."""
 
+_EPOCH: Final = "_epoch"
 _SHARDS_MAX: Final = 4096
 _VERSION_MAX: Final = (1 << 53) - 1
 _ENTRY: Final = re.compile(r"([A-Za-z0-9_][A-Za-z0-9_.-]{0,62}):([1-9][0-9]{0,15})", re.ASCII)
@@ -68,9 +69,9 @@ class Session:
         return ",".join([f"{shard_id}:{version}" for shard_id, version in entries])
 
     def entry(self, shard_id: str) -> str:
-        """What was seen of one shard; empty if there is nothing."""
-        version = self._seen.get(shard_id)
-        return "" if version is None else f"{shard_id}:{version}"
+        """What a read of one shard needs: its version, and the epoch in case the key has moved. May be empty."""
+        seen = self._seen
+        return ",".join([f"{name}:{seen[name]}" for name in (_EPOCH, shard_id) if name in seen])
 
     def _advance(self, shard_id: str, version: int) -> None:
         with self._lock:

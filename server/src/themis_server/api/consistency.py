@@ -46,6 +46,11 @@ def consistency_of(call: Call, query: Mapping[str, QueryValue]) -> Consistency:
     return Consistency(level_of(str(level)), max_lag_ms, {} if token is None else session.parse(token))
 
 
+def with_table_epoch(head: str, table_epoch: int) -> str:
+    """Add the epoch of the token table to the session token among some headers, if there is one."""
+    return f"\n{head}".replace("\nThemis-Session: ", f"\nThemis-Session: {session.EPOCH}:{table_epoch},", 1)[1:]
+
+
 def read_headers(served: ServedBy) -> str:
     """Return the headers for a single-shard read: the serving replica, its lag and the session token."""
     if served.lag_ms == 0 and served.version:

@@ -14,6 +14,7 @@ from typing import Final
 from themis_server._generated.errors import ErrorCode
 from themis_server.api.call import ANY_MEDIA_TYPE, BodyBudget, Call
 from themis_server.api.connection import ConnectionCounter, Server, TooManyHeaders
+from themis_server.api.consistency import with_table_epoch
 from themis_server.api.console import SECURITY_HEADERS, Console, is_for_console
 from themis_server.api.cors import Cors
 from themis_server.api.hosts import LocalHosts
@@ -28,6 +29,7 @@ from themis_server.ids import RequestIds
 from themis_server.metadata.topology import TopologyView
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
+from themis_server.storage.ownership import FIRST_EPOCH
 
 _REQUEST_ID: Final = re.compile(r"[A-Za-z0-9._-]{1,128}")
 _log = get_logger(__name__)
@@ -189,6 +191,8 @@ class Edge:
             response = self._problem(error, request, path, request_id)
         except Exception as error:
             response = self._internal(error, request, path, request_id)
+        if self._topology.table_epoch > FIRST_EPOCH:
+            response.head = with_table_epoch(response.head, self._topology.table_epoch)
         response.head += f"X-Request-Id: {request_id}\r\nThemis-Topology-Epoch: {self._topology.epoch}\r\n"
         if self._cors.enabled:
             response.head += self._cors.head(request)

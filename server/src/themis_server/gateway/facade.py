@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from themis_server.clock import Clock
 from themis_server.errors import not_ready
+from themis_server.gateway import session
 from themis_server.gateway.batch import Batches
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.commands import CommandBuilder, WriteLimits
@@ -67,6 +68,8 @@ class Gateway:
 
     def context(self, consistency: Consistency = STRONG) -> RequestContext:
         """Return the context of a request that begins now."""
+        if consistency is not STRONG:
+            consistency = session.for_table(consistency, self.router.table_epoch)
         return RequestContext(consistency, self._now_s() + self._request_timeout_s)
 
     def deadline_in(self, seconds: float) -> float:
@@ -89,6 +92,7 @@ class Gateway:
         shard_map = topology.shard_map_at(table_epoch) if table_epoch else self.routing.shard_map_for(consistency)
         if shard_map is None:
             raise not_ready(f"this node does not have the token table of epoch {table_epoch}")
+        consistency = session.for_table(consistency, shard_map.epoch)
         return ReadSession(
             RequestContext(consistency), self.resolver, self.router, self._shards, self.scanner, shard_map
         )

@@ -3,6 +3,9 @@
     shard_001:347839217664000,shard_004:347839217668096
 
 Tokens are parsed strictly and bounded in size. Unknown shards, from an older topology, are harmless.
+
+Once ranges have moved, a token also has the entry `_epoch:N`, the epoch of the token table. A version of a key's new
+owner says nothing about the replicas of its old one, which a node with an older table would ask.
 """
 
 from __future__ import annotations
@@ -12,9 +15,11 @@ from collections.abc import Mapping
 from typing import Final
 
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.shard.read_guard import Consistency, Level
 from themis_server.statemachine.version import VERSION_MAX
 
 HEADER: Final = "Themis-Session"
+EPOCH: Final = "_epoch"
 SHARDS_MAX: Final = 256
 """A response that touched more shards has no token: it would not fit into a header."""
 
@@ -49,6 +54,16 @@ def render(session: Mapping[str, int]) -> str:
     if len(session) > SHARDS_MAX:
         return ""
     return ",".join([f"{shard_id}:{version}" for shard_id, version in sorted(session.items()) if version > 0])
+
+
+def for_table(consistency: Consistency, table_epoch: int) -> Consistency:
+    """Return how to read with a token table: from leaders, if the session has seen a newer one.
+
+    A leader refuses keys that have moved, and the read then waits for the new table.
+    """
+    if consistency.session.get(EPOCH, 0) > table_epoch and consistency.level != Level.SNAPSHOT:
+        return consistency._replace(level=Level.STRONG)
+    return consistency
 
 
 def _invalid(detail: str) -> ThemisServerError:

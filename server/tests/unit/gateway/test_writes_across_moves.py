@@ -6,19 +6,24 @@ import random
 import orjson
 import pytest
 
+from server.tests.unit.gateway.references import CASCADE, Shop, address, foreign_key
 from server.tests.unit.gateway.test_contract import append, points
 from server.tests.unit.inprocess import InProcess, prefix, refused, urn, uuid
 from server.tests.unit.inprocess_cluster import InProcessCluster, document, get
 from server.tests.unit.moving import moving
 from themis_server._generated.urn import uuid_to_bytes
+from themis_server.api.consistency import with_table_epoch, write_headers
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
+from themis_server.gateway import session
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.provenance import Provenance
+from themis_server.gateway.records import identity_of
 from themis_server.gateway.resolve import Action
 from themis_server.gateway.transactions.service import Options
 from themis_server.gateway.transactions.transaction import Item
 from themis_server.gateway.write import Applied, EntityWrite, WriteOptions
+from themis_server.shard.read_guard import Consistency, Level
 from themis_server.statemachine.command import Status, Write, WriteOp
 from themis_server.storage import values
 from themis_server.timeseries.tags import identify_series
@@ -133,6 +138,20 @@ async def test_a_record_has_its_latest_value_after_moving_away_and_back():
         assert [await swap(name, b"f", None, b"") for name in names] == [b"vvv"] * len(names)
 
 
+def announce_when_awaited(control, node):
+    """Keep a node stale until a write waits for a newer topology; return the list of those waits."""
+    newer, waits = node.topology.newer, []
+
+    async def announce(epoch):
+        waits.append(epoch)
+        control.stale = []
+        control.announce()
+        await newer(epoch)
+
+    node.topology.newer = announce
+    return waits
+
+
 async def _batch(node, key, mode):
     writes = [put(number, value) for value in (6, 7) for number in NUMBERS]
     results = await write(node.new_gateway(command_bytes_max=300), writes, key, **MODES[mode])
@@ -183,17 +202,10 @@ async def test_a_write_through_a_node_with_a_stale_table_succeeds(work):
     async with InProcessCluster() as cluster, moving(*cluster.nodes.values()) as control:
         shard_id = cluster.nodes["node-1"].gateway.router.shard_of(identify_series({"host": "a"})[0])
         node = next(node for node in cluster.nodes.values() if not node.shards.leads(shard_id))
-        moved, newer_table, waits = owned_by(node, shard_id)[0], node.topology.newer, []
+        moved = owned_by(node, shard_id)[0]
         source, control.stale = node.topology.groups[shard_id], [node]
         await control.move(source, source % 4 + 1)
-
-        async def hear_at_last(epoch):
-            waits.append(epoch)
-            control.stale = []
-            control.announce()
-            await newer_table(epoch)
-
-        node.topology.newer = hear_at_last
+        waits = announce_when_awaited(control, node)
         await work(node, moved)
         assert waits
 
@@ -208,3 +220,74 @@ async def test_a_transaction_that_began_before_a_move_commits_after_it():
         (result,) = (await service.run(BACKGROUND, [item], Options("key"), Provenance("test"), begun)).results
         assert not isinstance(result, ThemisServerError)
         assert document(await get(node, number)) == b'{"n":7}'
+
+
+@pytest.mark.parametrize("in_query", [False, True])
+async def test_a_session_does_not_read_from_a_lagging_replica_of_the_former_owner(in_query):
+    async with InProcessCluster() as cluster, moving(*cluster.nodes.values()) as control:
+        nodes = list(cluster.nodes.values())
+        stale = next(
+            node for node in nodes if not node.shards.leads("shard_001") and not node.shards.leads("shard_002")
+        )
+        current, number = next(node for node in nodes if node is not stale), owned_by(stale, "shard_001")[0]
+        await write(current.gateway, [put(number, 1)])
+        collection = (await stale.gateway.resolve(prefix().text, Action.READ)).collection
+        replica, key = stale.replicas.by_shard["shard_001"], uuid_to_bytes(uuid(number))
+        await cluster.until(lambda: replica.get(collection.id, key) is not None)
+        control.stale, stale.held = [stale], True
+        await control.move(1, 2)
+        written = await current.gateway.entities.write(
+            BACKGROUND, WriteOp.PUT, prefix().text, uuid(number), b'{"n":2}', None, None
+        )
+        head = with_table_epoch(write_headers(written.served), current.topology.table_epoch)
+        seen = session.parse(dict(line.split(": ") for line in head.splitlines())[session.HEADER])
+
+        async def read(seen):
+            consistency = Consistency(Level.EVENTUAL, session=seen)
+            if in_query:
+                return values.document_of((await stale.gateway.read_session(consistency).fetch(collection, key))[0])
+            return document(
+                await stale.gateway.entities.read(stale.gateway.context(consistency), prefix().text, uuid(number))
+            )
+
+        assert await read({"shard_002": seen["shard_002"]}) == b'{"n":1}'
+        reading, wire = asyncio.create_task(read(seen)), cluster.wires[stale.me.node_id]
+        calls = len(wire.calls)
+        await cluster.until(lambda: reading.done() or len(wire.calls) > calls)
+        control.stale, stale.held = [], False
+        control.announce()
+        assert await reading == b'{"n":2}'
+
+
+async def test_a_cascade_finds_all_children_when_a_move_overtakes_its_lookup():
+    async with InProcess() as node, moving(node) as control:
+        shop = Shop(node)
+        await shop.define("orders", foreign_key("user", "users", CASCADE))
+        await shop.put("users/u")
+        assert await shop.batch({f"orders/o{number}": {"user": "u"} for number in NUMBERS}) == {}
+        look_up, lookups = node.shards.index_lookup, []
+        locked = node.topology.groups[node.gateway.router.shard_of(address("users/u")[1])]
+
+        async def overtaken(*arguments):
+            lookups.append(arguments)
+            if len(lookups) == 1:
+                await control.move(locked % 4 + 1, (locked + 1) % 4 + 1)
+            return await look_up(*arguments)
+
+        node.shards.index_lookup = overtaken
+        await shop.delete("users/u")
+        assert lookups
+        assert await shop.rows("orders") == {}
+
+
+async def test_a_transaction_is_not_replayed_from_the_copy_that_a_former_owner_has_of_a_record():
+    async with InProcess() as node, moving(node) as control:
+        identity, service = identity_of("journal", b"f" * 16), node.gateway.transaction_service
+        handle = await node.gateway.resolve(prefix().text, Action.CREATE_OR_WRITE)
+        await node.gateway.records.swap("journal", identity.fingerprint, b"", b"old")
+        begun = service.begin(BACKGROUND, identity.anchor)
+        await control.move(begun.coordinator.home, begun.coordinator.home % 4 + 1)
+        await node.gateway.records.swap("journal", identity.fingerprint, b"old", b"new")
+        items = [Item(handle, put(1, 1))]
+        report = await service.run(BACKGROUND, items, Options(identity=identity), Provenance("test"), begun)
+        assert (report.replayed, report.value) == (True, b"new")

@@ -2,7 +2,9 @@ package dev.themisdb.client.core;
 
 import dev.themisdb.client.errors.ConfigurationException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -25,6 +27,7 @@ final class Session {
   /** What fits into a header line, with its name and room to spare. */
   static final int BYTES_MAX = 8000;
 
+  private static final String EPOCH = "_epoch";
   private static final int SHARDS_MAX = 4096;
   private static final long VERSION_MAX = (1L << 53) - 1;
   private static final Pattern ENTRY =
@@ -83,10 +86,16 @@ final class Session {
     return text.toString();
   }
 
-  /** What was seen of one shard; empty if there is nothing. */
+  /** What a read of one shard needs: its version, and the epoch in case the key has moved. */
   String entryOf(String shardId) {
-    Long version = seen.get(shardId);
-    return version == null ? "" : shardId + ":" + version;
+    StringJoiner text = new StringJoiner(",");
+    for (String name : List.of(EPOCH, shardId)) {
+      Long version = seen.get(name);
+      if (version != null) {
+        text.add(name + ":" + version);
+      }
+    }
+    return text.toString();
   }
 
   private synchronized void raise(String shardId, long version) {

@@ -23,6 +23,10 @@ class SessionTest {
     assertEquals("a:8,b:5", session.token());
     assertEquals("b:5", session.entryOf("b"));
     assertEquals("", session.entryOf("c"));
+    Session moved = new Session();
+    moved.note("_epoch:7,b:5");
+    assertEquals("_epoch:7,b:5", moved.entryOf("b"));
+    assertEquals("_epoch:7", moved.entryOf("c"));
   }
 
   @Test
