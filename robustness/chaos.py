@@ -15,6 +15,8 @@ import sys
 import tempfile
 import time
 from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 from robustness import report as reports
@@ -22,23 +24,28 @@ from robustness import rounds
 from robustness.checkers import Verdict, second_opinion
 from robustness.cluster import Cluster, StartOverrides
 from robustness.faults import Fault, FaultContext, Requirement
+from robustness.faults.moves import Moves
 from robustness.faults.registry import all_faults, missing
 from robustness.history import Recorder, now
+from robustness.model_based.coverage import Coverage
+from robustness.model_based.nodes import SharedNodes
+from robustness.model_based.run import LENGTHS, Options
 from robustness.network import Network
 from robustness.proxy.control import LinkProxy
 from robustness.report import Report
-from robustness.suites import RoundSetup, Suite
+from robustness.suites import RoundSetup, Suite, moves
 from robustness.suites.keys import KeySuite
 from robustness.suites.transactions import TransactionSuite
 from robustness.timeline import Timeline, watch
 from robustness.undo import Undo
-from tools import tree
+from tools import ports, tree
 from tools.cluster import forming, state
 from tools.cluster.state import ClusterError
 from tools.progress import Step
 
 RESULTS = tree.CACHE / "chaos"
 _ROUND_S = 20.0
+_MOVES = 50
 _PORT_SHIFT = 2000
 _BASE_PORT = 8180
 _SUITES: dict[str, Callable[[RoundSetup], Suite]] = {"keys": KeySuite, "transactions": TransactionSuite}
@@ -55,9 +62,14 @@ def main(arguments: list[str] | None = None) -> int:
     if unknown:
         print(f"There is no fault {', '.join(sorted(unknown))}; see --list.", file=sys.stderr)
         return 2
+    if options.suite == "moves" and (options.data or options.faults or options.minutes):
+        print("The suite moves takes --moves, and none of --data, --faults and --minutes.", file=sys.stderr)
+        return 2
+    if options.suite != "moves" and (options.moves or options.no_crashes or options.length):
+        print("--moves, --no-crashes and --length need --suite moves.", file=sys.stderr)
+        return 2
     try:
-        with Undo() as undo, _cluster(options, undo) as cluster:
-            found = asyncio.run(_chaos(options, cluster, undo))
+        found = _run_moves(options) if options.suite == "moves" else _run_faults(options)
     except ClusterError as error:
         print(error, file=sys.stderr)
         return 1
@@ -73,10 +85,13 @@ def parser() -> argparse.ArgumentParser:
     made = argparse.ArgumentParser(prog="python -m robustness.chaos", description=__doc__)
     made.add_argument(
         "--suite",
-        choices=_SUITES,
+        choices=[*_SUITES, "moves"],
         default="keys",
-        help="operations on single keys (default), or transactions, snapshots and the change feed",
+        help="operations on single keys (default); transactions, snapshots and the change feed; or range moves",
     )
+    made.add_argument("--moves", metavar="N", type=int, help=f"moves: how many (default: {_MOVES})")
+    made.add_argument("--no-crashes", action="store_true", help="moves: kill no node, and let no request fail")
+    made.add_argument("--length", choices=LENGTHS, help="moves: the data of the model-based tester (default: small)")
     made.add_argument(
         "--minutes", metavar="N", type=float, default=0.0, help="for all faults together (default: 20 s each)"
     )
@@ -104,8 +119,52 @@ def _names(text: str) -> list[str]:
     return [name for name in text.split(",") if name]
 
 
+def _run_faults(options: argparse.Namespace) -> Report:
+    with Undo() as undo, _cluster(options, undo) as cluster:
+        return asyncio.run(_chaos(options, cluster, undo))
+
+
+def _run_moves(options: argparse.Namespace) -> Report:
+    tree.CACHE.mkdir(exist_ok=True)
+    with tempfile.TemporaryDirectory(prefix="probes-", dir=tree.CACHE) as probes, Undo() as undo:
+        coverage = Coverage(Path(probes), options.nodes)
+
+        def adjusted(plan: forming.Plan) -> forming.Plan:
+            program, settings = str(coverage.instrumented_server(None)), {**moves.SETTINGS, **plan.settings}
+            return replace(plan, hosts="one", base_port=ports.block(), program=program, settings=settings)
+
+        with _cluster(options, undo, adjusted) as cluster:
+            return asyncio.run(_moves(options, cluster, undo, coverage))
+
+
+async def _moves(options: argparse.Namespace, cluster: Cluster, undo: Undo, coverage: Coverage) -> Report:
+    """Play all moves as one round, so that the same data goes through all of them."""
+    begun_s, seed, crashes = time.monotonic(), options.seed or int(time.time()), not options.no_crashes
+    nodes, timeline = SharedNodes(cluster, coverage), Timeline(now())
+    fault = Moves(nodes, options.moves or _MOVES, crashes=crashes)
+    model = Options(seed, options.nodes, options.length or "small")
+    suite = partial(moves.MoveSuite, nodes=nodes, coverage=coverage, moves=fault, model=model, crashes=crashes)
+    stage = FaultContext(cluster, undo, random.Random(seed))
+    timing = rounds.RoundTiming(warm_s=0.5, recover_s=0, pause_s=moves.PAUSE_S)
+    with Recorder(_new_history(options.out)) as recorder:
+        cluster.wait_settled()
+        done = await _round(1, 1, fault, stage, recorder, timeline, timing, suite)
+        found = Report(len(cluster.nodes), seed, time.monotonic() - begun_s, [done], {}, [], reports.machine())
+        reports.write(found, timeline, recorder.entries, options.out)
+    return found
+
+
+def _new_history(out: Path) -> Path:
+    out.mkdir(parents=True, exist_ok=True)
+    history = out / "history.jsonl"
+    history.unlink(missing_ok=True)
+    return history
+
+
 @contextlib.contextmanager
-def _cluster(options: argparse.Namespace, undo: Undo) -> Iterator[Cluster]:
+def _cluster(
+    options: argparse.Namespace, undo: Undo, adjusted: Callable[[forming.Plan], forming.Plan] = lambda plan: plan
+) -> Iterator[Cluster]:
     """Give the cluster that runs, or make one and remove it."""
     if options.data is not None:
         running = Cluster(state.load(options.data.absolute()), undo)
@@ -124,7 +183,7 @@ def _cluster(options: argparse.Namespace, undo: Undo) -> Iterator[Cluster]:
             settings=dict(setting.split("=", 1) for setting in options.settings),
         )
         step = Step("forming the cluster", number=1, total=2)
-        formed = forming.form(plan, step.tick)
+        formed = forming.form(adjusted(plan), step.tick)
         step.done(f"{options.nodes} nodes")
         cluster = Cluster(formed, undo, disposable=True)
         try:
@@ -152,9 +211,8 @@ async def _chaos(options: argparse.Namespace, cluster: Cluster, undo: Undo) -> R
     chosen, skipped = choose(all_faults(), options.faults, cluster)
     each_s = options.minutes * 60 / max(len(chosen), 1) if options.minutes else _ROUND_S
     stage = FaultContext(cluster, undo, random.Random(seed))
-    options.out.mkdir(parents=True, exist_ok=True)
-    history = options.out / "history.jsonl"
-    history.unlink(missing_ok=True)
+    timing, suite = rounds.RoundTiming.within(each_s), _SUITES[options.suite]
+    history = _new_history(options.out)
     timeline = Timeline(now())
     done: list[rounds.Round] = []
     with Recorder(history) as recorder:
@@ -168,7 +226,7 @@ async def _chaos(options: argparse.Namespace, cluster: Cluster, undo: Undo) -> R
                     await _interpose(stage)
                 elif Requirement.PROXIES not in fault.needs and stage.proxies:
                     await _withdraw(stage)
-                done.append(await _round(number, len(chosen), fault, stage, recorder, timeline, each_s, options.suite))
+                done.append(await _round(number, len(chosen), fault, stage, recorder, timeline, timing, suite))
         finally:
             watcher.cancel()
             await asyncio.wait([watcher])
@@ -201,20 +259,11 @@ async def _round(
     stage: FaultContext,
     recorder: Recorder,
     timeline: Timeline,
-    each_s: float,
-    suite: str,
+    timing: rounds.RoundTiming,
+    suite: Callable[[RoundSetup], Suite],
 ) -> rounds.Round:
     step = Step(fault.name, number=number, total=total)
-    done = await rounds.run(
-        fault,
-        stage,
-        recorder,
-        timeline,
-        rounds.RoundTiming.within(each_s),
-        f"{number}-{fault.name}",
-        step.tick,
-        _SUITES[suite],
-    )
+    done = await rounds.run(fault, stage, recorder, timeline, timing, f"{number}-{fault.name}", step.tick, suite)
     notes = "; ".join(done.notes)[:80]
     if done.result == "pass":
         step.done(notes)

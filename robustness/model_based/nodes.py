@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import threading
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Final, Literal
@@ -27,6 +28,8 @@ class Nodes:
 
     def __init__(self, cluster: Cluster, coverage: Coverage) -> None:
         self.all = list(cluster.nodes.values())
+        self.crashes = 0
+        """Counts up when another thread kills a node, and again when that node is back."""
         self._cluster = cluster
         self._coverage = coverage
         self._down: Node | None = None
@@ -66,6 +69,29 @@ class Nodes:
     def logs(self) -> dict[str, str]:
         """Return all that each node has logged."""
         return {node.id: node.said(0) for node in self.all}
+
+
+class SharedNodes(Nodes):
+    """Nodes that another thread kills and restarts at any moment."""
+
+    def __init__(self, cluster: Cluster, coverage: Coverage) -> None:
+        super().__init__(cluster, coverage)
+        self.is_abandoned = False
+        """Whether the tester has ended, so that further faults would prove nothing."""
+        self._outage = threading.Lock()
+
+    def crash(self, node: Node) -> None:
+        """Kill a node and bring it back."""
+        with self._outage:
+            self.crashes += 1
+            self.take_down(self.all.index(node), "kill")
+            super().heal()
+            self.crashes += 1
+
+    def heal(self) -> None:
+        """Wait until the node that is down, if any, is back."""
+        with self._outage:
+            super().heal()
 
 
 @contextlib.contextmanager

@@ -6,9 +6,10 @@ decides only where a fault meets a write, and which paths need further queries a
 
 from __future__ import annotations
 
+import itertools
 import tempfile
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -110,19 +111,31 @@ class Run:
         self._indexes: set[tuple[Collection, Index]] = set()
         self._recent: list[Recipe] = []
 
-    def rounds(self) -> None:
-        """Fill the collections and run all rounds."""
+    def fill(self) -> None:
+        """Fill the collections, and give them their first indexes and constraints."""
         for collection in self._collections:
             self._do(partial(self._fill, collection))
         for collection in (ITEMS, LINKS):
             self._do(partial(self._build_indexes, collection))
         for step in self._scenario.beginning():
             self._do(step)
+
+    def rounds(self) -> None:
+        """Fill the collections and run all rounds."""
+        self.fill()
         for number in range(self._length.rounds):
-            for step in self._round(number):
+            for step in self._round(number, with_fault=True):
                 self._do(step)
             self._nodes.heal()
             self._do(self._catch_up)
+
+    def rounds_until(self, is_over: Callable[[], bool]) -> None:
+        """Run rounds without faults of their own, until told to stop."""
+        for number in itertools.count():
+            for step in (*self._round(number, with_fault=False), self._catch_up):
+                if is_over():
+                    return
+                self._do(step)
 
     def reach_missing_outcomes(self) -> None:
         """Take further steps for the outcomes that chance has left out."""
@@ -151,7 +164,7 @@ class Run:
         self._scenario.verify()
         self._do(self._catch_up)
 
-    def _round(self, number: int) -> list[Step]:
+    def _round(self, number: int, *, with_fault: bool) -> list[Step]:
         families = self._families if number % self._length.large_every == 0 else self._length.small_families
         steps: list[Step] = [partial(self._query, name) for name, one in families.items() for _ in range(one.weight)]
         indexed = [one for one in self._collections if one.indexes]
@@ -160,6 +173,8 @@ class Run:
         steps += [*self._scenario.round(), *[self._follow] * 6]
         random = Random(f"{self._seed}/round/{number}")
         random.shuffle(steps)
+        if not with_fault:
+            return steps
         faults: list[Step] = [partial(self._interrupt_write, "kill")]
         if len(self._nodes.all) > 1:
             faults += [partial(self._outage, "pause"), partial(self._outage, "kill")]

@@ -42,12 +42,19 @@ class Mismatch(Exception):
         super().__init__("\n".join(lines))
 
 
+class _CursorLost(Exception):
+    """A cursor has ended with its node, or a page of it with a connection."""
+
+
 class Session:
     """Keeps the model in step with the nodes. `node` is the number of the node that requests go to."""
 
     def __init__(self, nodes: Nodes, coverage: Coverage, collections: Sequence[Collection]) -> None:
         self.database = Database(vertex_ids() | related_ids())
         self.counts: Counter[str] = Counter()
+        self.requests = 0
+        self.failures: list[str] = []
+        """The requests that failed in a way that only a fault explains."""
         self.node = 0
         self._nodes = nodes
         self._coverage = coverage
@@ -67,7 +74,11 @@ class Session:
         expected, accepted = query.expected(), ""
         for variant in variants:
             request = Request("POST", query.path, {**query.body, **variant})
-            rows, last = self._all_rows(request, query, between_pages)
+            try:
+                rows, last = self._all_rows(request, query, between_pages)
+            except _CursorLost:
+                self.counts["cursors lost in a crash"] += 1
+                return
             if (text := json.dumps(rows)) != accepted:  # Large answers take long to judge.
                 judge(request, rows, expected)
                 accepted = text
@@ -122,12 +133,21 @@ class Session:
 
     def _all_rows(self, request: Request, query: Query, between_pages: Callable[[], None]) -> tuple[list[Any], Any]:
         """Return the rows of all pages, and the last page. Each page is fetched from another node."""
+        crashes = self._nodes.crashes
         page = self.demand(request).body
         rows, node = query.rows(page), self.node
         while page.get("cursor"):
             between_pages()
             node += 1
-            page = self.demand(Request("POST", f"/query/cursor/{page['cursor']}", {}), node=node, origin=request).body
+            following = Request("POST", f"/query/cursor/{page['cursor']}", {})
+            response = self._send(following, node)
+            if response.status != HTTPStatus.OK and (crashes % 2 or crashes != self._nodes.crashes):
+                raise _CursorLost
+            if response.is_transient:
+                response = self.demand(following, node=node, origin=request)
+            if response.status != HTTPStatus.OK:
+                raise Mismatch(f"{following.path} answers {response.status}", request, response.body, HTTPStatus.OK)
+            page = response.body
             rows += query.rows(page)
             self.counts["cursor pages"] += 1
         return rows, page
@@ -138,7 +158,7 @@ class Session:
         """Send a write. If its outcome is unknown, heal the cluster; then retry it under its key, or read."""
         prediction, has_key = write.predict(self.database), IDEMPOTENCY_KEY in write.request.headers
         status = HTTPStatus.CONFLICT if prediction.violations else write.status
-        response = send(self._nodes.endpoint(self.node), write.request, meanwhile)
+        response = self._send(write.request, self.node, meanwhile)
         self.counts["writes"] += 1
         if response.is_transient:
             self.counts["writes with an unknown outcome"] += 1
@@ -259,13 +279,20 @@ class Session:
         """Send a request until its answer is definite, which must have one of some statuses: by default 200."""
         deadline_s, allowed = time.monotonic() + PATIENCE_S, statuses or (HTTPStatus.OK,)
         while True:
-            response = send(self._nodes.endpoint(self.node if node is None else node), request)
+            response = self._send(request, self.node if node is None else node)
             if not response.is_transient or time.monotonic() > deadline_s:
                 break
             self.counts["retries"] += 1
             time.sleep(_RETRY_S)
         if response.is_transient or response.status not in allowed:
             raise Mismatch(f"{request.path} answers {response.status}", origin or request, response.body, allowed)
+        return response
+
+    def _send(self, request: Request, node: int, meanwhile: Callable[[], None] = lambda: None) -> Response:
+        response = send(self._nodes.endpoint(node), request, meanwhile)
+        self.requests += 1
+        if response.is_transient:
+            self.failures.append(f"{request.method} {request.path} {shown(request.body)}: {shown(response.body)}")
         return response
 
 

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import itertools
 import time
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping, Sequence
 from typing import Final
 
 from robustness.checkers import Verdict, feed, list_append, load, locks, transfers
@@ -32,6 +33,8 @@ _LISTS: Final = 12
 _SUCCESSES_MIN: Final = 5
 """Of each method in a round; with fewer the round is void."""
 _JOIN_EVERY_S: Final = 1.0
+_JOINERS_PER_PACE: Final = 10
+"""After so many they join more rarely: each reads the whole feed at the end of a round."""
 _JOINER_CHANGES_MAX: Final = 20
 _PROBE_TIMEOUT_S: Final = 20.0
 _SETTLE_TIMEOUT_S: Final = 60.0
@@ -42,8 +45,9 @@ _RECOVERED: Final = "themis_write_intents_recovered_total"
 class TransactionSuite:
     """The clients of one round, and their checkers."""
 
-    def __init__(self, setup: RoundSetup) -> None:
+    def __init__(self, setup: RoundSetup, connect: Callable[[Sequence[str]], AsyncThemisClient] = sdk_client) -> None:
         self._setup = setup
+        self._new_client = connect
         self._shared = WorkloadContext(asyncio.Event(), setup.pause_s)
         self._names = names = {kind: setup.collection(kind) for kind in ("accounts", "receipts", "lists", "carts")}
         accounts = KeyRing(_ACCOUNTS, setup.chance("accounts"), setup.table).keys
@@ -138,7 +142,7 @@ class TransactionSuite:
         """Return a new client. They begin at different nodes, so that each node coordinates."""
         endpoints = self._setup.cluster.endpoints
         first = len(self._connections) % len(endpoints)
-        self._connections.append(sdk_client(endpoints[first:] + endpoints[:first]))
+        self._connections.append(self._new_client(endpoints[first:] + endpoints[:first]))
         return self._connections[-1].with_options(model=MODEL)
 
     def _client(self, db: AsyncThemisClient) -> TransactionClient:
@@ -157,8 +161,8 @@ class TransactionSuite:
     async def _join_repeatedly(self, db: AsyncThemisClient) -> None:
         """Start followers of collections that are being written. They pause early, and resume after the round."""
         chance = self._setup.chance("joiners")
-        while True:
-            await asyncio.sleep(_JOIN_EVERY_S)
+        for number in itertools.count():
+            await asyncio.sleep(_JOIN_EVERY_S * (1 + number // _JOINERS_PER_PACE) ** 2)
             follower = self._follower(db, chance.choice(list(self._names.values())))
             await follower.catch_up(chance.randint(1, _JOINER_CHANGES_MAX))
 

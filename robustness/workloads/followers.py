@@ -23,6 +23,7 @@ class Follower:
         self._db = db
         self._position = "start"
         self._changes: list[Revision] = []
+        self.failures: list[str] = []
         self.delivery = Delivery(name, collection, self._changes)
 
     async def follow(self) -> None:
@@ -46,6 +47,7 @@ class Follower:
             except (ApiError, TimeoutError, TransportError) as error:
                 if isinstance(error, ApiError) and not error.retryable:
                     raise
+                self.failures.append(f"the feed of {self.delivery.collection}: {error}")
             finally:
                 self._position = feed.position
             await asyncio.sleep(_RECONNECT_S)

@@ -1,0 +1,127 @@
+"""Moves hash ranges back and forth as an operator does, and may kill a node in each move.
+
+The moment of a kill is chosen from outside: a phase in the rebalance's status, and then a random delay.
+"""
+
+from __future__ import annotations
+
+import itertools
+import time
+from collections import Counter
+from collections.abc import Sequence
+from random import Random
+from typing import Any, Final
+
+from robustness.faults import FaultContext, Requirement, blocking
+from robustness.model_based.client import Request, send
+from robustness.model_based.nodes import SharedNodes
+
+_REBALANCE: Final = "/api/admin/rebalance"
+_CYCLE: Final = ("split", "rollback", "rollback", "rebalance", "merge", "rollback", "merge")
+"""Ends with as many shards as it began with."""
+_PHASES: Final = {"starting": 0, "copying": 1, "verifying": 2, "cutover": 3, "purging": 4, "cleaning up": 4}
+_AIMS: Final = ("starting", "copying", "verifying", "verifying", "cutover", "cutover", "cutover", "cleaning up")
+_ROLES: Final = ("source", "source", "target", "controller")
+_GRADUAL_SHARE: Final = 0.1
+_SLOW_BYTES_PER_S: Final = 1_000_000
+_DELAY_MAX_S: Final = 0.04
+"""About as long as a cutover."""
+_AIMING_POLL_S: Final = 0.005
+_POLL_S: Final = 0.1
+_TIMEOUT_S: Final = 120.0
+
+
+class MoveFailed(Exception):
+    """A rebalance was refused, has failed or does not end."""
+
+
+class Moves:
+    """At least `count` moves; with `crashes`, that many which have a kill of their own."""
+
+    name = "moves"
+    about = "splits, merges, rebalances and rollbacks"
+    needs: Sequence[Requirement] = (Requirement.REPLICAS, Requirement.DISPOSABLE)
+    hold_s: float | None = 0.0
+    expected_errors: Sequence[str] = ()
+
+    def __init__(self, nodes: SharedNodes, count: int, *, crashes: bool) -> None:
+        self.counts = Counter[str]()
+        self._nodes = nodes
+        self._count = count
+        self._crashes = crashes
+
+    async def start(self, stage: FaultContext) -> None:
+        """Make all moves."""
+        await blocking(self._run, stage)
+
+    async def stop(self, stage: FaultContext) -> None:
+        """Do nothing: the ranges may stay where they are."""
+
+    def _run(self, stage: FaultContext) -> None:
+        for kind in itertools.cycle(_CYCLE):
+            if self.counts["kills" if self._crashes else "moves"] >= self._count or self._nodes.is_abandoned:
+                return
+            began_s = time.monotonic()
+            job = self._follow(self._begin(kind, stage.chance), stage)
+            self.counts.update({"moves": len(job["moves"]), f"moves by {kind}": len(job["moves"])})
+            stage.note(f"{kind} ({job['mode']}), moves: {len(job['moves'])}, {time.monotonic() - began_s:.1f} s")
+
+    def _begin(self, kind: str, chance: Random) -> Any:
+        mode = "gradual" if chance.random() < _GRADUAL_SHARE else "fast"
+        pace = {"mode": mode, "max_bytes_per_s": chance.choice((0, _SLOW_BYTES_PER_S))}
+        if kind == "rollback" and self._ask("GET", _REBALANCE)["moves"]:
+            return self._ask("POST", f"{_REBALANCE}/rollback", pace)
+        if kind in ("rebalance", "rollback"):
+            return self._ask("POST", _REBALANCE, pace)
+        shards = [shard for shard in self._ask("GET", "/api/admin/topology")["shards"] if shard["token_ranges"]]
+        source, target = chance.sample(sorted(shard["shard_id"] for shard in shards), 2)
+        body = pace | {"target": target} if kind == "merge" else pace
+        return self._ask("POST", f"/api/admin/shards/{source}/{kind}", body)
+
+    def _follow(self, job: Any, stage: FaultContext) -> Any:
+        """Wait for the end of a rebalance, and kill a node in each move that is seen to run."""
+        hit: set[int] = set()
+        deadline_s = time.monotonic() + _TIMEOUT_S
+        while job["state"] == "running" and time.monotonic() < deadline_s:
+            open_moves = [at for at, move in enumerate(job["moves"]) if move["state"] != "done" and at not in hit]
+            running = [at for at in open_moves if job["moves"][at]["state"] == "running"]
+            if self._crashes and running:
+                hit.add(running[0])
+                self._crash(running[0], job["moves"][running[0]], stage)
+                deadline_s = time.monotonic() + _TIMEOUT_S
+            else:
+                time.sleep(4 * _AIMING_POLL_S if self._crashes and open_moves else _POLL_S)
+            job = self._ask("GET", _REBALANCE)
+        if job["state"] != "done":
+            raise MoveFailed(f"the rebalance is {job['state']}: {job.get('error') or job['moves']}")
+        return job
+
+    def _crash(self, at: int, move: Any, stage: FaultContext) -> None:
+        """Kill a node once a move has reached a random phase, unless it ends first."""
+        aim, role = _PHASES[stage.chance.choice(_AIMS)], stage.chance.choice(_ROLES)
+        controller = self._ask("GET", "/api/admin/status").get("coordinator")
+        victim = controller if role == "controller" else stage.cluster.leaders().get(move[role])
+        deadline_s = time.monotonic() + _TIMEOUT_S
+        while move["state"] == "running" and _PHASES.get(move.get("phase"), -1) < aim:
+            if time.monotonic() > deadline_s:
+                raise MoveFailed(f"a move does not go on: {move}")
+            time.sleep(_AIMING_POLL_S)
+            move = self._ask("GET", _REBALANCE)["moves"][at]
+        if move["state"] != "running" or victim is None:
+            return
+        phase = "cleaning up" if move["phase"] == "purging" else move["phase"]
+        if phase != "cleaning up":
+            time.sleep(stage.chance.uniform(0, _DELAY_MAX_S))
+        self._nodes.crash(stage.cluster.nodes[victim])
+        self.counts.update(["kills", f"kills in phase {phase}", f"kills of the {role}"])
+        stage.note(f"{move['source']} to {move['target']}, {phase}: killed {victim}, the {role}")
+
+    def _ask(self, method: str, path: str, body: Any = None) -> Any:
+        deadline_s = time.monotonic() + _TIMEOUT_S
+        while True:
+            response = send(self._nodes.endpoint(0), Request(method, path, body))
+            if response.status == 200:
+                return response.body
+            if not (self._crashes and response.is_transient) or time.monotonic() > deadline_s:
+                raise MoveFailed(f"{method} {path} answers {response.status}: {response.body}")
+            time.sleep(_POLL_S)
