@@ -154,9 +154,13 @@ class Fragments:
         return None
 
     def close(self) -> None:
-        """Cancel the fragments that still run."""
+        """Cancel the fragments that still run, and fail a call of `next` that waits for them."""
         for task in self._running:
             task.cancel()
+        while not self._ready.empty():
+            self._ready.get_nowait()
+        if self._unfinished:
+            self._ready.put_nowait(ThemisServerError(ErrorCode.QUERY_STOPPED, "the query has ended"))
 
     async def _run(self, node_id: str, shards: tuple[int, ...]) -> None:
         cursor: str | None = None

@@ -9,6 +9,7 @@ import pytest
 from themis_server.coordinator import fragments
 from themis_server.coordinator.fragments import FirstBatch, Fragments
 from themis_server.coordinator.request import QueryRequest
+from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.provenance import Provenance
 
 _BODY = b'{"results":[[1]],"extra":{"warnings":[],"stats":{"documents_scanned":0}},"cursor":"node-2-a-2"}'
@@ -50,3 +51,26 @@ async def test_a_fragment_is_renewed_only_while_its_rows_are_queued(monkeypatch:
         await asyncio.wait(tasks)
 
     assert runner.ended.is_set()
+
+
+async def test_closing_fails_the_call_that_waits_for_rows() -> None:
+    begun = asyncio.Event()
+
+    class Silent(_EndlessFragment):
+        async def begin_fragment(self, node_id: str, asked: QueryRequest) -> FirstBatch:
+            begun.set()
+            return await asyncio.Future()
+
+    asked = QueryRequest(
+        text="", params=b"{}", namespace="app", rows_max=1, runtime_s=1, memory_bytes_max=1, idle_ttl_s=1
+    )
+    running = Fragments("node-1", asked, {"node-2": (1,)}, Silent(), Provenance("node-1"))
+
+    async with asyncio.timeout(30):
+        waiting = asyncio.create_task(running.next())
+        await begun.wait()
+        running.close()
+        with pytest.raises(ThemisServerError) as raised:
+            await waiting
+
+    assert raised.value.code == ErrorCode.QUERY_STOPPED
