@@ -39,7 +39,7 @@ class _EventFormatter(logging.Formatter):
         return redact_fields(getattr(record, "fields", {}))
 
     def _exception(self, record: logging.LogRecord) -> str | None:
-        if record.exc_info is None or record.exc_info[0] is None:
+        if not record.exc_info or record.exc_info[0] is None:  # uvloop passes False
             return None
         return redact_text(self.formatException(record.exc_info), _TRACEBACK_LENGTH_MAX)
 

@@ -127,6 +127,14 @@ def test_third_party_logs_go_to_the_same_stream_redacted(stream: io.StringIO) ->
     assert line["event"] == "cannot reach http://a:(redacted)@b/"
 
 
+def test_a_third_party_record_may_say_that_it_has_no_exception(stream: io.StringIO) -> None:
+    configure(format="json", stream=stream)
+
+    logging.getLogger("asyncio").error("a task was destroyed", exc_info=False)
+
+    assert [line["event"] for line in lines(stream)] == ["a task was destroyed"]
+
+
 def test_an_unformattable_third_party_record_is_reported_and_does_not_raise(stream: io.StringIO) -> None:
     handler = configure(format="json", stream=stream)
 
