@@ -149,4 +149,5 @@ def _without(topology: Topology, shard: Shard) -> Topology:
         epoch=topology.epoch + 1,
         shards=tuple([other for other in topology.shards if other.group != shard.group]),
         deleted_shards=(*topology.deleted_shards, shard.group),
+        deleted_ranges_since=(*topology.deleted_ranges_since, (shard.group, shard.ranges_since)),
     )

@@ -152,6 +152,8 @@ class Topology(msgspec.Struct, frozen=True):
     moves: tuple[Move, ...] = ()
     deleted_shards: tuple[int, ...] = ()
     """The groups of shards that no longer exist."""
+    deleted_ranges_since: tuple[tuple[int, int], ...] = ()
+    """Their groups and last `Shard.ranges_since`, in the order of deletion: how far a change feed must have got."""
 
     @property
     def is_standalone(self) -> bool:

@@ -2,6 +2,7 @@
 
 An event holds no document, so the entity is read with it. A put whose entity has been written again is skipped, since
 the later event follows. Every document is thus delivered with the write that stored it, and versions never go back.
+Events stay here when their entities move to another shard; the gateway then reads those (see `gateway.feed.reader`).
 """
 
 from __future__ import annotations
@@ -38,13 +39,15 @@ def read(replica: Replica, part: FeedPart) -> FeedPage:
         raise Rejected(Reason.BUSY, f"{replica.shard_id} is still being upgraded; retry", retry_after_s=1)
     applied = replica.view.version  # before the statistics, which then cover every write up to it
     written = replica.stats(part.collection).version
-    head = _cursor(replica.group, max(applied, written), written)
+    head = _cursor(replica.group, max(applied, written), written, replica.ownership.epoch)
     cursor = part.cursor
     if cursor is None:
         page = FeedPage([], head)
     elif _is_rolled_back(replica, cursor, head):
         page = FeedPage([], cursor, gap=FeedGap.ROLLED_BACK)
-    elif cursor.after is not None:
+    elif part.probes:
+        page = FeedPage(_probe(replica, part), cursor)
+    elif part.after is not None:
         page = _list_entities(replica, part, cursor)
     elif written <= cursor.version:
         page = FeedPage([], head)  # no events are needed, so the position of an idle collection never expires
@@ -74,13 +77,20 @@ async def wait_for_write(watched: Sequence[tuple[Replica, WatchPart]]) -> None:
 
 
 def _list_entities(replica: Replica, part: FeedPart, cursor: FeedCursor) -> FeedPage:
-    pairs, more = replica.page(part.collection, cursor.after or None, part.limit, part.bytes_max)
-    items = [
-        FeedItem(version, uuid, values.name_of(stored), stored, True)
-        for uuid, stored in pairs
-        if (version := values.version_of(stored)) <= cursor.version  # a later one comes with its event
+    pairs, more = replica.page(part.collection, part.after or None, part.limit, part.bytes_max)
+    items = [FeedItem(values.version_of(stored), uuid, values.name_of(stored), stored, True) for uuid, stored in pairs]
+    return FeedPage(items, cursor, more)
+
+
+def _probe(replica: Replica, part: FeedPart) -> list[FeedItem]:
+    found = replica.engine.multi_get([keys.event(replica.group, version) for version in part.probes])
+    return [
+        FeedItem(version, event.uuid, "", None, False)
+        for version, encoded in zip(part.probes, found, strict=True)
+        if encoded is not None
+        and isinstance(event := events.decode(encoded), events.ChangeEvent)
+        and event.collection == part.collection
     ]
-    return FeedPage(items, replace(cursor, after=pairs[-1][0] if more else None), more=True)
 
 
 def _read_events(replica: Replica, part: FeedPart, cursor: FeedCursor, head: FeedCursor) -> FeedPage:
@@ -92,9 +102,11 @@ def _read_events(replica: Replica, part: FeedPart, cursor: FeedCursor, head: Fee
         return FeedPage([], cursor, gap=FeedGap.TRIMMED)
     items: list[FeedItem] = []
     superseded: set[bytes] = set()
-    version, witness, size = cursor.version, cursor.witness, 0
+    version, witness, epoch, size = cursor.version, cursor.witness, cursor.epoch, 0
     for key, encoded in found:
         version, event = int.from_bytes(key[-_VERSION_BYTES:]), events.decode(encoded)
+        if isinstance(event, events.MoveEvent):
+            epoch = event.epoch
         if not isinstance(event, events.ChangeEvent) or event.collection != part.collection:
             continue
         witness = version
@@ -103,12 +115,12 @@ def _read_events(replica: Replica, part: FeedPart, cursor: FeedCursor, head: Fee
             superseded.add(event.uuid)
             continue
         superseded.discard(event.uuid)
-        items.append(item)
+        items.append(replace(item, epoch=epoch))
         size += len(item.stored or b"")
         if len(items) == part.limit or size >= part.bytes_max:
             break
     if found and version < head.witness:
-        return FeedPage(items, _cursor(group, version, witness), more=True)
+        return FeedPage(items, _cursor(group, version, witness, epoch), more=True)
     return FeedPage(items, head, more=bool(superseded))
 
 
@@ -117,6 +129,8 @@ def _item(replica: Replica, version: int, event: events.ChangeEvent) -> FeedItem
     if event.op == WriteOp.DELETE:
         return FeedItem(version, event.uuid, event.name, None, False)
     stored = replica.get(event.collection, event.uuid)
+    if stored is None and event.uuid not in replica.ownership.ranges:
+        return FeedItem(version, event.uuid, "", None, not event.previous, has_moved=True)
     if stored is None or values.version_of(stored) > version:
         return None
     return FeedItem(version, event.uuid, values.name_of(stored), stored, not event.previous)
@@ -131,8 +145,8 @@ def _is_rolled_back(replica: Replica, cursor: FeedCursor, head: FeedCursor) -> b
     return replica.engine.get(keys.event(replica.group, cursor.witness)) is None and _horizon(replica) <= cursor.witness
 
 
-def _cursor(group: int, version: int, witness: int) -> FeedCursor:
-    return FeedCursor(group, version, version - witness)
+def _cursor(group: int, version: int, witness: int, epoch: int) -> FeedCursor:
+    return FeedCursor(group, version, version - witness, epoch)
 
 
 def _horizon(replica: Replica) -> int:

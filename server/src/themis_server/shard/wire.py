@@ -16,6 +16,7 @@ from msgspec import Meta
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.secondary.entries import Span
 from themis_server.shard.errors import Reason, Rejected
+from themis_server.storage.ownership import FIRST_EPOCH
 
 ENTITY_KEY_BYTES: Final = 20
 """An entity key between nodes, and the suffix of its storage key: 4 bytes of collection and 16 of uuid."""
@@ -144,8 +145,8 @@ class FeedCursor(msgspec.Struct, array_like=True, frozen=True, omit_defaults=Tru
     """The events up to this version have been read."""
     since_witness: _Count = 0
     """`version` minus `witness`, which is shorter to encode."""
-    after: Annotated[bytes, Meta(max_length=16)] | None = None
-    """While the existing entities are listed: the last uuid so far, empty at first."""
+    epoch: _Count = FIRST_EPOCH
+    """The epoch of the shard's ranges at `version`."""
 
     def __post_init__(self) -> None:
         """Reject a negative witness."""
@@ -167,6 +168,10 @@ class FeedPart(msgspec.Struct, array_like=True, frozen=True):
     cursor: FeedCursor | None
     limit: Annotated[int, Meta(ge=1, le=PAGE_MAX)]
     bytes_max: _Bytes
+    after: Annotated[bytes, Meta(max_length=16)] | None = None
+    """List the entities after this uuid instead."""
+    probes: Annotated[tuple[_Count, ...], Meta(max_length=PAGE_MAX)] = ()
+    """Return the events with these versions instead, without their entities."""
 
 
 class WatchPart(msgspec.Struct, array_like=True, frozen=True):
@@ -325,6 +330,10 @@ class FeedItem(msgspec.Struct, array_like=True, frozen=True):
     stored: bytes | None
     is_new: bool
     """Whether the consumer cannot have an earlier document of it."""
+    epoch: int = FIRST_EPOCH
+    """The epoch of the shard's ranges at the event."""
+    has_moved: bool = False
+    """A put whose entity now belongs to another shard, which has its name and stored form."""
 
 
 class FeedGap(IntEnum):

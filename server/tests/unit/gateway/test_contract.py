@@ -24,7 +24,7 @@ from themis_server.coordinator.query_writer import QueryWriter
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.feed.reader import ChangeFilter
+from themis_server.gateway.feed.batch import ChangeFilter
 from themis_server.gateway.local_state import LocalState
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.read_session import BarrierRequired, query_collection

@@ -19,7 +19,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.feed import position as positions
 from themis_server.gateway.feed import reader, watcher
-from themis_server.gateway.feed.reader import ChangeFilter
+from themis_server.gateway.feed.batch import ChangeFilter
 from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.metadata.catalog import NO_EXTRAS, CollectionOptions
@@ -178,13 +178,14 @@ def forget_names(monkeypatch):
 
 
 def resume_after_the_page(monkeypatch):
-    add = reader._BatchBuilder.add
+    read_shares = reader.FeedReader._read_shares
 
-    def skipping(self, results):
-        self.cursors |= {result.end.group: result.end for result in results}
-        return add(self, results)
+    async def skipping(self, builder, places):
+        results = await read_shares(self, builder, places)
+        builder.cursors |= {result.end.group: result.end for result in results}
+        return results
 
-    monkeypatch.setattr(reader._BatchBuilder, "add", skipping)
+    monkeypatch.setattr(reader.FeedReader, "_read_shares", skipping)
 
 
 def deliver_overwritten_puts(monkeypatch):
@@ -241,7 +242,7 @@ async def test_filters_select_changes_and_report_documents_that_leave():
 
 
 async def test_a_batch_ends_at_its_size(monkeypatch):
-    monkeypatch.setattr(reader, "BATCH_BYTES_MAX", 2000)
+    monkeypatch.setattr("themis_server.gateway.feed.batch.BATCH_BYTES_MAX", 2000)
     async with InProcess() as node:
         await put(node, "first")
         since = await now(node)

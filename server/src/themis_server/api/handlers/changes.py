@@ -20,7 +20,8 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.coordinator import document_filters
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.feed.reader import TYPES, Batch, Change, ChangeFilter, FeedReader
+from themis_server.gateway.feed.batch import TYPES, Batch, Change, ChangeFilter
+from themis_server.gateway.feed.reader import FeedReader
 from themis_server.gateway.resolve import QualifiedName
 
 STREAMS_MAX: Final = 256

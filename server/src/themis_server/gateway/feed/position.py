@@ -11,7 +11,7 @@ from __future__ import annotations
 import base64
 import zlib
 from collections.abc import Iterable
-from typing import Final
+from typing import Annotated, Final
 
 import msgspec
 
@@ -32,12 +32,16 @@ class Position(msgspec.Struct, array_like=True, frozen=True):
     created_ms: int
     """Tells the collection from one with the same name and id in another cluster."""
     cursors: tuple[FeedCursor, ...]
+    deletions: Annotated[int, msgspec.Meta(ge=0)] = 0
+    """How many of `Topology.deleted_ranges_since` it is known not to need."""
+    after: Annotated[bytes, msgspec.Meta(max_length=16)] | None = None
+    """While the existing entities are listed: the last uuid so far, empty at first."""
 
     @classmethod
-    def of(cls, collection: Collection, cursors: Iterable[FeedCursor]) -> Position:
+    def of(cls, collection: Collection, cursors: Iterable[FeedCursor], deletions: int, after: bytes | None) -> Position:
         """Return a position in a collection."""
         name = _name_checksum(collection.namespace, collection.name)
-        return cls(name, collection.id, collection.record.created_ms, tuple(cursors))
+        return cls(name, collection.id, collection.record.created_ms, tuple(cursors), deletions, after)
 
     def belongs_to(self, collection: Collection) -> bool:
         """Whether it was issued for this very collection, rather than for another of the same name."""

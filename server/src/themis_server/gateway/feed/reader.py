@@ -1,131 +1,58 @@
 """Reads a collection's change feed: one batch of changes after a position.
 
-    "start"    take each shard's version -> list the entities up to it, shard by shard -> events
-    "now"      take each shard's version                                               -> events
-    position   continue with its listing, if it has one                                -> events
+    "start"    take each shard's version -> list the entities up to it, in uuid order -> events
+    "now"      take each shard's version                                              -> events
+    position   continue with its listing, if it has one                               -> events
 
 Reads are strong, so a node that is cut off fails instead of reporting that nothing has changed.
+
+When ranges move, their events stay behind, and their entities go on with greater versions in the next shard. So events
+are merged by version, from reads under one shard map. A cursor with an earlier epoch than its shard's ranges has a move
+ahead of it: nothing may overtake that shard's unread events.
 """
 
 from __future__ import annotations
 
 import heapq
-from collections.abc import Callable, Iterable, Mapping
-from typing import Final, Literal, NamedTuple
+import math
+from collections.abc import Iterable, Mapping, Sequence
+from functools import partial
+from typing import Final
 
 from msgspec.structs import replace
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, shutting_down
+from themis_server.gateway import rerouting
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.features import Feature
 from themis_server.gateway.feed import position as positions
+from themis_server.gateway.feed.batch import BATCH_BYTES_MAX, Batch, BatchBuilder, ChangeFilter
 from themis_server.gateway.feed.position import Position, invalid_position, position_expired
 from themis_server.gateway.feed.watcher import WriteWatcher
 from themis_server.gateway.resolve import Action, QualifiedName, Resolver
 from themis_server.gateway.router import Router
+from themis_server.gateway.routing import Placement
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import Collection
+from themis_server.metadata.topology import shard_id
+from themis_server.shard.read_guard import STRONG
 from themis_server.shard.wire import FeedCursor, FeedGap, FeedItem, FeedPart, FeedResult
 from themis_server.storage import values
 
-ChangeType = Literal["put", "delete", "leave"]
-
 START: Final = "start"
 NOW: Final = "now"
-TYPES: Final[tuple[ChangeType, ...]] = ("put", "delete", "leave")
-BATCH_BYTES_MAX: Final = 1 << 20
-"""A batch ends with the change that takes it to this size."""
 _SHARE_ITEMS_MIN: Final = 8
 _WORK_S: Final = 0.25
 """A read that finds little to return goes on for this long, and then reports how far it got."""
 
-
-class Change(NamedTuple):
-    """A change to one entity, and the position just after it."""
-
-    type: ChangeType
-    key: str
-    urn: str
-    version: int
-    document: bytes | None
-    position: str
-
-
-class ChangeFilter(NamedTuple):
-    """Which changes a consumer wants."""
-
-    types: frozenset[str] = frozenset(TYPES)
-    key_prefix: str = ""
-    condition: Callable[[str, bytes], bool] | None = None
-    """Tests a key and its document."""
-
-
-class Batch(NamedTuple):
-    """Changes, and the position after them."""
-
-    changes: list[Change]
-    position: str
-    caught_up: bool
-    """Whether every write that was acknowledged before the read is behind `position`."""
-    waited_s: float = 0.0
+_Places = Mapping[int, Placement]
+"""Shards by group, all as of one shard map."""
 
 
 class _CollectionDropped(Exception):
     """A shard has dropped the collection; this node's catalog may not know yet."""
-
-
-class _BatchBuilder:
-    """Collects the changes of a batch, and moves the cursors past them."""
-
-    def __init__(self, collection: Collection, cursors: dict[int, FeedCursor], wanted: ChangeFilter, limit: int):
-        self.collection = collection
-        self.cursors = cursors
-        self.changes: list[Change] = []
-        self.room = limit
-        self._wanted = wanted
-        self._size = 0
-
-    @property
-    def is_full(self) -> bool:
-        return not self.room or self._size >= BATCH_BYTES_MAX
-
-    def position(self) -> str:
-        return positions.encode(Position.of(self.collection, self.cursors.values()))
-
-    def add(self, results: list[FeedResult]) -> set[int]:
-        """Take the items of several shards, oldest first, while there is room; return the groups that have more."""
-        left = {result.end.group: len(result.items) for result in results}
-        self.cursors |= {result.end.group: result.end for result in results if not result.items}
-        streams = [[(item, result) for item in result.items] for result in results]
-        for item, result in heapq.merge(*streams, key=lambda pair: pair[0].version):
-            if self.is_full:
-                break
-            group = result.end.group
-            left[group] -= 1
-            self.cursors[group] = _past(self.cursors[group], item) if left[group] else result.end
-            self._add(item)
-        return {result.end.group for result in results if result.more or left[result.end.group]}
-
-    def _add(self, item: FeedItem) -> None:
-        wanted, uuid = self._wanted, uuid_from_bytes(item.uuid)
-        key = item.name or uuid
-        if not key.startswith(wanted.key_prefix):
-            return
-        kind: ChangeType = "delete"
-        document, version = None, item.version
-        if item.stored is not None:
-            kind, document, version = "put", values.document_of(item.stored), values.version_of(item.stored)
-            if wanted.condition is not None and not wanted.condition(key, document):
-                if item.is_new:
-                    return
-                kind, document = "leave", None  # the previous document is gone, and it may have matched
-        if kind in wanted.types:
-            change = Change(kind, key, self.collection.prefix.text + uuid, version, document, self.position())
-            self.changes.append(change)
-            self.room -= 1
-            self._size += len(document or b"") + len(change.position)
 
 
 class FeedReader:
@@ -164,70 +91,179 @@ class FeedReader:
             if (error := _why_unreadable(collection, position)) is not None:
                 raise error
             try:
-                cursors = await self._first_cursors(collection, since) if position is None else self._resume(position)
-                builder = _BatchBuilder(collection, cursors, wanted, limit)
                 if position is None:
-                    return Batch([], builder.position(), caught_up=since == NOW)
-                return await self._fill(builder, wait_s)
+                    first = await rerouting.repeat_after_moves(partial(self._first_position, collection, since))
+                    return Batch([], positions.encode(first), caught_up=since == NOW)
+                return await self._fill(BatchBuilder(collection, position, wanted, limit), wait_s)
             except _CollectionDropped:
                 replacement = await self._resolver.replacement(handle)
                 if replacement is None:
                     raise collection_not_found(*name) from None
                 handle = replacement
 
-    async def _first_cursors(self, collection: Collection, since: str) -> dict[int, FeedCursor]:
-        groups = [place.group for place in self._shards.routing.placements()]
-        results = await self._read_shards(collection, dict.fromkeys(groups), 1)
-        after = b"" if since == START else None
-        return {result.end.group: replace(result.end, after=after) for result in results}
+    async def _first_position(self, collection: Collection, since: str) -> Position:
+        deletions, places = len(self._shards.routing.topology.current.deleted_ranges_since), self._places()
+        results = await self._read([(place, FeedPart(g, 0, collection.id, None, 1, 1)) for g, place in places.items()])
+        return Position.of(collection, [result.end for result in results], deletions, b"" if since == START else None)
 
-    def _resume(self, position: Position) -> dict[int, FeedCursor]:
-        """Return a cursor for every shard; one that the position does not know is read from its start."""
-        cursors = {place.group: FeedCursor(place.group, 0) for place in self._shards.routing.placements()}
-        for cursor in position.cursors:
-            if cursor.group not in cursors:
-                raise invalid_position(f"the position names shard {cursor.group}, which this cluster does not have")
-            cursors[cursor.group] = cursor
-        return cursors
+    def _places(self) -> dict[int, Placement]:
+        """Return the shards that own keys, or have owned some."""
+        routing = self._shards.routing
+        owning = routing.topology.shard_map.groups
+        return {
+            shard.group: routing.placement(shard.shard_id)
+            for shard in routing.topology.current.shards
+            if shard.shard_id in owning or not shard.has_initial_ranges
+        }
 
-    async def _fill(self, builder: _BatchBuilder, wait_s: float) -> Batch:
-        collection, cursors = builder.collection, builder.cursors
+    def _align(self, builder: BatchBuilder) -> _Places:
+        """Fit a position to the current shards, and return those to read."""
+        topology, cursors, places = self._shards.routing.topology.current, builder.cursors, self._places()
+        for group, last_epoch in topology.deleted_ranges_since[builder.deletions :]:
+            if cursors.get(group, FeedCursor(group, 0)).epoch < last_epoch:
+                raise position_expired(f"the position is older than the removal of {shard_id(group)}")
+            builder.deletions += 1
+        for group in cursors.keys() & topology.deleted_shards:
+            del cursors[group]
+        has_seen_more_deletions = builder.deletions > len(topology.deleted_ranges_since)
+        for group in [shard.group for shard in topology.shards if shard.retired and shard.group in places]:
+            if cursors[group].epoch >= places[group].ranges_since if group in cursors else has_seen_more_deletions:
+                del places[group]  # it has nothing more to say, and may be gone at any moment
+        # A new shard has got its keys from one of the others, so it writes them with greater versions.
+        start = min([cursors[group].version for group in places if group in cursors], default=0)
+        for group in places.keys() - cursors.keys():
+            cursors[group] = FeedCursor(group, start, start)
+        return places
+
+    async def _fill(self, builder: BatchBuilder, wait_s: float) -> Batch:
+        view, cursors = self._shards.routing.topology, builder.cursors
         began_s, waited_s = self._now_s(), 0.0
-        behind = set(cursors)
-        while behind and not builder.is_full and self._now_s() - began_s - waited_s < _WORK_S:
-            if listing := [group for group, cursor in cursors.items() if cursor.after is not None]:
-                # One shard at a time, so that a position holds one uuid at most.
-                builder.add(await self._read_shards(collection, {listing[0]: cursors[listing[0]]}, builder.room))
-                continue
-            reading = {group: cursors[group] for group in behind}
-            behind = builder.add(await self._read_shards(collection, reading, builder.room))
-            if builder.changes:
+        behind: set[int] = set()
+        read_under: int | None = None
+
+        async def advance() -> None:
+            nonlocal behind, read_under
+            topology, table_epoch, places = view.current, view.table_epoch, self._align(builder)
+            if builder.after is not None:
+                await self._list(builder, places)
+                behind = set(places)
+            else:
+                behind = await self._follow(builder, places, behind if read_under == table_epoch else set(places))
+            read_under = table_epoch
+            # Only now: if this node's topology had been stale, a shard would have rejected the read.
+            if unknown := cursors.keys() - {shard.group for shard in topology.shards}:
+                raise invalid_position(f"the position names shard {min(unknown)}, which this cluster does not have")
+
+        while True:
+            was_listing = builder.after is not None
+            await rerouting.repeat_after_moves(advance)
+            assert read_under is not None
+            if builder.is_full or (builder.changes and not was_listing):
                 break
             idle_since_s = self._now_s()
             if not behind and idle_since_s < began_s + wait_s:
                 versions = {group: cursor.version for group, cursor in cursors.items()}
-                behind = await self._watcher.wait(collection.id, versions, began_s + wait_s - idle_since_s)
+                left_s = began_s + wait_s - idle_since_s
+                behind = await self._watcher.wait(builder.collection.id, versions, read_under, left_s)
                 waited_s += self._now_s() - idle_since_s
+            if not behind or self._now_s() - began_s - waited_s >= _WORK_S:
+                break
         return Batch(builder.changes, builder.position(), not behind, waited_s)
 
-    async def _read_shards(
-        self, collection: Collection, cursors: Mapping[int, FeedCursor | None], limit: int
-    ) -> list[FeedResult]:
-        """Read each shard for its share of `limit`; for a cursor of None, only where the shard's feed ends."""
-        share = min(limit, max(limit // len(cursors) + limit // 8, _SHARE_ITEMS_MIN))
-        share_bytes = BATCH_BYTES_MAX // len(cursors)
+    async def _list(self, builder: BatchBuilder, places: _Places) -> None:
+        """Add the next existing entities. Their order does not depend on which shard has them."""
+        results = await self._read_shares(builder, list(places.values()))
+        end = min([result.items[-1].uuid for result in results if result.more], default=None)
+        listed = sorted(
+            [(item, one.end.group) for one in results for item in one.items if end is None or item.uuid <= end],
+            key=lambda pair: pair[0].uuid,
+        )
+        taken = listed[: builder.room]
+        later = await self._written_later(builder, places, taken)
+        for item, _ in taken:
+            if builder.is_full:
+                return
+            builder.after = item.uuid
+            if (item.uuid, item.version) not in later:
+                builder.add(item)
+        if len(taken) == len(listed):
+            builder.after = end
+
+    async def _written_later(
+        self, builder: BatchBuilder, places: _Places, listed: Sequence[tuple[FeedItem, int]]
+    ) -> set[tuple[bytes, int]]:
+        """Return (uuid, version) of the listed entities that will come with their events."""
+        cursors = builder.cursors
+        changed = {group for group, place in places.items() if cursors[group].epoch < place.ranges_since}
+        later = {
+            (i.uuid, i.version) for i, group in listed if group not in changed and i.version > cursors[group].version
+        }
+        # Any of the shards whose ranges have changed may have written the others, and their clocks differ.
+        versions = [item.version for item, group in listed if group in changed]
         wanted = [
-            (place, FeedPart(place.group, 0, collection.id, cursors[place.group], share, share_bytes))
-            for place in self._shards.routing.placements()
-            if place.group in cursors
+            (places[group], FeedPart(group, 0, builder.collection.id, cursors[group], 1, 1, probes=probes))
+            for group in changed
+            if (probes := tuple([version for version in versions if version > cursors[group].version]))
         ]
+        return later | {(item.uuid, item.version) for result in await self._read(wanted) for item in result.items}
+
+    async def _follow(self, builder: BatchBuilder, places: _Places, groups: set[int]) -> set[int]:
+        """Add the next events of some shards, oldest first; return the groups that have more."""
+        results = await self._read_shares(builder, [place for group, place in places.items() if group in groups])
+        bound = _safe_version(results, places)
+        streams = [[(item, result) for item in result.items if item.version <= bound] for result in results]
+        merged = list(heapq.merge(*streams, key=lambda pair: pair[0].version))
+        moved = await self._read_moved(builder.collection, [item.uuid for item, _ in merged if item.has_moved])
+        left = {result.end.group: len(result.items) for result in results}
+        builder.cursors |= {result.end.group: result.end for result in results if not result.items}
+        superseded = False
+        for item, result in merged:
+            if builder.is_full or (item.has_moved and item.uuid not in moved):
+                break
+            group = result.end.group
+            left[group] -= 1
+            builder.cursors[group] = FeedCursor(group, item.version, 0, item.epoch) if left[group] else result.end
+            if not item.has_moved:
+                builder.add(item)
+            elif (stored := moved[item.uuid]) is not None and values.version_of(stored) <= item.version:
+                builder.add(replace(item, name=values.name_of(stored), stored=stored))
+            else:
+                superseded = True  # perhaps by a write after the read of its shard
+        return set(places) if superseded else {one.end.group for one in results if one.more or left[one.end.group]}
+
+    async def _read_moved(self, collection: Collection, uuids: Sequence[bytes]) -> dict[bytes, bytes | None]:
+        """Read entities from their owners: as many as fit into a batch, and at least the first."""
+        table, number = self._shards.routing.topology.table, collection.id.to_bytes(4)
+        by_owner: dict[str, list[bytes]] = {}
+        for uuid in dict.fromkeys(uuids):
+            by_owner.setdefault(table.shard_for_uuid(uuid_from_bytes(uuid)), []).append(uuid)
+        wanted = {owner: b"".join([number + uuid for uuid in owned]) for owner, owned in by_owner.items()}
+        found: dict[bytes, bytes | None] = {}
+        for owner, read in (await self._shards.read_many(wanted, STRONG, BATCH_BYTES_MAX)).items():
+            if read.error is not None and read.error.code != ErrorCode.BATCH_RESPONSE_LIMIT:
+                raise read.error
+            if read.dropped:
+                raise _CollectionDropped
+            found.update(zip(by_owner[owner], read.values, strict=False))
+        return found
+
+    async def _read_shares(self, builder: BatchBuilder, places: Sequence[Placement]) -> list[FeedResult]:
+        """Read each shard for its share of the room in a batch."""
+        room, count = builder.room, max(len(places), 1)
+        share = min(room, max(room // count + room // 8, _SHARE_ITEMS_MIN))
+        part = FeedPart(1, 0, builder.collection.id, None, share, BATCH_BYTES_MAX // count, builder.after)
+        return await self._read([(p, replace(part, group=p.group, cursor=builder.cursors[p.group])) for p in places])
+
+    async def _read(self, wanted: Sequence[tuple[Placement, FeedPart]]) -> list[FeedResult]:
         results = [result for result, _ in await self._shards.feed(wanted)]
         _check_gaps(result.gap for result in results)
         return results
 
 
-def _past(cursor: FeedCursor, item: FeedItem) -> FeedCursor:
-    return FeedCursor(cursor.group, item.version) if cursor.after is None else replace(cursor, after=item.uuid)
+def _safe_version(results: Iterable[FeedResult], places: _Places) -> float:
+    """Return the version up to which no event can overtake an unread one of the same entity in another shard."""
+    before_a_move = [one.end.version for one in results if one.end.epoch < places[one.end.group].ranges_since]
+    return min(before_a_move, default=math.inf)
 
 
 def _check_gaps(found: Iterable[FeedGap]) -> None:

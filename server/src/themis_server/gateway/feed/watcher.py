@@ -47,8 +47,10 @@ class WriteWatcher:
         self._watches: dict[int, _Watch] = {}
         self.is_closed = False
 
-    async def wait(self, collection: int, versions: Mapping[int, int], timeout_s: float) -> set[int]:
+    async def wait(self, collection: int, versions: Mapping[int, int], table_epoch: int, timeout_s: float) -> set[int]:
         """Return the groups with a write to a collection after their `versions`; none after the timeout or `close`.
+
+        All of them are returned once the token table is no longer that of `table_epoch`.
 
         Raises:
             ThemisServerError: too_many_requests, if too many collections are followed.
@@ -59,6 +61,8 @@ class WriteWatcher:
             with suppress(TimeoutError):
                 async with asyncio.timeout(timeout_s):
                     while not self.is_closed:
+                        if self._routing.topology.table_epoch != table_epoch:
+                            return set(versions)
                         if ahead := {group for group, at in versions.items() if watch.written.get(group, 0) > at}:
                             return ahead
                         self._call_leaders(collection, watch)

@@ -1,0 +1,92 @@
+"""Collects the changes of one batch of a change feed, and moves the position past them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Final, Literal, NamedTuple
+
+from themis_server._generated.urn import uuid_from_bytes
+from themis_server.gateway.feed import position as positions
+from themis_server.gateway.feed.position import Position
+from themis_server.metadata.catalog import Collection
+from themis_server.shard.wire import FeedItem
+from themis_server.storage import values
+
+ChangeType = Literal["put", "delete", "leave"]
+
+TYPES: Final[tuple[ChangeType, ...]] = ("put", "delete", "leave")
+BATCH_BYTES_MAX: Final = 1 << 20
+"""A batch ends with the change that takes it to this size."""
+
+
+class Change(NamedTuple):
+    """A change to one entity, and the position just after it."""
+
+    type: ChangeType
+    key: str
+    urn: str
+    version: int
+    document: bytes | None
+    position: str
+
+
+class ChangeFilter(NamedTuple):
+    """Which changes a consumer wants."""
+
+    types: frozenset[str] = frozenset(TYPES)
+    key_prefix: str = ""
+    condition: Callable[[str, bytes], bool] | None = None
+    """Tests a key and its document."""
+
+
+class Batch(NamedTuple):
+    """Changes, and the position after them."""
+
+    changes: list[Change]
+    position: str
+    caught_up: bool
+    """Whether every write that was acknowledged before the read is behind `position`."""
+    waited_s: float = 0.0
+
+
+class BatchBuilder:
+    """The changes so far, and the parts of the position after them."""
+
+    def __init__(self, collection: Collection, position: Position, wanted: ChangeFilter, limit: int) -> None:
+        self.collection = collection
+        self.cursors = {cursor.group: cursor for cursor in position.cursors}
+        self.deletions = position.deletions
+        self.after = position.after
+        self.changes: list[Change] = []
+        self.room = limit
+        self._wanted = wanted
+        self._size = 0
+
+    @property
+    def is_full(self) -> bool:
+        """Whether the batch has reached its number of changes or its size."""
+        return not self.room or self._size >= BATCH_BYTES_MAX
+
+    def position(self) -> str:
+        """Return the current position."""
+        return positions.encode(Position.of(self.collection, self.cursors.values(), self.deletions, self.after))
+
+    def add(self, item: FeedItem) -> None:
+        """Add the change of an item, if it is wanted. The position must already be past it."""
+        wanted, uuid = self._wanted, uuid_from_bytes(item.uuid)
+        key = item.name or uuid
+        if not key.startswith(wanted.key_prefix):
+            return
+        kind: ChangeType = "delete"
+        document, version = None, item.version
+        if item.stored is not None:
+            kind, document, version = "put", values.document_of(item.stored), values.version_of(item.stored)
+            if wanted.condition is not None and not wanted.condition(key, document):
+                if item.is_new:
+                    return
+                kind, document = "leave", None  # the previous document is gone, and it may have matched
+        if kind in wanted.types:
+            change = Change(kind, key, self.collection.prefix.text + uuid, version, document, self.position())
+            self.changes.append(change)
+            self.room -= 1
+            self._size += len(document or b"") + len(change.position)
