@@ -6,7 +6,7 @@ import type { components, paths } from "./spec";
 
 export type Api = components["schemas"];
 
-type Method = "get" | "put" | "post" | "delete";
+type Method = "get" | "put" | "post" | "patch" | "delete";
 type Path<M extends Method> = { [P in keyof paths]: paths[P][M] extends object ? P : never }[keyof paths];
 type Json<T> = T extends { content: { "application/json": infer Body } } ? Body : never;
 type ResponseBody<O> = O extends { responses: infer R } ? Json<R[keyof R & (200 | 201 | 202)]> : never;

@@ -13,11 +13,20 @@ export interface Closable {
 interface SheetProps extends Closable {
     title: string;
     width?: "sm" | "md" | "lg";
+    /** The label of the closing button, where "Cancel" would be ambiguous. */
+    dismiss?: string;
     children: ReactNode;
 }
 
 /** A read-only dialog. */
-export function Sheet({ title, width = "sm", action, onClose, children }: SheetProps & { action?: ReactNode }) {
+export function Sheet({
+    title,
+    width = "sm",
+    dismiss,
+    action,
+    onClose,
+    children,
+}: SheetProps & { action?: ReactNode }) {
     return (
         <Dialog
             open
@@ -32,7 +41,7 @@ export function Sheet({ title, width = "sm", action, onClose, children }: SheetP
                     <Stack>{children}</Stack>
                 </DialogContent>
                 <DialogActions>
-                    <Button onClick={onClose}>{action ? "Cancel" : "Close"}</Button>
+                    <Button onClick={onClose}>{dismiss ?? (action ? "Cancel" : "Close")}</Button>
                     {action}
                 </DialogActions>
             </form>

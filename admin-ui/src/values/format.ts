@@ -9,6 +9,8 @@ const dated = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyl
 export const count = (value: number): string => whole.format(value);
 export const figure = (value: number): string => rough.format(value);
 export const percent = (share: number): string => `${Math.floor(share * 100 + 1e-9)} %`;
+/** A share to three digits, so that a small one is not zero. */
+export const portion = (share: number): string => `${figure(share * 100)} %`;
 export const moment = (at: number | string): string => dated.format(new Date(at));
 
 export function counted(value: number, one: string, many = `${one}s`): string {

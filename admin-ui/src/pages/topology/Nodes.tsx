@@ -37,9 +37,12 @@ const COLUMNS: Column<Node>[] = [
     { name: "Actions", cell: (node) => <DrainButton node={node} /> },
 ];
 
+const shardsOn = ({ node_id }: Node, shards: Shard[]) =>
+    shards.filter(({ replicas }) => replicas.some((replica) => replica.node_id === node_id));
+
 /** A square for each replica, filled where the node leads. */
 function Replicas({ node, shards }: { node: Node; shards: Shard[] }) {
-    const own = shards.filter(({ replicas }) => replicas.some(({ node_id }) => node_id === node.node_id));
+    const own = shardsOn(node, shards);
     const size = own.length > 40 ? 9 : 20;
     const border = node.reachable ? `1.5px solid ${INK.accent}` : `1.5px dashed ${INK.faint}`;
     return (
@@ -58,6 +61,8 @@ function Replicas({ node, shards }: { node: Node; shards: Shard[] }) {
 function NodeCard({ node, shards }: { node: Node; shards: Shard[] }) {
     const { node_id, replicas, disk, unreachable_since: since } = node;
     const led = shards.length ? shards.filter(({ leader }) => leader === node_id).length : replicas.leaders;
+    // The node also counts the replicas that it still keeps of removed shards.
+    const own = shards.length ? shardsOn(node, shards).length : held(node);
     return (
         <Paper
             component="article"
@@ -82,7 +87,7 @@ function NodeCard({ node, shards }: { node: Node; shards: Shard[] }) {
             </Row>
             <Replicas node={node} shards={shards} />
             <span>
-                Leads {led} of its {counted(held(node), "replica")}
+                Leads {led} of its {counted(own, "replica")}
                 {replicas.lagging > 0 && `, lags in ${replicas.lagging}`}
             </span>
             {since && <span>Silent since {moment(since)}</span>}

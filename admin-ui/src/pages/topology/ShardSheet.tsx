@@ -1,9 +1,8 @@
-import { useQuery } from "@tanstack/react-query";
-import { type Api, call } from "@/api/call";
-import { RemoteData } from "@/ui/RemoteData";
+import type { Api } from "@/api/call";
 import { type Column, DataTable, figures } from "@/ui/DataTable";
 import { type Closable, Sheet } from "@/ui/dialogs";
-import { count, counted, figure } from "@/values/format";
+import { count, counted, portion } from "@/values/format";
+import type { Ownership } from "./ownership";
 
 const REPLICAS: Column<Api["ReplicaStatus"]>[] = [
     { name: "Node", value: ({ node_id }) => node_id },
@@ -17,35 +16,24 @@ const RANGES: Column<Api["TokenRange"]>[] = [
     { name: "Last hash", cell: ({ end }) => <code>{end}</code> },
 ];
 
-function Ownership({ token_ranges: ranges, key_count, key_count_known = true }: Api["AdminShard"]) {
-    const share = ranges.reduce((sum, { start, end }) => sum + parseInt(end, 16) - parseInt(start, 16), 0) / 2 ** 64;
+function Owned({ ranges, keyShare, entities }: Ownership) {
+    if (ranges.length === 0) return <span>It owns no keys until a rebalance gives it some.</span>;
     return (
         <>
             <span>
-                It owns {figure(share * 100)} % of all hashes, in {counted(ranges.length, "range")}
-                {key_count_known && `, and holds ${counted(key_count, "entity", "entities")}`}.
+                It owns {portion(keyShare)} of all hashes, in {counted(ranges.length, "range")}
+                {entities !== undefined && `, and holds ${counted(entities, "entity", "entities")}`}.
             </span>
             <DataTable label="Token ranges" columns={RANGES} rows={ranges} pageSize={5} />
         </>
     );
 }
 
-export function ShardSheet({ shard, onClose }: Closable & { shard: Api["ClusterShard"] }) {
-    const ring = useQuery({
-        queryKey: ["ring"],
-        queryFn: () => call("get", "/api/admin/topology", {}),
-        staleTime: 30_000,
-    });
+export function ShardSheet({ shard, owned, onClose }: Closable & { shard: Api["ClusterShard"]; owned?: Ownership }) {
     return (
         <Sheet title={shard.shard_id} onClose={onClose}>
             <DataTable label="Replicas" columns={REPLICAS} rows={shard.replicas} />
-            <RemoteData query={ring}>
-                {({ shards }) =>
-                    shards
-                        .filter(({ shard_id }) => shard_id === shard.shard_id)
-                        .map((own) => <Ownership key={own.shard_id} {...own} />)
-                }
-            </RemoteData>
+            {owned && <Owned {...owned} />}
         </Sheet>
     );
 }

@@ -1,14 +1,16 @@
 import { Link } from "@mui/material";
-import type { UseQueryResult } from "@tanstack/react-query";
+import { keepPreviousData, useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { useState } from "react";
-import type { Api } from "@/api/call";
+import { type Api, call } from "@/api/call";
 import { RemoteData, Missing } from "@/ui/RemoteData";
 import { Check, Input, WriteButton } from "@/ui/controls";
 import { type Column, DataTable, figures } from "@/ui/DataTable";
+import { ErrorAlert } from "@/ui/ErrorAlert";
 import { Health } from "@/ui/Health";
 import { Panel } from "@/ui/Panel";
-import { count } from "@/values/format";
+import { count, portion } from "@/values/format";
 import { ReplaceDialog, TransferDialog } from "./actions";
+import { ownershipOf } from "./ownership";
 import { ShardSheet } from "./ShardSheet";
 
 type Shard = Api["ClusterShard"];
@@ -27,6 +29,18 @@ function lagOf({ replicas }: Shard): number | undefined {
     return known.length ? Math.max(...known) : undefined;
 }
 
+/** The response is large, so it is fetched again only with a new epoch, and now and then for the counts. */
+function useOwnership(epoch: number | undefined) {
+    return useQuery({
+        queryKey: ["ownership", epoch],
+        queryFn: async ({ signal }) => ownershipOf((await call("get", "/api/admin/topology", { signal })).shards),
+        enabled: epoch !== undefined,
+        placeholderData: keepPreviousData,
+        refetchInterval: 15_000,
+        gcTime: 0,
+    });
+}
+
 export function Shards({
     query,
     nodes,
@@ -40,6 +54,8 @@ export function Shards({
     const [opened, open] = useState<{ dialog: keyof typeof DIALOGS; id: string }>();
     const shard = query.data?.items.find(({ shard_id }) => shard_id === opened?.id);
     const Dialog = opened && DIALOGS[opened.dialog];
+    const ownership = useOwnership(query.data?.epoch);
+    const owned = ({ shard_id }: Shard) => ownership.data?.get(shard_id);
 
     const columns: Column<Shard>[] = [
         {
@@ -55,6 +71,13 @@ export function Shards({
         { name: "Leader", value: ({ leader }) => leader ?? "none" },
         { name: "Replicas", cell: ({ replicas }) => replicas.map(described).join(", ") },
         figures("Lag in entries", lagOf, count),
+        figures(
+            "Share of keys",
+            (row) => owned(row)?.keyShare,
+            (share) => (share ? portion(share) : "no keys"),
+        ),
+        figures("Entities", (row) => owned(row)?.entities, count),
+        figures("Share of entities", (row) => owned(row)?.entityShare, portion),
         {
             name: "Actions",
             cell: ({ shard_id: id, leader, replicas }) => (
@@ -102,7 +125,10 @@ export function Shards({
                     </>
                 )}
             </RemoteData>
-            {Dialog && shard && <Dialog shard={shard} nodes={nodes} onClose={() => open(undefined)} />}
+            {!query.error && <ErrorAlert error={ownership.error} />}
+            {Dialog && shard && (
+                <Dialog shard={shard} owned={owned(shard)} nodes={nodes} onClose={() => open(undefined)} />
+            )}
         </Panel>
     );
 }

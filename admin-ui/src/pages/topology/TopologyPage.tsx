@@ -2,12 +2,11 @@ import { Stack, Typography } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { call } from "@/api/call";
 import { nodesQuery, statusQuery } from "@/api/cluster";
-import { RemoteData } from "@/ui/RemoteData";
 import { Hint, Row } from "@/ui/layout";
-import { Panel } from "@/ui/Panel";
-import { abbreviate, counted } from "@/values/format";
+import { counted } from "@/values/format";
 import { Backups } from "./Backups";
 import { Nodes } from "./Nodes";
+import { Rebalancing } from "./Rebalancing";
 import { Shards } from "./Shards";
 
 // Leaders and lag change without a new epoch, which is all that the long poll of /topology waits for.
@@ -35,21 +34,10 @@ export default function TopologyPage() {
             </Row>
             <Nodes query={nodes} shards={shards.data?.items ?? []} />
             <Shards query={shards} nodes={nodes.data ?? []} />
-            <Panel title="Rebalancing">
-                <RemoteData query={status}>
-                    {({ unsettled }) => (
-                        <span>
-                            {unsettled.length
-                                ? `Replicas are being moved: ${abbreviate(unsettled.join(", "), 300)}`
-                                : "No replica is being moved."}
-                        </span>
-                    )}
-                </RemoteData>
-                <Hint>
-                    The cluster places replicas and spreads leaders by itself. This release cannot split shards or move
-                    data between them.
-                </Hint>
-            </Panel>
+            <Rebalancing
+                shards={shards.data?.items.map(({ shard_id }) => shard_id) ?? []}
+                unsettled={data?.unsettled}
+            />
             <Backups />
         </Stack>
     );
