@@ -19,7 +19,8 @@ or hash order. It uses no sockets, threads, real event loop or HTTP.
                    calls between nodes; snapshots; what a node does for the topology; what it answers
     clients.py     who writes and reads, retries and remembers what was promised
     faults.py      what goes wrong, and when
-    moving.py      keys that go to another shard, and gateways that do not know it yet
+    moving.py      the operator who moves hash ranges, and what must be left in the end
+    movers.py      the real movers, and their faults
     gateway.py     the real gateway, and the faults of coordinators
     bank.py, ledger.py
                    clients that run transactions; what their history must satisfy

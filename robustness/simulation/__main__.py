@@ -43,7 +43,7 @@ def main(argv: Sequence[str] | None = None) -> int:
         f"{tally.seeds} seeds in {duration_s:.1f} s ({tally.seeds / duration_s:.1f} a second): {tally.faults} faults, "
         f"{tally.changes} changes of the topology, {tally.installs} snapshots installed, "
         f"{tally.acknowledged} acknowledged writes, {tally.transactions} committed transactions, {tally.reads} reads, "
-        f"{tally.events} events; {len(failed)} failed"
+        f"{tally.moves} moves done and {tally.canceled_moves} canceled, {tally.events} events; {len(failed)} failed"
     )
     for outcome in failed:
         print(f"  seed {outcome.seed}: {outcome.broken}")

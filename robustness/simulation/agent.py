@@ -142,6 +142,7 @@ class Agent:
         if topology is not self._acted_on:
             self._acted_on = topology
             process.world.note(process.id, "topology", f"epoch {topology.epoch}")
+            process.world.moving.learn(topology)
             driver.set_peers(frozenset(node.raft_id for node in topology.nodes) - {process.id})
         for group in list(driver.groups):
             if driver.views[group].released:

@@ -25,15 +25,16 @@ from robustness.simulation.ledger import AccountState, BankOperation, Ledger, Re
 from robustness.simulation.moving import keys_of_shards
 from robustness.simulation.serving import ACCOUNTS
 from themis_server._generated.placement import TokenTable
+from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.gateway.provenance import Provenance
+from themis_server.gateway.rerouting import PageRequest
 from themis_server.gateway.resolve import Action, CollectionHandle
 from themis_server.gateway.transactions.service import Options
 from themis_server.gateway.transactions.transaction import Item, Retry
 from themis_server.gateway.write import Applied, EntityWrite
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.catalog_records import CollectionOptions, CollectionRecord
-from themis_server.metadata.topology import shard_id
 from themis_server.shard.read_guard import STRONG, Consistency, Level
 from themis_server.statemachine.command import SUCCEEDED, MutateResult, Outcome, Write, WriteOp
 from themis_server.storage import keys
@@ -63,7 +64,7 @@ _COLLECTION: Final = Collection(
 
 
 class Account(NamedTuple):
-    """Where an account is stored."""
+    """An account, and the shard that has it at first."""
 
     group: int
     uuid: bytes
@@ -82,7 +83,6 @@ class Bank:
         self._random = random
         plan = world.plan
         found = keys_of_shards(table, plan.shards, plan.keys + plan.accounts)
-        # The keys of the other clients are skipped, because those move between shards.
         self.accounts = [Account(group, uuid) for group, uuids in found.items() for uuid in uuids[plan.keys :]]
         self.ledger = Ledger(range(len(self.accounts)))
         self.commits = 0
@@ -100,8 +100,11 @@ class Bank:
 
     def entry_applied(self, group: int, overlay: Overlay) -> None:
         """Record the accounts of a shard, after the first replica has applied an entry."""
+        model = self._world.checks.chronicles[group].model
+        if model is None:
+            return
         for number, account in enumerate(self.accounts):
-            if account.group == group:
+            if model.has(account.uuid) if model.handovers else account.group == group:
                 stored = overlay.get(keys.entity_prefix(group, ACCOUNTS) + account.uuid)
                 self.ledger.applied(number, AccountState.of(stored))
 
@@ -177,6 +180,8 @@ class BankClient:
                 break
             shared = Random(f"{self._world.plan.seed} round {self._world.now_us // _ROUND_US}")
             yield from self._operate("guarded" if shared.random() < _SKEW_ROUNDS else self._random.choice(_KINDS))
+            if self._world.plan.moves:
+                yield from self._scan()
             yield None
         while self._number == 0 and not (self._world.faults.over and (yield from self._operate("audit"))):
             yield None
@@ -213,8 +218,10 @@ class BankClient:
         return operation
 
     def _read(self, account: int, consistency: Consistency) -> _Script[AccountState | None]:
-        group, uuid = self._bank.accounts[account]
-        found = yield lambda gateway: gateway.shards.read_one(shard_id(group), ACCOUNTS.to_bytes(4) + uuid, consistency)
+        uuid = self._bank.accounts[account].uuid
+        found = yield lambda gateway: gateway.shards.read_one(
+            _owner(gateway, uuid), ACCOUNTS.to_bytes(4) + uuid, consistency
+        )
         if isinstance(found, ThemisServerError):
             return None
         state = AccountState.of(found.stored)
@@ -226,6 +233,19 @@ class BankClient:
         if (state := (yield from self._read(account, STRONG))) is not None:
             operation.reads, operation.report, operation.end_us = {account: state}, Report.SUCCEEDED, self._world.now_us
         return state
+
+    def _scan(self) -> _Script[None]:
+        """List the accounts. To the ledger that is a strong read of each, so none may be missing or stale."""
+        operations = [self._begin("scan") for _ in self._bank.accounts]
+        pairs = yield _list
+        if isinstance(pairs, ThemisServerError):
+            return
+        found = dict(pairs)
+        require(len(found) == len(pairs), "a scan returns the shard's own rows", "an account is listed twice")
+        for number, (account, operation) in enumerate(zip(self._bank.accounts, operations, strict=True)):
+            state = AccountState.of(found.get(account.uuid))
+            self._bank.ledger.read(number, state)
+            operation.reads, operation.report, operation.end_us = {number: state}, Report.SUCCEEDED, self._world.now_us
 
     def _read_back(self, operation: BankOperation, account: int, session: dict[str, int]) -> _Script[None]:
         """Read a write that was just acknowledged, which may still be an intent, and maybe another account."""
@@ -243,7 +263,7 @@ class BankClient:
         lease_ms, locks_first = self._world.plan.lease_ms, random.random() < 0.2
         work: _Work = partial(_transact, writes=writes, key=key, lease_ms=lease_ms, locks_first=locks_first)
         if is_plain:
-            work = partial(_write_plainly, group=self._bank.accounts[accounts[0]].group, write=writes[0], key=key)
+            work = partial(_write_plainly, write=writes[0], key=key)
         answer: _Answer | None = None
         is_in_doubt = False
         for _ in range(_ATTEMPTS_MAX):
@@ -302,8 +322,18 @@ async def _transact(
     return _Answer(outcomes, provenance.session)
 
 
-async def _write_plainly(gateway: SimulatedGateway, *, group: int, write: EntityWrite, key: str | None) -> _Answer:
+def _owner(gateway: SimulatedGateway, uuid: bytes) -> str:
+    return gateway.shards.routing.topology.table.shard_for_uuid(uuid_from_bytes(uuid))
+
+
+async def _list(gateway: SimulatedGateway) -> list[tuple[bytes, bytes]]:
+    wanted = [PageRequest(place, ACCOUNTS, None, 100, 1 << 20) for place in gateway.shards.routing.placements()]
+    return [pair for page, _ in await gateway.shards.pages(wanted, STRONG) for pair in page.pairs]
+
+
+async def _write_plainly(gateway: SimulatedGateway, *, write: EntityWrite, key: str | None) -> _Answer:
     command = gateway.server.writes.commands.command((Write(write.op, ACCOUNTS, write.uuid, write.document),), key)
-    result, _ = await gateway.shards.mutate(shard_id(group), command)
+    owner = _owner(gateway, write.uuid)
+    result, _ = await gateway.shards.mutate(owner, command)
     assert isinstance(result, MutateResult), "no key is used for two requests"
-    return _Answer(list(result.outcomes), {shard_id(group): result.version})
+    return _Answer(list(result.outcomes), {owner: result.version})

@@ -16,7 +16,7 @@ from msgspec import structs
 from robustness.simulation.plan import MAX_LAG_MS
 from robustness.simulation.serving import COLLECTION, ReadResponse
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.shard.errors import Rejected
+from themis_server.shard.errors import Reason, Rejected
 from themis_server.statemachine.command import (
     SUCCEEDED,
     KeyReused,
@@ -74,7 +74,11 @@ class Operation:
     session_version: int
     """The same as a version: what the client sends along."""
     max_lag_ms: int
+    ranges_since: int
+    """Of its shard, in the topology that routed it."""
     command: bytes = b""
+    mutate: Mutate | None = None
+    """Set if the command may be repeated at the next owner of its keys."""
     idempotent: bool = False
     attempts: list[Attempt] = field(default_factory=list)
 
@@ -95,8 +99,7 @@ class Client:
         self._seen: dict[tuple[int, bytes], int] = {}
         self._session: dict[int, tuple[int, int]] = {}
         self.operations: list[Operation] = []
-        self._table: tuple[int, dict[bytes, int]] = (1, {})
-        """The token table that this client's gateway knows: since when it is in force, and whose other keys are."""
+        self._routes = world.moving.first_routes
         self.current: Operation | None = None
         self.stopping = False
 
@@ -118,8 +121,8 @@ class Client:
         group = group or random.randrange(plan.shards) + 1
         key = self._world.keys[group][random.randrange(plan.keys)]
         if self._luck.random() < _LEARNS:
-            self._look_at_table()
-        group = self._table[1].get(key, group)
+            self._routes = self._world.moving.routes
+        group = self._routes.owners[key]
         self._count += 1
         session, session_version = self._session.get(group, (0, 0))
         operation = Operation(
@@ -132,6 +135,7 @@ class Client:
             session=session,
             session_version=session_version,
             max_lag_ms=random.choice(MAX_LAG_MS),
+            ranges_since=self._routes.ranges_since[group],
         )
         if random.random() < writes:
             self._prepare_write(operation)
@@ -167,18 +171,29 @@ class Client:
             fingerprint=operation.id,
             expires_ms=now_ms + _KEY_LIFE_MS,
             atomic=atomic,
-            table_epoch=self._table[0],
+            table_epoch=self._routes.table_epoch,
         )
         operation.command = encode_command(command)
+        model = self._world.checks.chronicles[operation.group].model
+        if operation.idempotent and model is not None and model.rules:  # older records do not name their keys
+            operation.mutate = command
 
-    def _look_at_table(self) -> None:
-        moving = self._world.moving
-        self._table = moving.epoch, moving.owners
+    def _reroute(self, operation: Operation) -> None:
+        """Repeat an idempotent write at the shard that has its keys now, if one has them all."""
+        routes = self._routes = self._world.moving.routes
+        command = operation.mutate
+        if command is None or len({routes.owners[write.uuid] for write in command.writes}) > 1:
+            self._end(operation)
+            return
+        operation.group = routes.owners[operation.key]
+        operation.command = encode_command(structs.replace(command, table_epoch=routes.table_epoch))
+        self._again(operation)
 
     def _another_key(self, operation: Operation, random: Random) -> bytes:
         """Return a key of the same shard, as far as this client knows."""
-        key = self._world.keys[operation.group][random.randrange(self._world.plan.keys)]
-        return operation.key if key in self._table[1] else key
+        home = self._world.moving.first_routes.owners[operation.key]
+        key = self._world.keys[home][random.randrange(self._world.plan.keys)]
+        return key if self._routes.owners[key] == operation.group else operation.key
 
     def _by_newer_rules(self, operation: Operation, writes: list[Write]) -> tuple[list[Write], bool]:
         """Give writes what a newer release knows: names, checks, and that they are made together or not at all."""
@@ -214,6 +229,8 @@ class Client:
         operation = attempt.operation
         if operation.command and not operation.idempotent:
             self._end(operation)
+        elif operation.mutate is not None and self._world.moving.routes.owners[operation.key] != operation.group:
+            self._reroute(operation)
         else:
             self._again(operation)
 
@@ -236,8 +253,7 @@ class Client:
         elif isinstance(result, WrongShard):
             attempt.outcome = "refused"
             self._world.moving.refused += 1
-            self._look_at_table()
-            self._end(operation)
+            self._reroute(operation)
         elif isinstance(result, MutateResult | KeyReused):
             attempt.outcome = "acknowledged"
             self._world.checks.write_acknowledged(self._world.now_us, operation, result)
@@ -249,6 +265,9 @@ class Client:
         else:
             attempt.outcome = "refused"
             self._world.checks.refused(attempt, result)
+            if isinstance(result, Rejected) and result.reason == Reason.STALE_EPOCH:
+                self._reroute(operation)
+                return
             if isinstance(result, Rejected) and result.leader:
                 self._leaders[operation.group] = result.leader
             self._again(operation)

@@ -19,6 +19,7 @@ from dataclasses import dataclass
 from random import Random
 from typing import TYPE_CHECKING, Final, TypeVar
 
+from robustness.simulation.movers import FaultyMovers
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.commands import WriteLimits
@@ -106,6 +107,8 @@ class SimulatedGateway:
         )
         self.server.transaction_service.driver.random.seed(self._random.random())
         process.loop.create_task(self._repeat(self.server.transaction_recovery.resolve_once, _RECOVER_EVERY))
+        if process.world.plan.moves:
+            process.loop.create_task(FaultyMovers(process, routing, dispatcher).run())
         if "early_expiry" in process.world.plan.transaction_faults:
             process.loop.create_task(self._repeat(self._expire, _EXPIRE_EVERY))
 

@@ -26,6 +26,7 @@ if TYPE_CHECKING:
     from robustness.simulation.world import World
 
 _EVERY_US: Final = 120_000
+_ALL_ENTITIES: Final = 100
 _NAMESPACE: Final = "simulated"
 _CHOICES: Final = (Index(1, ("by",), stored=("a",)), Index(2, ("a", "b")), Index(3, ("b",), sparse=True))
 
@@ -40,7 +41,7 @@ class IndexWorkload:
 
     def look(self) -> None:
         """Propose something to the leader of some shard."""
-        if self._world.operator.resting:
+        if self._world.operator.resting and self._world.moving.active is None:
             return
         random = self._random
         group = random.randint(1, self._world.plan.shards)
@@ -56,7 +57,12 @@ class IndexWorkload:
     def _propose(self, process: Process, group: int) -> None:
         random = self._random
         command: SetIndexes | BackfillIndex = BackfillIndex(COLLECTION, random.randint(1, 3), random.randint(1, 2))
-        if random.random() < 0.15 or not self._revision:
+        if self._world.plan.moves and (self._world.faults.over or random.random() < 0.6):
+            # A cutover waits for the builds in its target.
+            layout = layouts.decode(process.node.state.get(keys.indexes(group, COLLECTION)))
+            number = next((built.index.number for built in layout.built if not built.is_complete), 1)
+            command = BackfillIndex(COLLECTION, number, _ALL_ENTITIES)
+        elif random.random() < 0.15 or not self._revision:
             self._revision += 1
             wanted = tuple([index for index in _CHOICES if random.random() < 0.7])
             command = SetIndexes(COLLECTION, self._revision, _NAMESPACE, wanted)

@@ -15,7 +15,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from robustness.simulation.indexing import wrong_entries
-from robustness.simulation.model import ShardModel
+from robustness.simulation.model import ShardModel, SharedState
 from robustness.simulation.serving import ACCOUNTS, COLLECTION, ReadResponse
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.shard.errors import Rejected
@@ -32,6 +32,7 @@ from themis_server.statemachine.command import (
     WrongShard,
     decode_entry,
 )
+from themis_server.statemachine.move_commands import AdoptRanges, Fenced, MoveCommand, MoveResult, ReleaseRanges
 
 if TYPE_CHECKING:
     from robustness.simulation.clients import Attempt, Operation
@@ -109,9 +110,15 @@ class Checks:
     """The invariants of one run."""
 
     def __init__(self, groups: list[int], metadata_group: int) -> None:
+        shared = SharedState()
         self.chronicles = {
-            group: CommitHistory(group, None if group == metadata_group else ShardModel()) for group in groups
+            group: CommitHistory(group, None if group == metadata_group else ShardModel(shared=shared))
+            for group in groups
         }
+        self.now_us = 0
+        """When the latest entry was applied."""
+        self._releases: dict[int, int] = {}
+        """By move: the entry by which its source released the ranges."""
         self._leaders: dict[tuple[int, int], int] = {}
         self._applied: dict[tuple[int, int], int] = {}
         self._promises: dict[tuple[int, int], tuple[int, int, int]] = {}
@@ -157,6 +164,12 @@ class Checks:
             if _is_for_bank(command):
                 if isinstance(result, MutateResult | StepResult):
                     model.last_version = max(model.last_version, result.version)
+            elif isinstance(command, MoveCommand):
+                if isinstance(result, MoveResult) and result.is_applied:
+                    self._move_step(chronicle.group, index, command)
+                    model.follow_move(index, entry.proposed, command)
+            elif isinstance(command, Mutate) and model.may_refuse(command, result):
+                continue
             elif (expected := model.execute(index, entry.proposed, command)) != result:
                 where = f"g{chronicle.group} entry {index}: {result}, and the model says {expected}"
                 raise Violation("commands do what they say", where)
@@ -165,7 +178,7 @@ class Checks:
             if not isinstance(command, Mutate) or _is_for_bank(command):
                 continue
             places = chronicle.places.setdefault(command.fingerprint, [])
-            if isinstance(result, WrongShard) or _lacks_rules(result):
+            if isinstance(result, WrongShard | Fenced) or _lacks_rules(result):
                 continue
             places.append((index, result))
             if not isinstance(result, MutateResult) or result.replayed:
@@ -175,22 +188,20 @@ class Checks:
                 raise Violation("a retried command is applied once", where)
             for write, outcome in zip(command.writes, result.outcomes, strict=True):
                 if outcome.status <= 2:
-                    self._owner_writes(chronicle, write.uuid)
                     key = (write.collection, write.uuid)
                     before = chronicle.versions.get(key, 0)
                     if outcome.version <= before:
                         raise Violation("versions rise", f"{key}: {outcome.version} after {before}")
                     chronicle.versions[key] = outcome.version
 
-    def _owner_writes(self, chronicle: CommitHistory, key: bytes) -> None:
-        """A shard has written a key: no other may have been told that it has it."""
-        others = [
-            f"g{other.group}"
-            for other in self.chronicles.values()
-            if other is not chronicle and other.model is not None and other.model.has(key)
-        ]
-        if others:
-            raise Violation("one shard writes a key", f"g{chronicle.group} has written k{key[-1]}, which {others} has")
+    def _move_step(self, group: int, index: int, command: MoveCommand) -> None:
+        if isinstance(command, ReleaseRanges):
+            self._releases[command.move] = index
+        elif isinstance(command, AdoptRanges):
+            where = f"g{group} adopts the ranges of move {command.move}, which g{command.source} has not released"
+            require(command.move in self._releases, "one shard owns a hash", where)
+            # The target may write from now on, so a read from the source's earlier states would be stale.
+            self.chronicles[command.source].promise(self.now_us, self._releases[command.move])
 
     def machine_loaded(self, node: int, group: int, applied: int) -> None:
         """A replica begins, or goes on after a snapshot, with the state that storage has."""
@@ -302,6 +313,7 @@ class Checks:
 
     def _read_value(self, chronicle: CommitHistory, what: object, key: bytes, read: ReadResponse) -> None:
         assert chronicle.model is not None
+        require(chronicle.model.had(key, read.index), "only its owner serves a key", lambda: f"{what}: {read}")
         expected = chronicle.model.at((1, key), read.index)
         require(
             expected == (read.version, read.document),
@@ -310,6 +322,10 @@ class Checks:
         )
         require(not read.removed, "removed replicas never serve", lambda: f"{what}: {read}")
         require(not read.torn, "half a state is never served", lambda: f"{what}: {read}")
+        owned = sorted(one[1] for one in chronicle.model.history if chronicle.model.at(one, read.index)[0])
+        require(
+            read.listed == owned, "a scan returns the shard's own rows", lambda: f"{what}: {read.listed}, not {owned}"
+        )
         if read.fresh_us is not None:
             owed = chronicle.floor_at(read.fresh_us)
             require(
@@ -352,9 +368,10 @@ class Checks:
             lambda: f"n{node.id} g{group}: {sorted(set(found.items()) ^ set(expected.items()), key=str)[:3]}",
         )
         tally, sizes = node.tally(group)
-        counted = CollectionStats(
-            len(expected), model.written.get(COLLECTION, 0), sum(sizes) if tally.is_complete else tally.size_bytes
-        )
+        written = model.written.get(COLLECTION, 0)
+        if any(tally.version == version > written for _, version, _ in model.handovers):
+            written = tally.version  # a range that has become empty may count as a change
+        counted = CollectionStats(len(expected), written, sum(sizes) if tally.is_complete else tally.size_bytes)
         require(
             tally._replace(is_complete=True) == counted,
             "what is there is counted",

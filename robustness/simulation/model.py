@@ -2,11 +2,13 @@
 
 It shares no code with `themis_server.statemachine` but the shape of commands and results: a fault there, planted or
 not, is a difference here. The entries of a shard go through it once, in log order, when the first replica applies them.
+A move is modeled without a copy: the target has, at once, exactly what the source had when it released the range.
 """
 
 from __future__ import annotations
 
 import json
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -33,10 +35,25 @@ from themis_server.statemachine.command import (
     WriteOp,
     WrongShard,
 )
+from themis_server.statemachine.move_commands import (
+    AbortMove,
+    AdoptRanges,
+    BeginMove,
+    Fenced,
+    ImportRows,
+    MoveCommand,
+    ReleaseRanges,
+)
 from themis_server.statemachine.version import EPOCH_UNIX_MS
+from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.ownership import Ownership
 
 _Key = tuple[int, bytes]
+
+
+def hash_of(key: bytes) -> int:
+    """Return where a key is on the circle of hashes."""
+    return key_hash(uuid_from_bytes(key))
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,6 +73,16 @@ class _IdempotencyRecord:
 
 
 @dataclass
+class SharedState:
+    """What the models of a cluster's shards have in common."""
+
+    released: dict[int, dict[_Key, EntityState]] = field(default_factory=dict)
+    """By move: the entities that its source gave up."""
+    remembered: dict[bytes, _IdempotencyRecord] = field(default_factory=dict)
+    """A request is remembered wherever its keys go."""
+
+
+@dataclass
 class ShardModel:
     """One shard: what each key holds, and held after each entry that changed it."""
 
@@ -67,7 +94,11 @@ class ShardModel:
     ownership: Ownership = field(default_factory=Ownership)
     written: dict[int, int] = field(default_factory=dict)
     """The version of the last write to each collection since newer rules began."""
-    _remembered: dict[bytes, _IdempotencyRecord] = field(default_factory=dict)
+    shared: SharedState = field(default_factory=SharedState)
+    moving: HashRanges = field(default_factory=HashRanges)
+    """The ranges that are on their way from or to the shard."""
+    handovers: list[tuple[int, int, HashRanges]] = field(default_factory=list)
+    """(index, version, the ranges before it) of every release and adoption, in log order."""
     _dropped: set[int] = field(default_factory=set)
 
     def apply(self, index: int, entry: Entry) -> list[Result]:
@@ -95,25 +126,73 @@ class ShardModel:
         if needs_rules and not self.rules:
             return MutateResult(tuple(Outcome(Status.RULES_TOO_OLD, 0) for _ in command.writes))
         now_ms = (proposed >> 12) + EPOCH_UNIX_MS
-        known = self._remembered.get(command.digest) if command.digest else None
+        known = self.shared.remembered.get(command.digest) if command.digest else None
         if known is not None and known.expires_ms > now_ms:
             if known.fingerprint != command.fingerprint:
                 return KeyReused()
             return MutateResult(known.outcomes, True, self.last_version)
-        known_table = command.table_epoch >= self.ownership.epoch
-        if not known_table and not all(self.has(write.uuid) for write in command.writes):
+        if self.lacks(command):
             return WrongShard(self.ownership.epoch)
         outcomes = self._all_or_none(index, proposed, command.writes) if command.atomic else None
         if outcomes is None:
             outcomes = tuple([self._write(index, proposed, write) for write in command.writes])
         if command.digest:
-            self._remembered[command.digest] = _IdempotencyRecord(command.fingerprint, command.expires_ms, outcomes)
+            record = _IdempotencyRecord(command.fingerprint, command.expires_ms, outcomes)
+            self.shared.remembered[command.digest] = record
         return MutateResult(outcomes, False, self.last_version)
 
     def has(self, key: bytes) -> bool:
         """Whether the shard was told that it has a key."""
-        at = key_hash(uuid_from_bytes(key))
+        at = hash_of(key)
         return any(start <= at <= end for start, end in self.ownership.ranges)
+
+    def had(self, key: bytes, index: int) -> bool:
+        """Whether the shard owned a key after entry `index`; it owns all until it is told its ranges."""
+        before = next((ranges for at, _, ranges in self.handovers if at > index), None)
+        return key in before if before is not None else self.has(key) or not self.ownership.revision
+
+    def lacks(self, command: Mutate) -> bool:
+        """Whether the shard knows that a key of a command is another's."""
+        return bool(self.ownership.revision) and not all(self.has(write.uuid) for write in command.writes)
+
+    def may_refuse(self, command: Mutate, result: Result) -> bool:
+        """Whether a result is a justified refusal, without effect. Which one applies depends on the move's phase."""
+        if isinstance(result, Fenced):
+            return any(write.uuid in self.moving for write in command.writes)
+        return result == WrongShard(self.ownership.epoch) and self.lacks(command)
+
+    def follow_move(self, index: int, proposed: int, command: MoveCommand) -> None:
+        """Apply a command of a move that the shard has accepted."""
+        match command:
+            case BeginMove():
+                self.moving = HashRanges(command.ranges)
+            case AbortMove():
+                self.moving = HashRanges()
+            case ImportRows():
+                self.last_version = max(self.last_version, command.source_version)
+            case ReleaseRanges():
+                leaving = {key: self.entities.pop(key) for key in list(self.entities) if key[1] in self.moving}
+                self.shared.released[command.move] = leaving
+                for key in leaving:
+                    self._changed(index, key, 0, None)
+                self._hand_over(
+                    index, proposed, command.epoch, HashRanges(self.ownership.ranges) - self.moving, leaving
+                )
+            case AdoptRanges():
+                arriving = self.shared.released[command.move]
+                self.entities.update(arriving)
+                for key, entity in arriving.items():
+                    self._changed(index, key, entity.version, entity.document)
+                self.last_version = max(self.last_version, command.source_version)
+                self._hand_over(
+                    index, proposed, command.epoch, HashRanges(self.ownership.ranges) | self.moving, arriving
+                )
+
+    def _hand_over(self, index: int, proposed: int, epoch: int, ranges: HashRanges, moved: Iterable[_Key]) -> None:
+        version = self.last_version = max(proposed, self.last_version + 1)
+        self.handovers.append((index, version, HashRanges(self.ownership.ranges)))
+        self.ownership, self.moving = Ownership(self.ownership.revision + 1, epoch, ranges.pairs), HashRanges()
+        self.written.update({collection: version for collection, _ in moved})
 
     def _all_or_none(self, index: int, proposed: int, writes: tuple[Write, ...]) -> tuple[Outcome, ...] | None:
         """Try writes on a copy; return the outcomes if one of them fails, None if all can be made."""

@@ -1,49 +1,41 @@
-"""Migrates a key to another shard and back while some gateways still use an old token table.
+"""Moves hash ranges between shards, one move after another, and cancels or pauses some of them.
 
-The steps are those by which ranges of keys are handed over:
-
-    1  seal     the old owner takes no more writes to the key
-    2  adopt    the new owner takes them
-    3  flip     the token table says so, and gateways learn of it, each in its own time
-    4  settle   both shards trust whoever has placed keys by the new table
-
-Documents are not taken along: what a shard has of a key is checked against its own log, and who may write to it is what
-is tried here. Each step is repeated until the leader's state, or the table, shows that it is done.
+This is only the operator, and the checks of a move's end. The server's movers do the work (`movers.py`).
 """
 
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Callable, Iterator
+from functools import partial
 from random import Random
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-import msgspec
-from msgspec import structs
-
-from themis_server._generated.placement import TokenTable, key_hash
-from themis_server._generated.urn import uuid_from_bytes
+from robustness.simulation.invariants import require
+from robustness.simulation.model import hash_of
+from robustness.simulation.serving import ACCOUNTS, COLLECTION
+from themis_server._generated.placement import HASH_MAX, TokenTable
 from themis_server.errors import ThemisServerError
-from themis_server.metadata.topology import Topology, shard_id
-from themis_server.statemachine.command import SetOwnership, encode_command
-from themis_server.statemachine.version import VERSION_MAX
-from themis_server.storage import keys
-from themis_server.storage.ownership import Ownership
+from themis_server.metadata import moves
+from themis_server.metadata.topology import Move, Pace, Topology, shard_id
+from themis_server.statemachine import collection_stats, move_rows
+from themis_server.statemachine.move_commands import MoveCommand, Phase
+from themis_server.storage import keys, ownership
+from themis_server.storage.engine import Reader
+from themis_server.storage.hash_ranges import HashRanges
 
 if TYPE_CHECKING:
     from robustness.simulation.process import Process
     from robustness.simulation.world import World
 
-_LOOK_US = 50_000
-_PAUSE_US = 400_000
-_PATIENCE_S = 1.0
-_UNSETTLED: Final = VERSION_MAX
-"""An epoch that no table has: the shard looks at the hash of every key."""
-_decode = msgspec.msgpack.Decoder(Ownership).decode
-
-
-def hash_of(key: bytes) -> int:
-    """Return where a key is on the circle of hashes."""
-    return key_hash(uuid_from_bytes(key))
+_LOOK_US: Final = 60_000
+_PATIENCE_S: Final = 1.0
+_CANCELS: Final = 0.04
+_PAUSES: Final = 0.03
+_RESUMES: Final = 0.4
+_WHOLE_SHARDS: Final = 0.1
+_KEYS_TAKEN: Final = 0.6
+_RANGE_RADIUS: Final = 1 << 56
 
 
 def keys_of_shards(table: TokenTable, shards: int, count: int) -> dict[int, list[bytes]]:
@@ -58,133 +50,137 @@ def keys_of_shards(table: TokenTable, shards: int, count: int) -> dict[int, list
     return {group: some[:count] for group, some in found.items()}
 
 
-class Step(NamedTuple):
-    """A change of what a shard has; group 0: of the token table."""
+class Routes(NamedTuple):
+    """What a client's gateway knows of a topology."""
 
-    group: int
-    revision: int = 0
-    has_key: bool = False
-    is_settled: bool = False
+    table_epoch: int
+    owners: dict[bytes, int]
+    ranges_since: dict[int, int]
 
 
-class KeyMigration:
-    """Moves one key at a time. `owners` is what the newest token table says of keys that are not at home."""
+class MoveWorkload:
+    """Asks for moves while faults happen."""
 
-    def __init__(self, world: World, random: Random, table: TokenTable) -> None:
+    def __init__(self, world: World, random: Random) -> None:
         self._world = world
         self._random = random
-        self._table = table
-        self._revisions = dict.fromkeys(range(1, world.plan.shards + 1), 1)
-        self._steps: list[Step] = []
-        self._key = b""
-        self._home = self._heir = 0
-        self.owners: dict[bytes, int] = {}
-        self.epoch = 1
-        """Since when that table is in force."""
-        self.moves = self.refused = 0
-        """How often a key arrived, and how many writes had gone to the shard that it had left."""
+        self._topology = world.genesis
+        """The newest one that a node has known."""
+        self._keys = [key for some in world.keys.values() for key in some]
+        self.routes = self.first_routes = self._routes()
+        self.sent: list[tuple[int, MoveCommand]] = []
+        """Every command that a mover has sent, with its shard."""
+        self.refused = 0
+        """How many writes went to a shard that their key had left."""
 
-    @property
-    def is_under_way(self) -> bool:
-        """Whether a key is on its way."""
-        return bool(self._steps)
+    def count(self, state: str) -> int:
+        """Return how many moves are in a state."""
+        return sum(move.state == state for move in self._topology.moves)
 
-    def begin(self) -> None:
-        """Move a key away, or back home."""
-        if self._world.operator.resting or self._world.faults.over:
+    def learn(self, topology: Topology) -> None:
+        """Take note of a topology that a node knows."""
+        if topology.epoch > self._topology.epoch:
+            before, self._topology = self._topology, topology
+            if topology.tokens_since != before.tokens_since:
+                self.routes = self._routes()
+
+    def _routes(self) -> Routes:
+        topology, table = self._topology, TokenTable.from_wire(self._topology.tokens)
+        groups = {shard.shard_id: shard.group for shard in topology.shards}
+        owners = {key: groups[table.shard_for_hash(hash_of(key))] for key in self._keys}
+        return Routes(topology.tokens_since, owners, {shard.group: shard.ranges_since for shard in topology.shards})
+
+    # -- the operator -------------------------------------------------------------------------------------------
+    def look(self) -> None:
+        """Begin a move if there is none; else maybe cancel, pause or resume it."""
+        world, random, move = self._world, self._random, self.active
+        for process in self._running():
+            self.learn(process.agent.view.current)
+        if move is None:
+            if world.upgraded and not world.faults.over:
+                self._begin()
+        elif move.pace.paused:
+            if world.faults.over or random.random() < _RESUMES:
+                self._change("resume", partial(moves.set_pace, pace=Pace()))
+        elif not world.faults.over and "cancels" in world.plan.move_faults:
+            if random.random() < _CANCELS:
+                self._change("cancel", partial(moves.cancel, move_id=move.id))
+            elif random.random() < _PAUSES:
+                self._change("pause", partial(moves.set_pace, pace=Pace(paused=True)))
+        world.after(_LOOK_US, self.look)
+
+    def _running(self) -> list[Process]:
+        return [node.process for node in self._world.nodes.values() if node.process is not None and not node.paused]
+
+    def _begin(self) -> None:
+        random, table = self._random, TokenTable.from_wire(self._topology.tokens)
+        hashes = [hash_of(key) for key in (*self._keys, *[account.uuid for account in self._world.bank.accounts])]
+        chosen = random.choice(hashes)
+        owner = table.shard_for_hash(chosen)
+        (source,) = [shard.group for shard in self._topology.shards if shard.shard_id == owner]
+        target = random.choice([group for group in self._world.keys if group != source])
+        ranges = HashRanges(table.ranges(owner))
+        if random.random() >= _WHOLE_SHARDS:
+            taken = [at for at in hashes if at == chosen or random.random() < _KEYS_TAKEN]
+            ranges &= HashRanges([(max(at - _RANGE_RADIUS, 0), min(at + _RANGE_RADIUS, HASH_MAX)) for at in taken])
+
+        def begin(topology: Topology) -> Topology:
+            return topology if self._world.faults.over else moves.begin(topology, source, target, ranges, Pace())
+
+        self._change(f"move from g{source} to g{target}", begin)
+
+    def _change(self, what: str, transition: Callable[[Topology], Topology]) -> None:
+        if not (running := self._running()):
             return
-        groups = list(self._revisions)
-        if self.owners:
-            ((self._key, source),) = self.owners.items()
-            self._heir = self._home
-        else:
-            source = self._home = self._random.choice(groups)
-            self._key = self._random.choice(self._world.keys[source])
-            self._heir = self._random.choice([group for group in groups if group != source])
-        old, new = self._revisions[source], self._revisions[self._heir]
-        self._steps = [
-            Step(source, old + 1),
-            Step(self._heir, new + 1, has_key=True),
-            Step(0),
-            Step(source, old + 2, is_settled=True),
-            Step(self._heir, new + 2, has_key=True, is_settled=True),
-        ]
-        self._revisions[source], self._revisions[self._heir] = old + 2, new + 2
-        self._go_on()
+        process = self._random.choice(running)
 
-    def _go_on(self) -> None:
-        while self._steps and self._is_done(self._steps[0]):
-            self._world.note(0, "moved", f"k{self._key[-1]} to g{self._heir}", self._steps.pop(0))
-        if self._steps:
-            self._world.after(_LOOK_US, self._go_on)
-            return
-        self.moves += 1
-        self._world.after(_PAUSE_US, self.begin)
-
-    def _is_done(self, step: Step) -> bool:
-        """Whether a step is done; if not, it is tried once more."""
-        running = [node.process for node in self._world.nodes.values() if node.process is not None and not node.paused]
-        if not running:
-            return False
-        if not step.group:
-            self._flip(self._random.choice(running))
-            return self.owners.get(self._key, self._home) == self._heir
-        for process in running:
-            view = process.driver.views.get(step.group)
-            if view is not None and view.is_leader and not view.installs & 1:
-                stored = process.node.state.get(keys.ownership(step.group))
-                revision = 0 if stored is None else _decode(stored).revision
-                if revision >= step.revision:
-                    return True
-                if revision == step.revision - 1:
-                    self._own(process, step)
-        return False
-
-    def _own(self, process: Process, step: Step) -> None:
-        epoch = self.epoch if step.is_settled else _UNSETTLED
-        ownership = Ownership(step.revision, epoch, self._ranges(step.group, has_key=step.has_key))
-
-        async def own() -> None:
-            try:
-                await process.replicas[step.group].propose(encode_command(SetOwnership(ownership)))
-            except (ThemisServerError, LookupError) as error:
-                self._world.note(process.id, "not moved", step, error)
-
-        process.loop.inside(lambda: process.loop.create_task(own()))
-
-    def _ranges(self, group: int, *, has_key: bool) -> tuple[tuple[int, int], ...]:
-        ranges = self._table.ranges(shard_id(group))
-        at = hash_of(self._key)
-        if has_key == (group == self._home):
-            return tuple(ranges)
-        if has_key:
-            return tuple(sorted([*ranges, (at, at)]))
-        cut = [(start, at - 1) if start <= at <= end else (start, end) for start, end in ranges]
-        rest = [(at + 1, end) for start, end in ranges if start <= at <= end]
-        return tuple(sorted(part for part in [*cut, *rest] if part[0] <= part[1]))
-
-    def _flip(self, process: Process) -> None:
-        move, key, heir, at = self.moves, self._key, self._heir, hash_of(self._key)
-        tokens = self._table.items()
-        if heir != self._home:
-            tokens = sorted([*tokens, (at - 1, self._table.shard_for_hash(at)), (at, shard_id(heir))])
-        wanted = tuple((f"{token:016x}", owner) for token, owner in tokens)
-
-        def flipped(topology: Topology) -> Topology:
-            if topology.tokens == wanted:
-                return topology
-            epoch = topology.epoch + 1
-            return structs.replace(topology, epoch=epoch, tokens=wanted, tokens_since=epoch)
-
-        async def flip() -> None:
+        async def change() -> None:
             try:
                 async with asyncio.timeout(_PATIENCE_S):
-                    topology = await process.agent.keeper.change(flipped)
+                    self.learn(await process.agent.keeper.change(transition))
             except (ThemisServerError, TimeoutError) as error:
-                self._world.note(process.id, "not flipped", error)
-                return
-            if move == self.moves:
-                self.epoch = topology.tokens_since
-                self.owners = {key: heir} if heir != self._home else {}
+                self._world.note(process.id, "not changed", what, error)
 
-        process.loop.inside(lambda: process.loop.create_task(flip()))
+        self._world.note(process.id, "operator", what)
+        process.loop.inside(lambda: process.loop.create_task(change()))
+
+    # -- the end ------------------------------------------------------------------------------------------------
+    @property
+    def active(self) -> Move | None:
+        """A move that has not ended."""
+        return next((move for move in self._topology.moves if move.is_active), None)
+
+    def check_ended(self) -> None:
+        """Check that every move has ended, and that none has failed: here nothing damages a copy."""
+        for move in self._topology.moves:
+            require(not move.error, "a copy equals its source", f"move {move.id}: {move.error}")
+            require(not move.is_active, "every move ends", f"move {move.id} is {move.state}")
+
+    def check_replicas(self) -> None:
+        """Check what the moves have left in the replicas, once all are current."""
+        table = TokenTable.from_wire(self._topology.tokens)
+        for process in self._running():
+            for group in process.driver.groups.keys() & self._world.keys.keys():
+                state, where = process.node.state, f"n{process.id} g{group}"
+                left = list(_leftovers(state, group, HashRanges(table.ranges(shard_id(group)))))
+                require(not left, "a move leaves nothing behind", f"{where}: {left}")
+                sizes = [len(stored) for _, stored in state.scan(*keys.entity_range(group, ACCOUNTS))]
+                stats = collection_stats.decode(state.get(keys.count(group, ACCOUNTS)))
+                is_counted = stats.entities == len(sizes) and (stats.size_bytes == sum(sizes) or not stats.is_complete)
+                require(is_counted, "what is there is counted", f"{where}: {stats}, and the accounts have {sizes}")
+
+
+def _leftovers(state: Reader, group: int, ranges: HashRanges) -> Iterator[str]:
+    owned = ownership.load(state, group)
+    if (phase := move_rows.load_record(state, group).phase) != Phase.IDLE:
+        yield f"the phase {phase.name}"
+    if owned.is_assigned and owned.ranges.pairs != ranges.pairs:
+        yield "other ranges than the token table says"
+    if owned.has_foreign_rows:
+        yield "the filter of foreign rows"
+    if any(state.scan(*keys.move_log_range(group))) or move_rows.load_tallies(state, group):
+        yield "a move log or tallies"
+    for collection in (COLLECTION, ACCOUNTS):
+        for key, _ in state.scan(*keys.entity_range(group, collection)):
+            if key[-16:] not in ranges:
+                yield f"the foreign row k{key[-1]}"

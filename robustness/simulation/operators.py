@@ -168,8 +168,6 @@ class Operator:
             return f"{waiting[0]} has no end"
         running = {node.id: node.process for node in world.nodes.values() if node.process is not None}
         topology = max((process.agent.view.current for process in running.values()), key=lambda known: known.epoch)
-        if world.moving.is_under_way:
-            return "a key is on its way to another shard"
         if self._joining:
             return f"n{self._joining} has not joined"
         members = {node.raft_id for node in topology.nodes}

@@ -51,8 +51,11 @@ AMBUSH = "ambush"
 """A leader is cut off in the middle of a membership change (`ambush.py`): drawn apart too, where members change."""
 _AMBUSH_SHARE = 0.5
 
-_MOVES_SHARE = 0.7
-"""Of the runs with several shards."""
+_MOVES_SHARE = 0.6
+"""Of the runs with transactions."""
+MOVE_FAULTS = ("rivals", "slow_movers", "lost_steps", "late_steps", "cancels")
+"""Drawn in the runs with moves; `movers.py` says what each does."""
+_MOVE_FAULT_SHARE = 0.5
 
 _INDEXES_SHARE = 0.3
 
@@ -118,8 +121,6 @@ class Plan:
     """Bytes of a snapshot sent at once."""
     proven_every_s: float
     """How old the proofs get by which nodes serve reads that may lag, while such reads come in."""
-    moves: bool
-    """Whether keys go to other shards, if there are any."""
     indexes: bool
     """Whether indexes are made and built."""
     upgrade_us: int
@@ -130,15 +131,19 @@ class Plan:
     lease_ms: int = 1000
     """Of a transaction. Recovery and the delays of faults scale with it, so a short one gives more races per second."""
     transaction_faults: tuple[str, ...] = ()
+    moves: bool = False
+    """Whether hash ranges move between shards."""
+    move_faults: tuple[str, ...] = ()
 
     @property
     def traits(self) -> set[str]:
-        """The kinds of faults, and "transactions" if the run has any."""
-        return {*self.faults, *self.transaction_faults, *(["transactions"] if self.accounts else [])}
+        """The kinds of faults, and "transactions" and "moves" if the run has any."""
+        workloads = [name for name, has in (("transactions", self.accounts), ("moves", self.moves)) if has]
+        return {*self.faults, *self.transaction_faults, *self.move_faults, *workloads}
 
 
 def draw(seed: int, *, transactions: bool = True) -> Plan:
-    """Return the plan of a seed. With `transactions`, it has them if it has several shards."""
+    """Return the plan of a seed. With `transactions`, it has them, and maybe moves, if it has several shards."""
     random = Random(f"plan {seed}")
     nodes = random.choice((3, 3, 3, 4, 5, 5, 7))
     voters = min(nodes, random.choice((3, 3, 3, 5)))
@@ -174,12 +179,11 @@ def draw(seed: int, *, transactions: bool = True) -> Plan:
         retain_bytes=random.choice((0, 0, 500, 1 << 20)),
         chunk_bytes=random.choice((100, 1_000, 100_000)),
         proven_every_s=Random(f"proofs {seed}").choice(_PROVEN_EVERY_S),
-        moves=Random(f"moves {seed}").random() < _MOVES_SHARE,
         indexes=Random(f"indexes {seed}").random() < _INDEXES_SHARE,
         upgrade_us=upgrade.choice((0, upgrade.randint(1_000_000, 4_000_000))),
         faults=faults or ("crash", "isolate"),
     )
-    return _with_transactions(plan) if transactions and plan.shards > 1 else plan
+    return _with_moves(_with_transactions(plan)) if transactions and plan.shards > 1 else plan
 
 
 def _with_transactions(plan: Plan) -> Plan:
@@ -193,6 +197,14 @@ def _with_transactions(plan: Plan) -> Plan:
         upgrade_us=min(plan.upgrade_us, _TRANSACTIONS_BY_US),
         transaction_faults=tuple(kind for kind in TRANSACTION_FAULTS if random.random() < _TRANSACTION_FAULT_SHARE),
     )
+
+
+def _with_moves(plan: Plan) -> Plan:
+    random = Random(f"moves {plan.seed}")
+    if random.random() >= _MOVES_SHARE:
+        return plan
+    faults = tuple(kind for kind in MOVE_FAULTS if random.random() < _MOVE_FAULT_SHARE)
+    return replace(plan, moves=True, move_faults=faults)
 
 
 def random_share(random: Random) -> float:

@@ -192,6 +192,7 @@ class Process:
         def show(index: int, term: int, payload: bytes, results: list[Result], overlay: Overlay) -> None:
             self.world.note(self.id, "apply", f"g{group} entry {index} term {term}", results)
             is_new = index > self.world.checks.chronicles[group].last
+            self.world.checks.now_us = self.world.now_us
             self.world.checks.entry_applied(self.id, group, index, term, payload, results)
             if is_new:
                 self.world.bank.entry_applied(group, overlay)

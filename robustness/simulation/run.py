@@ -45,6 +45,8 @@ class Outcome:
     """Writes that came to a shard which the key had left."""
     transactions: int
     """Those whose commit was acknowledged."""
+    moves: int
+    canceled_moves: int
 
 
 @dataclass
@@ -60,6 +62,8 @@ class RunStatistics:
     installs: int = 0
     misplaced: int = 0
     transactions: int = 0
+    moves: int = 0
+    canceled_moves: int = 0
 
     def add(self, outcome: Outcome) -> None:
         """Count a run."""
@@ -72,6 +76,8 @@ class RunStatistics:
         self.installs += outcome.installs
         self.misplaced += outcome.misplaced
         self.transactions += outcome.transactions
+        self.moves += outcome.moves
+        self.canceled_moves += outcome.canceled_moves
 
 
 def run(seed: int, *, whole_trace: bool = False, last_lines: int = 60, transactions: bool = True) -> Outcome:
@@ -113,6 +119,8 @@ def run(seed: int, *, whole_trace: bool = False, last_lines: int = 60, transacti
         world.checks.installs,
         world.moving.refused,
         world.bank.commits,
+        world.moving.count("done"),
+        world.moving.count("canceled"),
     )
 
 

@@ -16,7 +16,7 @@ from themis_server.shard.read_guard import Level, ReadGrant, ReadRequirement
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.machine import load_state
 from themis_server.statemachine.meta import GROUP as METADATA_GROUP
-from themis_server.storage import keys, values
+from themis_server.storage import values
 
 if TYPE_CHECKING:
     from robustness.simulation.clients import Attempt, Operation
@@ -26,6 +26,8 @@ COLLECTION: Final = 1
 """The collection of the entities that `clients.py` writes."""
 ACCOUNTS: Final = 2
 """The collection of `bank.py`."""
+_Found = tuple[int, bytes | None, list[bytes]]
+_UNLIMITED = 1 << 30
 _READ_TIMEOUT_S = 2.0
 _LEVELS = {"strong": Level.STRONG, "bounded": Level.BOUNDED, "eventual": Level.EVENTUAL}
 
@@ -40,6 +42,8 @@ class ReadResponse:
     """The version that the answer says the reader has seen."""
     version: int
     document: Any
+    listed: list[bytes]
+    """The keys that a scan of the shard found at the same time."""
     fresh_us: float | None
     """It claims to include everything that was acknowledged before this time; None: it claims nothing."""
     removed: bool
@@ -88,26 +92,20 @@ class RequestHandler:
             raise LookupError("no replica here")
         if operation.command:
             return await replica.propose(operation.command)
-        need = ReadRequirement(_LEVELS[operation.kind], operation.max_lag_ms, operation.session_version, (COLLECTION,))
-        (index, stored), serve = await replica.read(
-            lambda: self._take(operation.group, operation.key), need, _READ_TIMEOUT_S
+        need = _need(
+            operation.kind, operation.max_lag_ms, operation.session_version, operation.key, operation.ranges_since
         )
-        return self._read_answer(index, stored, serve, replica)
+        found, serve = await replica.read(lambda: _take(replica, operation.key), need, _READ_TIMEOUT_S)
+        return self._read_answer(found, serve, replica)
 
-    def _take(self, group: int, key: bytes) -> tuple[int, bytes | None]:
-        """Read storage: which entry its state is of, and what it has under a key."""
-        state = self._process.node.state
-        return load_state(state, group).applied_index, state.get(keys.entity_prefix(group, COLLECTION) + key)
-
-    def _read_answer(self, index: int, stored: bytes | None, serve: ReadGrant, replica: Replica) -> ReadResponse:
+    def _read_answer(self, found: _Found, serve: ReadGrant, replica: Replica) -> ReadResponse:
         clock = self._process.node.clock
         fresh_us = None
         if serve.lag_ms is not None:
             fresh_us = clock.true_us(clock.monotonic_s() - serve.lag_ms / 1000)
-        version, document = unpacked(stored)
-        return ReadResponse(
-            index, serve.version, version, document, fresh_us, replica.view.removed, bool(replica.view.installs & 1)
-        )
+        index, stored, listed = found
+        is_torn = bool(replica.view.installs & 1)
+        return ReadResponse(index, serve.version, *unpacked(stored), listed, fresh_us, replica.view.removed, is_torn)
 
     def probe(self) -> None:
         """Read in the middle of a sync of the Raft thread, as the main loop may, whatever needs no proof."""
@@ -117,20 +115,31 @@ class RequestHandler:
             world = self._process.world
             key = world.keys[group][self._process.node.random.randrange(world.plan.keys)]
             kind = "strong" if replica.view.is_leader else self._process.node.random.choice(("bounded", "eventual"))
-            need = ReadRequirement(_LEVELS[kind], self._process.node.random.choice(MAX_LAG_MS), 0, (COLLECTION,))
+            since = world.moving.routes.ranges_since[group]
+            need = _need(kind, self._process.node.random.choice(MAX_LAG_MS), 0, key, since)
             try:
-                done = self._process.loop.inside(lambda: replica.read_now(lambda: self._take(group, key), need))  # noqa: B023
+                done = self._process.loop.inside(lambda: replica.read_now(lambda: _take(replica, key), need))  # noqa: B023
             except ThemisServerError:
                 continue
             if done is not None:
-                (index, stored), serve = done
-                read = self._read_answer(index, stored, serve, replica)
+                read = self._read_answer(*done, replica)
                 at_us = self._process.world.now_us + self._process.node.clock.inside_us
                 self._process.world.at(at_us, self._probed, group, key, kind, read)
 
     def _probed(self, group: int, key: bytes, kind: str, read: ReadResponse) -> None:
         if not self._process.dead:  # who was killed in the middle of the sync has answered only what came before
             self._process.world.checks.probed(self._process.id, group, key, kind, read)
+
+
+def _need(kind: str, max_lag_ms: int, version: int, key: bytes, ranges_since: int) -> ReadRequirement:
+    return ReadRequirement(_LEVELS[kind], max_lag_ms, version, None, COLLECTION.to_bytes(4) + key, ranges_since)
+
+
+def _take(replica: Replica, key: bytes) -> _Found:
+    """Read storage: which entry its state is of, what it has under a key, and all its keys."""
+    pairs, _ = replica.page(COLLECTION, None, _UNLIMITED, _UNLIMITED)
+    index = load_state(replica.storage, replica.group).applied_index
+    return index, replica.get(COLLECTION, key), [uuid for uuid, _ in pairs]
 
 
 def unpacked(stored: bytes | None) -> tuple[int, Any]:

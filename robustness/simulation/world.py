@@ -20,7 +20,7 @@ from robustness.simulation.clients import Client
 from robustness.simulation.faults import Faults
 from robustness.simulation.indexing import IndexWorkload
 from robustness.simulation.invariants import Checks, Violation
-from robustness.simulation.moving import KeyMigration, keys_of_shards
+from robustness.simulation.moving import MoveWorkload, keys_of_shards
 from robustness.simulation.network import Network
 from robustness.simulation.node import SimulatedNode, entry
 from robustness.simulation.operators import Operator
@@ -62,7 +62,7 @@ class World:
         self.keys = keys_of_shards(table, plan.shards, plan.keys)
         """The keys that clients write to, by the shard that has them at first."""
         self.indexing = IndexWorkload(self, self._random("indexing"))
-        self.moving = KeyMigration(self, self._random("moving"), table)
+        self.moving = MoveWorkload(self, self._random("moving"))
         self.bank = Bank(self, self._random("bank"), table)
         self.upgraded = not plan.upgrade_us
         """Whether clients were told that all nodes know the newest release."""
@@ -155,8 +155,8 @@ class World:
         for client in self.clients:
             self.after(_WARM_UP_US, client.begin)
         self.after(_WARM_UP_US, self.faults.begin)
-        if self.plan.moves and self.plan.shards > 1:
-            self.after(_WARM_UP_US, self.moving.begin)
+        if self.plan.moves:
+            self.after(_WARM_UP_US, self.moving.look)
         if self.plan.indexes:
             self.after(_WARM_UP_US, self.indexing.look)
         if self.plan.accounts:
@@ -167,14 +167,18 @@ class World:
         self.faults.end()
         for client in self.clients:
             client.stopping = True
+        if self.moving.active is not None:
+            self._run_until(self.now_us + _RECOVERY_US, lambda: self.moving.active is None)
         self._run_until(self.now_us + self.plan.heal_us, self._whole)
         self.operator.rest()
         missing = self.operator.not_whole()
         if missing:
             raise Violation("the cluster becomes whole again", missing)
         if self.plan.accounts:
-            self._run_until(self.now_us + _RECOVERY_US, lambda: self.bank.is_at_rest() and self._whole())
+            self._run_until(self.now_us + _RECOVERY_US, self._is_at_rest)
+            self.moving.check_ended()
             self.bank.check()
+            self.moving.check_replicas()
         self._look_back()
 
     def close(self) -> None:
@@ -185,6 +189,9 @@ class World:
 
     def _whole(self) -> bool:
         return not self.operator.not_whole()
+
+    def _is_at_rest(self) -> bool:
+        return self.bank.is_at_rest() and self.moving.active is None and self._whole()
 
     def _look_back(self) -> None:
         for client in self.clients:

@@ -245,23 +245,6 @@
         self.state.rules = rules.NEWEST
   caught_by: [commands do what they say, equal states at equal indexes]
 
-- name: keys of other shards taken
-  about: A shard writes whatever a gateway sends it, however old the token table is by which it was placed.
-  changes:
-    - function: themis_server.statemachine.data:DataMachine._mutate
-      old: self._owned.any_foreign(_uuids(command))
-      new: "False"
-  caught_by: [commands do what they say, one shard writes a key]
-
-- name: late change of ownership
-  about: A command that comes a second time gives a shard the keys back that have gone to another one since.
-  changes:
-    - function: themis_server.statemachine.ownership:OwnedRanges.change
-      old: ownership.revision != self._revision + 1
-      new: ownership.revision < 0
-  caught_by: [commands do what they say, one shard writes a key]
-  seeds: 200
-
 - name: index written above its cursor
   about: While an index is built, writes put entries of documents into it that the build has not reached.
   changes:
@@ -416,3 +399,135 @@
       new: "False"
   caught_by: [no intent is left]
   needs: [dying]
+
+# Range moves
+
+- name: keys of other shards taken
+  about: A shard writes whatever a gateway sends it, however old the token table is by which it was placed.
+  changes:
+    - function: themis_server.statemachine.ownership:OwnedRanges.rejection
+      old: "table_epoch < current.record.epoch and"
+      new: "False and"
+  caught_by: [commands do what they say]
+  needs: [moves]
+
+- name: late change of ownership
+  about: A second assignment of a shard's first ranges takes effect.
+  changes:
+    - function: themis_server.statemachine.ownership:OwnedRanges.change
+      old: "record.revision != self.current.record.revision + 1"
+      new: "record.revision < 0"
+  caught_by: [commands do what they say]
+  needs: [moves]
+
+- name: adopt before release
+  about: The target writes while the source still serves reads.
+  changes:
+    - function: themis_server.gateway.moves.mover:_Mover._hand_over
+      old: "release = ReleaseRanges("
+      new: |
+        yield from self._send(move.target, AdoptRanges(move.id, move.committed_at, move.source, 1))
+        release = ReleaseRanges(
+  caught_by: [one shard owns a hash]
+  needs: [moves]
+
+- name: unseal before the attempt is abandoned
+  about: The source accepts writes again although the commit may have happened, or still may.
+  changes:
+    - function: themis_server.gateway.moves.mover:_Mover._reopen
+      old: "move = self._move"
+      new: |
+        move = self._move
+        yield from self._send(move.source, Unseal(move.id, attempt))
+  caught_by: [every move ends, the cluster becomes whole again]
+  needs: [lost_steps, late_steps]
+
+- name: abandoned attempt commits
+  about: A delayed commit takes effect after the source was unsealed.
+  changes:
+    - function: themis_server.metadata.moves:commit
+      old: " or move.attempt != attempt"
+      new: ""
+  caught_by: [every move ends, the cluster becomes whole again, no update is lost, reads return what was written, commands do what they say, replicas hold what was written]
+  needs: [late_steps]
+
+- name: seal without draining
+  about: A range is handed over while a transaction has an intent in it.
+  changes:
+    - function: themis_server.statemachine.moves:MoveParticipant.seal_if_drained
+      old: "for intent in intents"
+      new: "for intent in ()"
+  caught_by: [a transaction is all or nothing, the history is strictly serializable, a session sees its transaction, a move leaves nothing behind, what is there is counted, no update is lost]
+  needs: [moves]
+
+- name: sealed range written
+  about: The source accepts writes after the target has received the last changes.
+  changes:
+    - function: themis_server.statemachine.ownership:OwnedRanges.rejection
+      old: "phase == Phase.SEALED and"
+      new: "False and"
+  caught_by: [no update is lost, reads return what was written, commands do what they say, replicas hold what was written, a scan returns the shard's own rows]
+  needs: [moves]
+
+- name: deletion not logged
+  about: The target keeps an entity that was deleted after it was copied.
+  changes:
+    - function: themis_server.statemachine.moves:MoveParticipant.observe
+      old: "changed.append(key)"
+      new: "changed += [key] * (after is not None)"
+  caught_by: [a copy equals its source, no update is lost, reads return what was written, commands do what they say, replicas hold what was written, a scan returns the shard's own rows]
+  needs: [moves]
+
+- name: import without the step check
+  about: An import that arrives again overwrites newer rows.
+  changes:
+    - function: themis_server.statemachine.moves:MoveParticipant.apply
+      old: " and command.step == before.step"
+      new: ""
+  caught_by: [a copy equals its source, no update is lost, reads return what was written, commands do what they say, replicas hold what was written, a scan returns the shard's own rows]
+  needs: [late_steps]
+
+- name: foreign rows not filtered
+  about: A scan returns rows that the shard is importing, or has given away.
+  changes:
+    - function: themis_server.shard.replica:owned_rows
+      old: "if rows else"
+      new: "if False else"
+  caught_by: [a scan returns the shard's own rows]
+  needs: [moves]
+
+- name: former owner serves reads
+  about: A shard answers for a key that it has released.
+  changes:
+    - function: themis_server.shard.read_guard:check_read
+      old: "need.ranges_since and"
+      new: "False and"
+  caught_by: [only its owner serves a key, a scan returns the shard's own rows]
+  needs: [moves]
+
+- name: idempotency records stay behind
+  about: A retry at the new owner is applied a second time.
+  changes:
+    - function: themis_server.statemachine.data:DataMachine._import_record
+      old: "idempotency.import_record(overlay, self.shard, self.state, self._expiries, digest, stored)"
+      new: "pass"
+  caught_by: [commands do what they say, a transaction is applied once, a reported failure has no effect, a repeated request gets the same answer]
+  needs: [moves]
+
+- name: statistics not handed over
+  about: The source still counts the rows that it has released.
+  changes:
+    - function: themis_server.statemachine.moves:MoveParticipant._hand_over
+      old: "else -1"
+      new: "else 0"
+  caught_by: [what is there is counted]
+  needs: [moves]
+
+- name: canceled copy not purged
+  about: The target of a canceled move keeps what it has imported.
+  changes:
+    - function: themis_server.statemachine.moves:MoveParticipant._abort
+      old: "phase=Phase.PURGING"
+      new: "phase=Phase.IDLE"
+  caught_by: [a move leaves nothing behind, a copy equals its source]
+  needs: [cancels]

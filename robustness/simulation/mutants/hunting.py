@@ -9,7 +9,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 
 from robustness.simulation.mutants.planting import Mutant, planted
-from robustness.simulation.plan import TRANSACTION_FAULTS, draw
+from robustness.simulation.plan import MOVE_FAULTS, TRANSACTION_FAULTS, draw
 from robustness.simulation.run import Outcome, run
 
 
@@ -33,7 +33,7 @@ def hunt(mutant: Mutant, first_seed: int = 1) -> Detection:
     """
     seed, outcome = first_seed - 1, None
     # Transactions would only slow down the hunt for a fault that does not need them.
-    transactions = not {"transactions", *TRANSACTION_FAULTS}.isdisjoint(mutant.needs)
+    transactions = not {"transactions", "moves", *TRANSACTION_FAULTS, *MOVE_FAULTS}.isdisjoint(mutant.needs)
     for count in range(1, mutant.seeds + 1):
         seed += 1
         while mutant.needs and not set(mutant.needs) & draw(seed).traits:

@@ -41,6 +41,8 @@ def test_the_seeds_are_worth_running(tally: RunStatistics) -> None:
     assert tally.changes > SEEDS // 3
     assert tally.installs > SEEDS // 10
     assert tally.misplaced > SEEDS // 2
+    assert tally.moves > SEEDS // 2
+    assert tally.canceled_moves > 0
     assert tally.transactions > 2 * SEEDS
 
 

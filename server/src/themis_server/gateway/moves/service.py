@@ -14,7 +14,7 @@ from themis_server.errors import ThemisServerError
 from themis_server.gateway.moves import mover, pacing
 from themis_server.gateway.moves.mover import AwaitSeal, ChangeTopology, Effect, Interrupted, ReadSource, Rest, Send
 from themis_server.gateway.shards import Shards
-from themis_server.metadata.topology import Move, Topology, shard_id
+from themis_server.metadata.topology import Move, Pace, Topology, shard_id
 from themis_server.observability.log import get_logger
 from themis_server.shard.read_guard import is_state_intact
 from themis_server.shard.replica import Replica
@@ -89,6 +89,10 @@ class MoveService:
         """Return the local replica of a move's source, if it leads."""
         replica = self.shards.routing.replicas.by_group.get(move.source)
         return replica if replica is not None and replica.view.is_leader else None
+
+    def pace(self, work: Rest, pace: Pace, *, is_busy: bool) -> tuple[float, mover.StepSize]:
+        """Return how many seconds to rest after some work, and the size of the next step."""
+        return pacing.plan(work, pace, is_busy=is_busy)
 
     async def _drive(self, move_id: int) -> None:
         topology, retry_s = self.shards.routing.topology, _POLL_S
@@ -202,7 +206,7 @@ class _Run:
                 raise _Superseded
             if move.state == "copying" and move.pace.paused:
                 raise _Superseded
-            rest_s, size = pacing.plan(work, move.pace, is_busy=service.is_busy() or began_s < self._busy_until_s)
+            rest_s, size = service.pace(work, move.pace, is_busy=service.is_busy() or began_s < self._busy_until_s)
             left_s = began_s + rest_s - service.now_s()
             await asyncio.sleep(min(max(left_s, 0), _RETRY_MAX_S))
             if left_s <= _RETRY_MAX_S:
