@@ -5,6 +5,7 @@
     blind       patches some accounts without reading them, so that no precondition hides a second commit
     audit       reads and checks every account
     plain       a write outside any transaction
+    scan        lists the accounts of all shards, in runs with moves
 
 Requests go to any node's gateway. One with an idempotency key is sent again when its outcome is unknown, often while
 the first is still running, and sometimes after it was answered. `ledger.py` judges the history.

@@ -6,7 +6,7 @@ This is only the operator, and the checks of a move's end. The server's movers d
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable, Iterator
+from collections.abc import Awaitable, Callable, Iterator
 from functools import partial
 from random import Random
 from typing import TYPE_CHECKING, Final, NamedTuple
@@ -19,6 +19,7 @@ from themis_server.errors import ThemisServerError
 from themis_server.metadata import moves
 from themis_server.metadata.topology import Move, Pace, Topology, shard_id
 from themis_server.statemachine import collection_stats, move_rows
+from themis_server.statemachine.command import SetOwnership, encode_command
 from themis_server.statemachine.move_commands import MoveCommand, Phase
 from themis_server.storage import keys, ownership
 from themis_server.storage.engine import Reader
@@ -33,6 +34,7 @@ _PATIENCE_S: Final = 1.0
 _CANCELS: Final = 0.04
 _PAUSES: Final = 0.03
 _RESUMES: Final = 0.4
+_LATE_ASSIGNMENTS: Final = 0.05
 _WHOLE_SHARDS: Final = 0.1
 _KEYS_TAKEN: Final = 0.6
 _RANGE_RADIUS: Final = 1 << 56
@@ -107,7 +109,19 @@ class MoveWorkload:
                 self._change("cancel", partial(moves.cancel, move_id=move.id))
             elif random.random() < _PAUSES:
                 self._change("pause", partial(moves.set_pace, pace=Pace(paused=True)))
+        if "late_steps" in world.plan.move_faults and not world.faults.over and self.count("done"):
+            self._assign_again()
         world.after(_LOOK_US, self.look)
+
+    def _assign_again(self) -> None:
+        """Maybe repeat the assignment of a shard's first ranges, as a leader with an old topology does."""
+        group = self._random.choice(list(self._world.keys))
+        leaders = [one for one in self._running() if group in one.replicas and one.replicas[group].view.is_leader]
+        if leaders and self._random.random() < _LATE_ASSIGNMENTS:
+            ranges = tuple(TokenTable.from_wire(self._world.genesis.tokens).ranges(shard_id(group)))
+            command = SetOwnership(ownership.Ownership(1, ownership.FIRST_EPOCH, ranges))
+            replica = leaders[0].replicas[group]
+            self._attempt(leaders[0], f"assign g{group} again", lambda: replica.propose(encode_command(command)))
 
     def _running(self) -> list[Process]:
         return [node.process for node in self._world.nodes.values() if node.process is not None and not node.paused]
@@ -135,14 +149,20 @@ class MoveWorkload:
         process = self._random.choice(running)
 
         async def change() -> None:
+            self.learn(await process.agent.keeper.change(transition))
+
+        self._attempt(process, what, change)
+
+    def _attempt(self, process: Process, what: str, work: Callable[[], Awaitable[object]]) -> None:
+        async def attempt() -> None:
             try:
                 async with asyncio.timeout(_PATIENCE_S):
-                    self.learn(await process.agent.keeper.change(transition))
+                    await work()
             except (ThemisServerError, TimeoutError) as error:
                 self._world.note(process.id, "not changed", what, error)
 
         self._world.note(process.id, "operator", what)
-        process.loop.inside(lambda: process.loop.create_task(change()))
+        process.loop.inside(lambda: process.loop.create_task(attempt()))
 
     # -- the end ------------------------------------------------------------------------------------------------
     @property

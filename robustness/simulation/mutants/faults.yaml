@@ -418,7 +418,7 @@
       old: "record.revision != self.current.record.revision + 1"
       new: "record.revision < 0"
   caught_by: [commands do what they say]
-  needs: [moves]
+  needs: [late_steps]
 
 - name: adopt before release
   about: The target writes while the source still serves reads.
