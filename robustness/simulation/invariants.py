@@ -365,7 +365,7 @@ class Checks:
         require(
             found == expected,
             "replicas hold what was written",
-            lambda: f"n{node.id} g{group}: {sorted(set(found.items()) ^ set(expected.items()), key=str)[:3]}",
+            lambda: f"n{node.id} g{group}: {sorted({*map(str, found.items())} ^ {*map(str, expected.items())})[:3]}",
         )
         tally, sizes = node.tally(group)
         written = model.written.get(COLLECTION, 0)

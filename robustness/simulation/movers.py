@@ -4,6 +4,7 @@ rivals           a follower of the source runs a mover too, as a deposed leader 
 slow_movers      a mover pauses before or after any step
 lost_steps       a command or a change of the topology is executed, and the mover is told that the outcome is unknown
 late_steps       a change of the topology happens after its mover gave up on it; an earlier command arrives again
+locked_cutovers  a mover waits with its seal until a transaction has an intent in the source
 cancels          the operator cancels, pauses and resumes moves (`moving.py`)
 """
 
@@ -23,7 +24,7 @@ from themis_server.gateway.routing import Routing
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.topology import Move, Pace, Topology
 from themis_server.shard.replica import Replica
-from themis_server.statemachine.move_commands import MoveCommand, MoveResult
+from themis_server.statemachine.move_commands import MoveCommand, MoveResult, Seal
 
 if TYPE_CHECKING:
     from robustness.simulation.process import Process
@@ -41,6 +42,8 @@ _LOST_COMMANDS: Final = 0.03
 _LOST_CHANGES: Final = 0.15
 _LATE_CHANGES: Final = 0.2
 _DUPLICATES: Final = 0.3
+_LOCKED_CUTOVERS: Final = 0.9
+_LOCK_WAIT_S: Final = 0.3
 _RECENT: Final = 12
 _TIMEOUT_S: Final = 1.0
 
@@ -75,6 +78,9 @@ class FaultyMovers(MoveService):
         if sent and self._strikes("late_steps", _DUPLICATES):
             with suppress(ThemisServerError):  # nobody waits for the answer to a duplicate
                 await self._shards.move(*self._random.choice(sent[-_RECENT:]), _TIMEOUT_S)
+        source = self._process.replicas.get(group)
+        if isinstance(command, Seal) and source is not None and self._strikes("locked_cutovers", _LOCKED_CUTOVERS):
+            await source.applied.watch(lambda: bool(source.view.intents), _LOCK_WAIT_S)
         sent.append((group, command))
         self._world.note(self._process.id, "move", f"g{group}", type(command).__name__, command.move)
         return await self._step(lambda: self._shards.move(group, command, timeout_s), _LOST_COMMANDS)

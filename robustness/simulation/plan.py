@@ -53,7 +53,7 @@ _AMBUSH_SHARE = 0.5
 
 _MOVES_SHARE = 0.6
 """Of the runs with transactions."""
-MOVE_FAULTS = ("rivals", "slow_movers", "lost_steps", "late_steps", "cancels")
+MOVE_FAULTS = ("rivals", "slow_movers", "lost_steps", "late_steps", "cancels", "locked_cutovers")
 """Drawn in the runs with moves; `movers.py` says what each does."""
 _MOVE_FAULT_SHARE = 0.5
 

@@ -458,7 +458,7 @@
       old: "for intent in intents"
       new: "for intent in ()"
   caught_by: [a transaction is all or nothing, the history is strictly serializable, a session sees its transaction, a move leaves nothing behind, what is there is counted, no update is lost]
-  needs: [moves]
+  needs: [locked_cutovers]
 
 - name: sealed range written
   about: The source accepts writes after the target has received the last changes.
