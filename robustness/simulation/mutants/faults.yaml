@@ -268,7 +268,7 @@
 - name: plain write ignores locks
   about: A write outside a transaction changes an entity that has an intent.
   changes:
-    - function: themis_server.statemachine.data:DataMachine._mutate
+    - function: themis_server.statemachine.data:DataMachine._execute
       old: self._transactions.is_blocked(command)
       new: "False"
   caught_by: [no update is lost, the history is strictly serializable]
@@ -509,7 +509,7 @@
   about: A retry at the new owner is applied a second time.
   changes:
     - function: themis_server.statemachine.data:DataMachine._import_record
-      old: "idempotency.import_record(overlay, self.shard, self.state, self._expiries, digest, stored)"
+      old: "idempotency.import_record(overlay, self.shard, self.state, self._expiries, digest, stored, now_ms)"
       new: "pass"
   caught_by: [commands do what they say, a transaction is applied once, a reported failure has no effect, a repeated request gets the same answer]
   needs: [moves]
