@@ -254,7 +254,9 @@ class BankClient:
             yield from self._read_strongly(account)
             yield from self._read_strongly(self._random.randrange(len(self._bank.accounts)))
         elif (state := (yield from self._read(account, Consistency(Level.EVENTUAL, session=session)))) is not None:
-            require(operation.id in state.writers, "a session sees its transaction", f"{operation.id}: {state}")
+            # A session names shards, so a lagging replica of a key's former owner may miss the write.
+            is_seen = operation.id in state.writers or self._world.moving.has_moved(self._bank.accounts[account].uuid)
+            require(is_seen, "a session sees its transaction", f"{operation.id}: {state}")
 
     def _submit(self, operation: BankOperation, accounts: list[int], *, is_plain: bool) -> _Script[_Answer | None]:
         """Send the writes of an operation and record what is reported; return the answer if it succeeded."""
