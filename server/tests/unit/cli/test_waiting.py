@@ -39,6 +39,7 @@ class Cluster:
     ) -> None:
         self.nodes = ["node-1", "node-3", *(["node-4"] if spare else [])]
         self.on = on
+        self.factor = 3
         self.metadata = metadata
         self.leaderless = leaderless
         self.replicas = {"voters": voters, "learners": learners, "leaders": 0, "lagging": 0}
@@ -46,6 +47,8 @@ class Cluster:
     def get(self, path: str) -> Any:
         if path == "/api/admin/nodes":
             return {"items": [healthy(node) for node in self.nodes]}
+        if path == "/api/admin/status":
+            return {"replicas": self.factor}
         if path == "/api/admin/nodes/node-3":
             return {"node": {"replicas": self.replicas}}
         if path == "/api/admin/shards/metadata":
@@ -92,6 +95,14 @@ def test_a_drain_without_a_successor_gives_a_hint(capsys: pytest.CaptureFixture[
             with pytest.raises(AdminError):
                 waiting.until_drained(cluster, patient(0), "node-3")  # type: ignore[arg-type]
             assert ("add a node" in capsys.readouterr().err) != spare
+
+
+@pytest.mark.parametrize("on", [[], ["shard_001"]])
+def test_a_drain_down_to_the_replication_factor_gives_no_hint(on: list[str]) -> None:
+    cluster = Cluster(on, voters=len(on), learners=0, metadata="voter", spare=False)
+    cluster.factor = 1
+    with pytest.raises(AdminError, match=r"(leads 0|a metadata voter)$"):
+        waiting.until_drained(cluster, patient(0), "node-3")  # type: ignore[arg-type]
 
 
 class GrowingCluster:
@@ -154,7 +165,7 @@ class RestartingCluster:
             "shards": {"down": self.amiss.get("down", 0), "degraded": 8},
             "unsettled": self.amiss.get("unsettled", []),
             "unreachable": self.amiss.get("unreachable"),
-            "findings": ["the replication factor is 3, but only 1 nodes can hold a replica: add nodes"],
+            "findings": ["the replication factor is 3, but only 1 node can hold a replica: add nodes"],
         }
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import itertools
 import random
 from collections import Counter
+from itertools import permutations
 
 import pytest
 from msgspec.structs import replace
@@ -329,6 +330,24 @@ def test_a_drained_node_gives_up_its_vote_on_the_metadata_unless_only_two_others
 
     assert len(world.voters(GROUP)) == left
     assert (leaving in world.voters(GROUP)) is (nodes == 3)
+
+
+@pytest.mark.parametrize("order", list(permutations(["n001", "n002", "n003"])))
+def test_a_cluster_with_one_replica_shrinks_to_any_of_its_nodes(order: tuple[str, ...]) -> None:
+    world = World([node(n) for n in range(1, 4)])
+    world.settle()
+    world.change(transitions.set_replicas(world.topology, 1))
+    world.settle()
+    assert len(world.voters(GROUP)) == 3
+
+    for leaving in order[:2]:
+        world.change(transitions.drain(world.topology, leaving))
+        world.settle()
+        world.change(transitions.remove(world.topology, leaving))
+        world.settle()
+
+    assert world.voters(GROUP) == {order[2]}
+    assert all(shard.voters == {order[2]} for shard in world.topology.shards)
 
 
 # Leaders

@@ -25,6 +25,11 @@ _UNKNOWN_AUTHORITY: Final = (7, 18, 19, 20, 21)
 class AdminError(Exception):
     """The command failed; the message is a one-line explanation for the operator."""
 
+    @property
+    def summary(self) -> str:
+        """The message without the details that may follow its first line."""
+        return str(self).splitlines()[0].removesuffix(":")
+
 
 class UnreachableError(AdminError):
     """No node responded."""

@@ -13,7 +13,7 @@ from themis_server.cli.admin.client import AdminError, Client, NotFoundError, Un
 
 _POLL_S = 0.5
 _ENOUGH_VOTERS = 3
-_NO_SUCCESSOR_HINT = ", and no other node can take over: add a node"
+_NO_SUCCESSOR_HINT = ", and no other node can take over: add a node, or lower the replication factor (set-replicas)"
 
 
 def until_settled(client: Client, options: argparse.Namespace, shard: str) -> None:
@@ -75,8 +75,9 @@ def until_drained(client: Client, options: argparse.Namespace, node: str) -> Non
         held = [shard for shard in shards if any(replica["node_id"] == node for replica in shard["replicas"])]
         others = _eligible_nodes(client) - {node}
         replicas = client.get(f"/api/admin/nodes/{quote(node)}")["node"]["replicas"]
+        factor = client.get("/api/admin/status")["replicas"]
         if held:
-            no_successor = all(node in _voters(shard) and others <= _voters(shard) for shard in held)
+            no_successor = len(others) < factor and all(others | {node} <= _voters(shard) for shard in held)
             hint = _NO_SUCCESSOR_HINT if no_successor else ""
             return f"{node} still holds {len(held)} replicas and leads {replicas['leaders']}{hint}"
         metadata = _metadata(client)
@@ -88,8 +89,8 @@ def until_drained(client: Client, options: argparse.Namespace, node: str) -> Non
             for group in metadata
             for replica in group["replicas"]
         )
-        # With three other voters, it gives up its vote without a successor.
-        no_successor = len(others) < _ENOUGH_VOTERS and any(others <= _voters(group) for group in metadata)
+        # It gives up its vote without a successor if three other voters remain, or the replication factor is lower.
+        no_successor = len(others) < _ENOUGH_VOTERS <= factor and any(others <= _voters(group) for group in metadata)
         return f"{node} is still a metadata voter{_NO_SUCCESSOR_HINT if no_successor else ''}" if votes else ""
 
     _poll(options, pending)
@@ -158,7 +159,7 @@ def _poll(options: argparse.Namespace, pending: Callable[[], str]) -> None:
         try:
             status = pending()
         except UnreachableError as error:  # the endpoint may be the node that is restarting
-            status = str(error).splitlines()[0]
+            status = error.summary
         if not status:
             return
         if status != shown:

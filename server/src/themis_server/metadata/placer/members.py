@@ -17,8 +17,9 @@ def plan_members(draft: Draft) -> None:
     """Draft the next membership step: an odd number of voters spread over racks, all other nodes learners.
 
     Voters keep their role while their nodes stay. A voter that is draining or has been down too long is replaced if
-    another node is available; if none is, a draining voter is demoted provided that three others remain. No live voter
-    is demoted while another is down. Nodes that left the topology are removed.
+    another node is available; if none is, a draining voter is demoted provided that three others remain, or that the
+    replication factor is below three, so that a cluster can shrink to one node. No live voter is demoted while another
+    is down. Nodes that left the topology are removed.
     """
     cluster = draft.cluster
     topology = cluster.topology
@@ -34,7 +35,7 @@ def plan_members(draft: Draft) -> None:
     )  # down nodes first: they may come back
     spare = sum(node.node_id not in voters for node in cluster.targets)
     most = cluster.settings.voters_max
-    least = _odd(min(_FAULT_TOLERANT_VOTERS, most, len(voters) + spare))
+    least = _odd(min(_FAULT_TOLERANT_VOTERS, topology.replicas, most, len(voters) + spare))
     wanted = max(_odd(min(most, len(voters) - len(leaving) + spare)), least)
     if len(staying) + spare < wanted:
         staying += outgoing[: wanted - len(staying) - spare]  # no replacement is available for these yet
