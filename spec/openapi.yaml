@@ -6718,6 +6718,10 @@ components:
           type: array
           description: The nodes that the responding node cannot reach; missing if there are none.
           items: {$ref: '#/components/schemas/UnreachableNode'}
+        shards_without_keys:
+          type: array
+          description: The shards that own no keys until a rebalance gives them some; missing if there are none.
+          items: {type: string, description: A shard id.}
     ReplicaCounts:
       type: object
       description: The replicas that a node holds.
@@ -6985,8 +6989,8 @@ components:
         started_at: {type: string, format: date-time, description: When it started.}
         ended_at: {type: string, format: date-time, description: When it ended.}
         error: {type: string, description: Why it failed.}
-        copied_bytes: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: The sum over its moves.}
-        total_bytes: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: The sum over its moves.}
+        copied_bytes: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: How much of `total_bytes` is copied.}
+        total_bytes: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: The sum of the planned sizes of its moves.}
         eta_s: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: The estimated seconds until it is done; absent while unknown.}
         moves:
           type: array

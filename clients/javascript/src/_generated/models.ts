@@ -2690,6 +2690,12 @@ export interface ClusterStatus {
    * The nodes that the responding node cannot reach; missing if there are none.
    */
   readonly unreachable?: readonly UnreachableNode[];
+
+  /**
+   * The shards that own no keys until a rebalance gives them some; missing if
+   * there are none.
+   */
+  readonly shards_without_keys?: readonly string[];
 }
 
 /** The replicas that a node holds. */
@@ -3152,10 +3158,10 @@ export interface Rebalance {
   /** Why it failed. */
   readonly error?: string;
 
-  /** The sum over its moves. */
+  /** How much of `total_bytes` is copied. */
   readonly copied_bytes: number;
 
-  /** The sum over its moves. */
+  /** The sum of the planned sizes of its moves. */
   readonly total_bytes: number;
 
   /** The estimated seconds until it is done; absent while unknown. */

@@ -751,6 +751,7 @@ export const isClusterStatus: Shape<ClusterStatus> = record<ClusterStatus>({
   unsettled: list(text),
   findings: list(text),
   unreachable: optional(list(isUnreachableNode)),
+  shards_without_keys: optional(list(text)),
 });
 
 export const isReplicaCounts: Shape<ReplicaCounts> = record<ReplicaCounts>({

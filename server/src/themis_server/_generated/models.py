@@ -2595,6 +2595,9 @@ class ClusterStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tru
     unreachable: list[UnreachableNode] | None = None
     """The nodes that the responding node cannot reach; missing if there are none."""
 
+    shards_without_keys: list[str] | None = None
+    """The shards that own no keys until a rebalance gives them some; missing if there are none."""
+
 
 class ReplicaCounts(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """The replicas that a node holds."""
@@ -3060,10 +3063,10 @@ class Rebalance(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """Why it failed."""
 
     copied_bytes: int
-    """The sum over its moves."""
+    """How much of `total_bytes` is copied."""
 
     total_bytes: int
-    """The sum over its moves."""
+    """The sum of the planned sizes of its moves."""
 
     eta_s: int | None = None
     """The estimated seconds until it is done; absent while unknown."""

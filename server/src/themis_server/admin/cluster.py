@@ -502,7 +502,8 @@ def _findings(
         yield f"node {node_id} does not answer: it is stopped, stuck or cut off"
     eligible = sum(node.kind == "data" and node.state != "leaving" for node in topology.nodes)
     if eligible < topology.voters_expected:
-        yield f"the replication factor is {topology.replicas}, but only {eligible} nodes can hold a replica: add nodes"
+        count = f"{eligible} node{'' if eligible == 1 else 's'}"
+        yield f"the replication factor is {topology.replicas}, but only {count} can hold a replica: add nodes"
     under_replicated = [
         shard.shard_id for shard in topology.shards if len(shard.voters) < min(eligible, topology.replicas)
     ]
@@ -511,9 +512,6 @@ def _findings(
         yield f"{_format_groups(single_copy, 'shard')} with a single copy: one disk failure loses the data"
     if under_replicated and under_replicated != single_copy:
         yield f"{_format_groups(under_replicated, 'shard')} with fewer replicas than the replication factor"
-    owners = topology.owners
-    if unused := [shard_id for shard_id in shards if shard_id not in owners]:
-        yield f"{_format_groups(unused, 'shard')} without keys until a rebalance has given them some"
     if unsettled:
         yield f"{_format_groups(unsettled, 'group')} with replica moves in progress"
     if lagging:

@@ -47,3 +47,18 @@ def test_a_gap_or_an_overlap_in_the_token_table_fails_the_verification(start, pr
     client.request = lambda *_: {"shard_id": "shard_001", "problems": []}
     assert resharding.verify_shards(client, argparse.Namespace(output="json", shards=[], checksums=False)) == 1
     assert problem in capsys.readouterr().out
+
+
+def test_watching_prints_only_the_lines_that_change(capsys, monkeypatch):
+    def rebalance(state, *moves):
+        sizes = {"copied_bytes": 0, "total_bytes": 100}
+        steps = [
+            {"source": "1", "target": str(n), "state": each, "share": 0.1, **sizes} for n, each in enumerate(moves)
+        ]
+        return {"rebalance_id": 0, "state": state, "status": state, "moves": steps, **sizes}
+
+    responses = iter([rebalance("running", "done", "pending"), rebalance("done", "done", "done")])
+    monkeypatch.setattr(resharding, "_POLL_S", 0)
+    client = argparse.Namespace(get=lambda path: next(responses))
+    assert resharding.rebalance_status(client, argparse.Namespace(watch=True, output="table")) == 0
+    assert capsys.readouterr().out.splitlines()[4:] == ["done", "Shard 1 → 1: done (100B, 10.0% of all keys)"]

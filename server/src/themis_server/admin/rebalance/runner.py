@@ -106,7 +106,8 @@ class RebalanceRunner:
         copied, total = (0, 0) if progress is None else (progress.copied_bytes, progress.total_bytes)
         metrics.rebalance_bytes.labels("copied").set(copied)
         metrics.rebalance_bytes.labels("remaining").set(total - copied)
-        mark = (job.id, steps, copied) if job is not None and job.state in ("running", "canceling") else None
+        moved = 0 if progress is None else sum([step.copied_bytes for step in progress.steps])  # also beyond estimates
+        mark = (job.id, steps, moved) if job is not None and job.state in ("running", "canceling") else None
         if mark is None or mark != self._mark_since[0]:
             self._mark_since = mark, self._now_s()
         metrics.rebalance_stalled.set(round(self._now_s() - self._mark_since[1]))

@@ -59,13 +59,13 @@ class Progress(NamedTuple):
 
     @property
     def copied_bytes(self) -> int:
-        """The sum over its moves."""
-        return sum([step.copied_bytes for step in self.steps])
+        """The sum over its moves, each up to its estimate, or the sum would fall when a larger one ends."""
+        return sum([min(step.copied_bytes, step.step.size_bytes) for step in self.steps])
 
     @property
     def total_bytes(self) -> int:
-        """The sum over its moves."""
-        return sum([step.total_bytes for step in self.steps])
+        """The sum of the estimates of its moves."""
+        return sum([step.step.size_bytes for step in self.steps])
 
     @property
     def eta_s(self) -> int | None:

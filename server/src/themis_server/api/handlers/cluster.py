@@ -88,6 +88,7 @@ class ClusterHandlers:
             unsettled=list(state.unsettled),
             findings=list(state.findings),
             unreachable=unreachable_nodes(state.unreachable),
+            shards_without_keys=sorted(state.shards.keys() - topology.owners) or None,
         )
         return Response(200, _encode(body))
 

@@ -77,6 +77,8 @@ def status(client: Client, options: argparse.Namespace) -> int:
         ]
         if wide:
             lines.append(f"coordinator  {response['coordinator'] or '-'}")
+        if empty := response.get("shards_without_keys"):
+            lines.append(f"no keys   {', '.join(empty)}; to give them some: themis-admin rebalance")
         if response["unsettled"]:
             lines.append(f"changing  {', '.join(response['unsettled'])}")
         lines += (

@@ -146,10 +146,18 @@ def rebalance(client: Client, options: argparse.Namespace) -> int:
 
 def rebalance_status(client: Client, options: argparse.Namespace) -> int:
     """Show the progress of the rebalance; with --watch, until it ends. Return 1 if it has failed."""
+    shown: list[str] = []
+
+    def show(rebalance: Mapping[str, Any]) -> None:
+        lines = _describe(rebalance).splitlines()
+        changed = "\n".join(line for line in lines if line not in shown)
+        shown[:] = lines
+        print_text(render(rebalance, options.output, lambda wide: changed))
+
     response = client.get(_REBALANCE)
     if options.watch and response["state"] in _ACTIVE:
-        response = _follow(client, response, lambda each: print_text(_render(each, options)), None)
-    print_text(_render(response, options))
+        response = _follow(client, response, show, None)
+    show(response)
     return int(response["state"] == "failed")
 
 
@@ -201,7 +209,7 @@ def _follow(client: Client, response: Any, show: Callable[[Any], object], timeou
         except (UnreachableError, ResponseError) as error:
             if isinstance(error, ResponseError) and error.status != _UNAVAILABLE:
                 raise
-            print(str(error).splitlines()[0], file=sys.stderr)
+            print(error.summary, file=sys.stderr)
         if response.get("rebalance_id") != rebalance_id:
             raise AdminError(f"rebalance {rebalance_id} has ended and another has started; see rebalance-status")
     return response
@@ -308,6 +316,6 @@ def _describe_verification(result: Mapping[str, Any]) -> str:
     name, replicas = result["shard_id"], result["replicas"]
     if result["problems"]:
         return "".join(f"{name}: FAILED: {problem}\n" for problem in result["problems"])
-    nodes = ", ".join(replica["node_id"] for replica in replicas)
+    nodes = ", ".join(sorted(replica["node_id"] for replica in replicas))
     moving = "; in a move, so its ranges and statistics were not compared" if result["moving"] else ""
     return f"{name}: ok, {replicas[0]['entities']:,} entities, checksum {replicas[0]['checksum']} on {nodes}{moving}\n"

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param findings human-readable problems, most severe first; do not parse them
  * @param unreachable the nodes that the responding node cannot reach; missing if there are none;
  *     null if absent
+ * @param shardsWithoutKeys the shards that own no keys until a rebalance gives them some; missing
+ *     if there are none; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -40,7 +42,8 @@ public record ClusterStatus(
     @JsonProperty(value = "metadata", required = true) MetadataStatus metadata,
     @JsonProperty(value = "unsettled", required = true) List<String> unsettled,
     @JsonProperty(value = "findings", required = true) List<String> findings,
-    @Nullable List<UnreachableNode> unreachable) {
+    @Nullable List<UnreachableNode> unreachable,
+    @JsonProperty("shards_without_keys") @Nullable List<String> shardsWithoutKeys) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -58,6 +61,8 @@ public record ClusterStatus(
    * @param findings human-readable problems, most severe first; do not parse them
    * @param unreachable the nodes that the responding node cannot reach; missing if there are none;
    *     null if absent
+   * @param shardsWithoutKeys the shards that own no keys until a rebalance gives them some; missing
+   *     if there are none; null if absent
    */
   public ClusterStatus {
     Objects.requireNonNull(cluster, "cluster");
@@ -68,5 +73,6 @@ public record ClusterStatus(
     unsettled = List.copyOf(unsettled);
     findings = List.copyOf(findings);
     unreachable = unreachable == null ? null : List.copyOf(unreachable);
+    shardsWithoutKeys = shardsWithoutKeys == null ? null : List.copyOf(shardsWithoutKeys);
   }
 }

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param startedAt when it started; null if absent
  * @param endedAt when it ended; null if absent
  * @param error why it failed; null if absent
- * @param copiedBytes the sum over its moves
- * @param totalBytes the sum over its moves
+ * @param copiedBytes how much of {@code total_bytes} is copied
+ * @param totalBytes the sum of the planned sizes of its moves
  * @param etaS the estimated seconds until it is done; absent while unknown; null if absent
  * @param moves the plan
  */
@@ -72,8 +72,8 @@ public record Rebalance(
    * @param startedAt when it started; null if absent
    * @param endedAt when it ended; null if absent
    * @param error why it failed; null if absent
-   * @param copiedBytes the sum over its moves
-   * @param totalBytes the sum over its moves
+   * @param copiedBytes how much of {@code total_bytes} is copied
+   * @param totalBytes the sum of the planned sizes of its moves
    * @param etaS the estimated seconds until it is done; absent while unknown; null if absent
    * @param moves the plan
    */
