@@ -125,6 +125,7 @@ nav:
       - operate/cluster.md
       - operate/sizing.md
       - operate/tls.md
+      - operate/migration.md
       - operate/resharding.md
       - operate/backup.md
       - operate/data-directory.md
