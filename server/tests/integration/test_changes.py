@@ -11,7 +11,7 @@ import pytest
 
 from server.tests.conformance import SpecClient, check_problem, check_reply, operations, violations
 from server.tests.integration.cases import name
-from server.tests.process import Fleet, Node
+from server.tests.process import Fleet, Node, wait_for
 from server.tests.rawhttp import RawConnection, exchange, request
 from themis import ThemisClient
 from themis_server.api.handlers.changes import STREAMS_MAX
@@ -140,3 +140,23 @@ def test_followers_neither_fill_the_memory_nor_delay_a_shutdown(fleet: Fleet) ->
         assert poll.reply().json()["changes"] == []
         assert idle.next("problem")["data"]["code"] == "shutting_down"
     fleet.check_logs()
+
+
+def test_a_stream_and_an_old_position_continue_when_a_shard_is_split_and_removed(fleet: Fleet) -> None:
+    node = fleet.start(settings={"shards.count": 1})
+    client, keys = SpecClient(node.port), [f"k{number}" for number in range(30)]
+    with ThemisClient(node.endpoint) as db:
+        users = db.create_collection(name(), "document")
+        with EventStream(node, users.name) as stream:
+            since = stream.next("heartbeat")["id"]
+            for step, (operation, body) in enumerate(
+                [("adminSplitShard", {}), ("adminMergeShard", {"target": "shard_002"})]
+            ):
+                written = {f"{step}-{key}": {"step": step} for key in keys}
+                client.call(operation, {"mode": "fast", **body}, shard_id="shard_001", expect=200)
+                wait_for(lambda: client.call("adminRebalanceStatus").json()["state"] == "done", operation, 60)
+                db.collection(users.name).put_many(written)
+                changes = [stream.next("message")["data"] for _ in keys]
+                assert {change["key"]: change["document"] for change in changes} == written
+        lagging = [change.key for change in db.changes(users.name, since=since, follow=False)]
+    assert sorted(lagging) == sorted(f"{step}-{key}" for step in range(2) for key in keys)
