@@ -46,7 +46,7 @@ async def test_a_new_replica_that_was_sent_no_state_yet_leaves_reads_to_others(c
     newcomer = cluster.others(cluster.leader(group))[0]
     collection = await newcomer.collection(prefix().text)
     replica = newcomer.replicas.by_group[group]
-    replica.engine, replica.view = MemoryEngine(), GroupView(group)
+    replica.storage, replica.view = MemoryEngine(), GroupView(group)
 
     found = await get(newcomer, 1, EVENTUAL)
     batch, _ = await newcomer.batches.read(RequestContext(EVENTUAL), [urn(1)])
