@@ -142,8 +142,8 @@ class Plan:
         return {*self.faults, *self.transaction_faults, *self.move_faults, *workloads}
 
 
-def draw(seed: int, *, transactions: bool = True) -> Plan:
-    """Return the plan of a seed. With `transactions`, it has them, and maybe moves, if it has several shards."""
+def draw(seed: int, *, transactions: bool = True, moves: bool = True) -> Plan:
+    """Return the plan of a seed. It may have `transactions` if it has several shards, and `moves` if it has those."""
     random = Random(f"plan {seed}")
     nodes = random.choice((3, 3, 3, 4, 5, 5, 7))
     voters = min(nodes, random.choice((3, 3, 3, 5)))
@@ -183,7 +183,10 @@ def draw(seed: int, *, transactions: bool = True) -> Plan:
         upgrade_us=upgrade.choice((0, upgrade.randint(1_000_000, 4_000_000))),
         faults=faults or ("crash", "isolate"),
     )
-    return _with_moves(_with_transactions(plan)) if transactions and plan.shards > 1 else plan
+    if not transactions or plan.shards == 1:
+        return plan
+    plan = _with_transactions(plan)
+    return _with_moves(plan) if moves else plan
 
 
 def _with_transactions(plan: Plan) -> Plan:

@@ -80,7 +80,9 @@ class RunStatistics:
         self.canceled_moves += outcome.canceled_moves
 
 
-def run(seed: int, *, whole_trace: bool = False, last_lines: int = 60, transactions: bool = True) -> Outcome:
+def run(
+    seed: int, *, whole_trace: bool = False, last_lines: int = 60, transactions: bool = True, moves: bool = True
+) -> Outcome:
     """Run one seed.
 
     Args:
@@ -88,8 +90,9 @@ def run(seed: int, *, whole_trace: bool = False, last_lines: int = 60, transacti
         whole_trace: return every line of the trace, and its hash, also of a run in which everything held.
         last_lines: how much of the trace of a failed run to return.
         transactions: whether the run may have transactions.
+        moves: whether a run with transactions may also move ranges.
     """
-    world = World(draw(seed, transactions=transactions))
+    world = World(draw(seed, transactions=transactions, moves=moves))
     broken = detail = ""
     try:
         world.run()

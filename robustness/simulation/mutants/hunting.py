@@ -32,16 +32,17 @@ def hunt(mutant: Mutant, first_seed: int = 1) -> Detection:
     Passed over are the seeds in which nothing happens that the fault needs.
     """
     seed, outcome = first_seed - 1, None
-    # Transactions would only slow down the hunt for a fault that does not need them.
-    transactions = not {"transactions", "moves", *TRANSACTION_FAULTS, *MOVE_FAULTS}.isdisjoint(mutant.needs)
+    # Transactions and moves would only slow down the hunt for a fault that does not need them.
+    moves = not {"moves", *MOVE_FAULTS}.isdisjoint(mutant.needs)
+    transactions = moves or not {"transactions", *TRANSACTION_FAULTS}.isdisjoint(mutant.needs)
     for count in range(1, mutant.seeds + 1):
         seed += 1
         while mutant.needs and not set(mutant.needs) & draw(seed).traits:
             seed += 1
         with planted(mutant):
-            outcome = run(seed, transactions=transactions)
+            outcome = run(seed, transactions=transactions, moves=moves)
         if outcome.broken:
-            return Detection(mutant, count, outcome, run(seed, transactions=transactions))
+            return Detection(mutant, count, outcome, run(seed, transactions=transactions, moves=moves))
     return Detection(mutant, mutant.seeds, None, None)
 
 
