@@ -36,6 +36,7 @@ def test_it_is_told_where_the_leader_is_and_follows_the_topology_again() -> None
         voters=3,
         shards=1,
         accounts=0,
+        moves=False,
         drift=0.0,
         fault_us=12 * _S,
         fault_gap_us=1000 * _S,
