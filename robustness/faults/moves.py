@@ -1,17 +1,20 @@
 """Moves hash ranges back and forth as an operator does, and may kill a node in each move.
 
-The moment of a kill is chosen from outside: a phase in the rebalance's status, and then a random delay.
+The moment of a kill is chosen from outside: a phase in the rebalance's status and then a random delay, or the log
+line that ends a cutover.
 """
 
 from __future__ import annotations
 
 import itertools
+import re
 import time
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from random import Random
 from typing import Any, Final
 
+from robustness.cluster import Node
 from robustness.faults import FaultContext, Requirement, blocking
 from robustness.model_based.client import Request, send
 from robustness.model_based.nodes import SharedNodes
@@ -19,8 +22,9 @@ from robustness.model_based.nodes import SharedNodes
 _REBALANCE: Final = "/api/admin/rebalance"
 _CYCLE: Final = ("split", "rollback", "rollback", "rebalance", "merge", "rollback", "merge")
 """Ends with as many shards as it began with."""
-_PHASES: Final = {"starting": 0, "copying": 1, "verifying": 2, "cutover": 3, "purging": 4, "cleaning up": 4}
-_AIMS: Final = ("starting", "copying", "verifying", "verifying", "cutover", "cutover", "cutover", "cleaning up")
+_LAST: Final = "cleaning up"
+_PHASES: Final = {"starting": 0, "copying": 1, "verifying": 2, "cutover": 3, "purging": 4, _LAST: 4}
+_AIMS: Final = ("starting", "copying", "copying", "verifying", "cutover", "cutover", "cutover", _LAST, _LAST)
 _ROLES: Final = ("source", "source", "target", "controller")
 _GRADUAL_SHARE: Final = 0.1
 _SLOW_BYTES_PER_S: Final = 1_000_000
@@ -29,6 +33,8 @@ _DELAY_MAX_S: Final = 0.04
 _AIMING_POLL_S: Final = 0.005
 _POLL_S: Final = 0.1
 _TIMEOUT_S: Final = 120.0
+_COMMIT: Final = re.compile(r'"move\.cutover".*"committed":true')
+_COMMIT_TIMEOUT_S: Final = 3.0
 
 
 class MoveFailed(Exception):
@@ -101,16 +107,18 @@ class Moves:
         aim, role = _PHASES[stage.chance.choice(_AIMS)], stage.chance.choice(_ROLES)
         controller = self._ask("GET", "/api/admin/status").get("coordinator")
         victim = controller if role == "controller" else stage.cluster.leaders().get(move[role])
-        deadline_s = time.monotonic() + _TIMEOUT_S
-        while move["state"] == "running" and _PHASES.get(move.get("phase"), -1) < aim:
+        deadline_s, logged = time.monotonic() + _TIMEOUT_S, {node: node.log_size for node in self._nodes.all}
+        while move["state"] == "running" and _PHASES.get(move.get("phase"), -1) < min(aim, _PHASES["cutover"]):
             if time.monotonic() > deadline_s:
                 raise MoveFailed(f"a move does not go on: {move}")
             time.sleep(_AIMING_POLL_S)
             move = self._ask("GET", _REBALANCE)["moves"][at]
         if move["state"] != "running" or victim is None:
             return
-        phase = "cleaning up" if move["phase"] == "purging" else move["phase"]
-        if phase != "cleaning up":
+        phase = _LAST if move["phase"] == "purging" else move["phase"]
+        if phase == "cutover" and aim == _PHASES[_LAST]:  # too brief for the status to show it
+            phase = _LAST if _logs_a_commit(logged) else phase
+        elif phase != _LAST:
             time.sleep(stage.chance.uniform(0, _DELAY_MAX_S))
         self._nodes.crash(stage.cluster.nodes[victim])
         self.counts.update(["kills", f"kills in phase {phase}", f"kills of the {role}"])
@@ -125,3 +133,13 @@ class Moves:
             if not (self._crashes and response.is_transient) or time.monotonic() > deadline_s:
                 raise MoveFailed(f"{method} {path} answers {response.status}: {response.body}")
             time.sleep(_POLL_S)
+
+
+def _logs_a_commit(logged: Mapping[Node, int]) -> bool:
+    """Wait until a node logs that a range has changed its owner, after the given place in its log."""
+    deadline_s = time.monotonic() + _COMMIT_TIMEOUT_S
+    while time.monotonic() < deadline_s:
+        if any(_COMMIT.search(node.said(since)) for node, since in logged.items()):
+            return True
+        time.sleep(_AIMING_POLL_S)
+    return False
