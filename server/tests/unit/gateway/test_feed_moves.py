@@ -8,14 +8,16 @@ import random
 import orjson
 import pytest
 
-from server.tests.unit.gateway.test_feed import USERS, drain, now, put, read, trim_all, waiting, write
+from server.tests.unit.gateway.test_feed import USERS, drain, now, put, read, trim_all, urn_of, waiting, write
 from server.tests.unit.inprocess import SHARDS, InProcess, refused
 from server.tests.unit.inprocess_cluster import InProcessCluster
 from server.tests.unit.moving import moving
 from themis_server._generated.names import key_of
 from themis_server.errors import ErrorCode
+from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.feed import position as positions
 from themis_server.gateway.feed import reader, watcher
+from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.metadata import shard_changes
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.topology import shard_id
@@ -124,7 +126,10 @@ def overtake_the_source(monkeypatch):
 
 
 def list_later_writes(monkeypatch):
-    monkeypatch.setattr(feed_reads, "_probe", lambda *_: [])
+    async def none(*_):
+        return set()
+
+    monkeypatch.setattr(reader.FeedReader, "_written_later", none)
 
 
 @pytest.mark.parametrize("plant", [skip_moved_entities, overtake_the_source, list_later_writes])
@@ -147,6 +152,36 @@ async def test_moves_deliver_nothing_and_moved_documents_come_in_batches_of_the_
             await control.move(source, target)
         assert (await drain(node, after))[0] == []
         assert sorted((await drain(node, before))[0]) == sorted(("put", name) for name in NAMES)
+
+
+async def test_a_listing_after_a_move_leaves_a_later_transaction_to_its_event():
+    async with InProcess() as node, moving(node) as control:
+        names = [names_in(node, group)[0] for group in (1, 2)]
+        for name in names:
+            await put(node, name)
+        start = (await read(node, "start")).position
+        for name in names:
+            await write(node, WriteOp.DELETE, name)
+        items = [TransactionItem(WriteOp.PUT, urn_of(name), b"{}", name=name) for name in names]
+        await node.gateway.transactions.execute(BACKGROUND, items, None)
+        for source in 1, 2:
+            await control.move(source, NEW)
+        seen, _ = await drain(node, start)
+        for name in names:
+            assert [kind for kind, key in seen if key == name] == ["delete", "put"]
+
+
+async def test_a_listing_after_a_move_leaves_a_later_write_of_a_lagging_shard_to_its_event():
+    async with InProcess() as node, moving(node) as control:
+        name = names_in(node, 1)[0]
+        await put(node, name)
+        for _ in range(10):  # the clock stands still, so this shard's versions run ahead
+            await put(node, names_in(node, 2)[0])
+        start = (await read(node, "start")).position
+        await write(node, WriteOp.DELETE, name)
+        await put(node, name)
+        await control.move(1, NEW)
+        assert [kind for kind, key in (await drain(node, start))[0] if key == name] == ["delete", "put"]
 
 
 async def test_a_waiting_consumer_gets_a_write_to_a_new_shard(monkeypatch):

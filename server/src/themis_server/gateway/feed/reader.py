@@ -195,11 +195,15 @@ class FeedReader:
         """Return (uuid, version) of the listed entities that will come with their events."""
         cursors = builder.cursors
         changed = {group for group, place in places.items() if cursors[group].epoch < place.ranges_since}
+        # Past every cursor no probe is needed. It would miss a transaction's event, which is newer than its entity.
+        newest = max([cursor.version for cursor in cursors.values()])
         later = {
-            (i.uuid, i.version) for i, group in listed if group not in changed and i.version > cursors[group].version
+            (item.uuid, item.version)
+            for item, group in listed
+            if item.version > (newest if group in changed else cursors[group].version)
         }
         # Any of the shards whose ranges have changed may have written the others, and their clocks differ.
-        versions = [item.version for item, group in listed if group in changed]
+        versions = [item.version for item, group in listed if group in changed and item.version <= newest]
         wanted = [
             (places[group], FeedPart(group, 0, builder.collection.id, cursors[group], 1, 1, probes=probes))
             for group in changed
