@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from functools import partial
 from http import HTTPStatus
 from typing import Any, Final
 
@@ -36,8 +37,13 @@ class Catalog:
         """Build a unique index; return the keys of documents that must change for it to succeed."""
         path = f"{COLLECTIONS}/{index.collection}/indexes"
         body = {"name": index.name, "fields": index.fields, "sparse": index.sparse, "unique": True}
-        self._session.demand(Request("POST", path, body), HTTPStatus.ACCEPTED)
+        created_at = self._session.demand(Request("POST", path, body), HTTPStatus.ACCEPTED).body["created_at"]
         meanwhile()
+        # After a fault another node may answer, whose catalog still has an earlier build or none.
+        describe = partial(
+            self._session.demand, Request("GET", f"{path}/{index.name}"), HTTPStatus.OK, HTTPStatus.NOT_FOUND
+        )
+        wait_for(lambda: describe().body.get("created_at") == created_at, f"the index {index.name}", PATIENCE_S)
         request, found = self._settled(f"{path}/{index.name}")
         duplicates = index.duplicates(self._database.documents(index.collection))
         listed = found.get("duplicates", [])
