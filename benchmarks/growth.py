@@ -130,7 +130,7 @@ def _load(cluster: clusters.Cluster, documents: int, requests_per_s: int) -> Ite
                 key = f"k{rng.randrange(documents)}"
                 written[key] = requests
                 db.put("document", "things", key, {"n": requests, "text": _PADDING})
-                if db.get("document", "things", key)["n"] != requests:
+                if (db.get("document", "things", key) or {}).get("n") != requests:
                     raise AssertionError(f"a read of {key} missed the write before it")
                 requests, due_s = requests + 2, due_s + 2 / requests_per_s
             stored = dict(db.query("FOR d IN things RETURN [d._key, d.n]"))

@@ -143,7 +143,7 @@ class Replica:
         """Propose a transaction command; raises as `mutate` does, and idempotency_key_reused."""
         propose = partial(self.propose, encoded or encode_command(command))
         must_queue = isinstance(command, Prepare) and self._lock_queue.must_queue(command)
-        result = Locked() if must_queue else await propose()
+        result: Result | None = Locked() if must_queue else await propose()
         if isinstance(result, Locked):
             assert isinstance(command, Prepare | Commit)
             result = await self._lock_queue.propose_when_free(command, propose)

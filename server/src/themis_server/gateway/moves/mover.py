@@ -9,6 +9,7 @@ replica of the source, and two movers may even run at once. The reasons are in d
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
 from functools import partial
 from typing import Any, Final, NamedTuple, TypeAlias, TypeVar
@@ -175,15 +176,14 @@ class _Mover:
 
     def _catch_up(self) -> Steps[None]:
         """Replay the move log until what is left fits into one step, twice in a row."""
-        backlog, streak = None, 0
+        backlog, streak = math.inf, 0
         while streak < 2:
             source = yield from self._view()
             earlier, backlog = backlog, source.record.logged - self._target.record.logged
             rows = yield from self._replay(source)
             streak = streak + 1 if self._target.record.logged == source.record.logged else 0
             if not streak:
-                is_behind = earlier is not None and backlog >= earlier
-                self._size = yield Rest(len(rows), len(rows), _size(rows), is_behind)
+                self._size = yield Rest(len(rows), len(rows), _size(rows), is_behind=backlog >= earlier)
 
     def _replay(self, source: _Source, *, is_final: bool = False) -> Steps[list[Row]]:
         """Import the rows that the next entries of the move log name, as they are in `source`."""
