@@ -31,6 +31,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.rerouting import PageRequest
 from themis_server.gateway.resolve import Action, CollectionHandle
+from themis_server.gateway.session import EPOCH, for_table
 from themis_server.gateway.transactions.service import Options
 from themis_server.gateway.transactions.transaction import Item, Retry
 from themis_server.gateway.write import Applied, EntityWrite
@@ -221,7 +222,9 @@ class BankClient:
     def _read(self, account: int, consistency: Consistency) -> _Script[AccountState | None]:
         uuid = self._bank.accounts[account].uuid
         found = yield lambda gateway: gateway.shards.read_one(
-            _owner(gateway, uuid), ACCOUNTS.to_bytes(4) + uuid, consistency
+            _owner(gateway, uuid),
+            ACCOUNTS.to_bytes(4) + uuid,
+            for_table(consistency, gateway.shards.routing.topology.table_epoch),
         )
         if isinstance(found, ThemisServerError):
             return None
@@ -254,9 +257,7 @@ class BankClient:
             yield from self._read_strongly(account)
             yield from self._read_strongly(self._random.randrange(len(self._bank.accounts)))
         elif (state := (yield from self._read(account, Consistency(Level.EVENTUAL, session=session)))) is not None:
-            # A session names shards, so a lagging replica of a key's former owner may miss the write.
-            is_seen = operation.id in state.writers or self._world.moving.has_moved(self._bank.accounts[account].uuid)
-            require(is_seen, "a session sees its transaction", f"{operation.id}: {state}")
+            require(operation.id in state.writers, "a session sees its transaction", f"{operation.id}: {state}")
 
     def _submit(self, operation: BankOperation, accounts: list[int], *, is_plain: bool) -> _Script[_Answer | None]:
         """Send the writes of an operation and record what is reported; return the answer if it succeeded."""
@@ -322,7 +323,7 @@ async def _transact(
     for result in (await service.run(context, items, Options(key), provenance, begun)).results:
         assert isinstance(result, Applied), "the accounts have no schema and no constraint"
         outcomes.append(result.outcome)
-    return _Answer(outcomes, provenance.session)
+    return _Answer(outcomes, {**provenance.session, EPOCH: gateway.shards.routing.topology.table_epoch})
 
 
 def _owner(gateway: SimulatedGateway, uuid: bytes) -> str:

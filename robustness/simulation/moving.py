@@ -79,10 +79,6 @@ class MoveWorkload:
         """Return how many moves are in a state."""
         return sum(move.state == state for move in self._topology.moves)
 
-    def has_moved(self, key: bytes) -> bool:
-        """Whether a key has ever changed its shard."""
-        return any(move.committed_at and key in HashRanges(move.ranges) for move in self._topology.moves)
-
     def learn(self, topology: Topology) -> None:
         """Take note of a topology that a node knows."""
         if topology.epoch > self._topology.epoch:

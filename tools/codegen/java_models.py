@@ -40,6 +40,10 @@ _RELEASED: Final = {
         *("operations", "storage", "raft", "process"),
     ),
     "BatchItem": ("urn", "version", "doc", "error"),
+    "ClusterStatus": (
+        *("cluster", "node_id", "epoch", "replicas", "coordinator", "nodes"),
+        *("shards", "metadata", "unsettled", "findings", "unreachable"),
+    ),
     "Collection": ("name", "namespace", "model", "id", "options", "created_at"),
     "CollectionOptions": ("description", "cache_max_age_s", "change_feed"),
     "CollectionOptionsChange": ("description", "cache_max_age_s", "change_feed"),

@@ -63,6 +63,9 @@ class MoveEvent(NamedTuple):
     epoch: int
 
 
+Event = ChangeEvent | DropEvent | MoveEvent
+
+
 class LegacyEvent(msgspec.Struct, array_like=True, frozen=True):
     """An event in the format of rules version 0."""
 
@@ -112,7 +115,7 @@ def encode_move(event: MoveEvent) -> bytes:
     return _MOVE.pack(_MOVED, *event)
 
 
-def decode(event: bytes) -> ChangeEvent | DropEvent | MoveEvent:
+def decode(event: bytes) -> Event:
     """Decode a stored event; raises `UnreadableEvent`."""
     try:
         if event[0] == _CHANGED:

@@ -17,7 +17,6 @@ from themis_server.shard.read_guard import Consistency, Level, SnapshotRef
 from themis_server.shard.snapshot_wire import CapturedShard
 from themis_server.shard.wire import PointsPart, PointsResult
 from themis_server.statemachine import events
-from themis_server.statemachine.events import ChangeEvent, DropEvent
 from themis_server.timeseries.rows import bucket_of
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN
 
@@ -103,7 +102,7 @@ class Snapshot:
         shard = self._captured[shard_id]
         return shard.horizon - 1 <= since <= shard.version
 
-    async def events(self, shard_id: str, since: int) -> AsyncIterator[list[tuple[int, ChangeEvent | DropEvent]]]:
+    async def events(self, shard_id: str, since: int) -> AsyncIterator[list[tuple[int, events.Event]]]:
         """Yield a shard's events above version `since` in order, as pages of (version, event).
 
         The last may be above `versions`: those of transactions that are committed but not yet resolved in the shard.

@@ -75,4 +75,49 @@ public record ClusterStatus(
     unreachable = unreachable == null ? null : List.copyOf(unreachable);
     shardsWithoutKeys = shardsWithoutKeys == null ? null : List.copyOf(shardsWithoutKeys);
   }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param cluster its name
+   * @param nodeId the responding node
+   * @param epoch the epoch of the topology
+   * @param replicas the desired number of voters per shard
+   * @param coordinator the node that places replicas and balances leaders, null while there is
+   *     none; may be null
+   * @param nodes the nodes
+   * @param shards the shards. degraded: a replica is missing or down; down: there is no leader
+   * @param metadata the metadata
+   * @param unsettled the shards, including {@code metadata}, whose replicas do not yet match the
+   *     desired placement
+   * @param findings human-readable problems, most severe first; do not parse them
+   * @param unreachable the nodes that the responding node cannot reach; missing if there are none;
+   *     null if absent
+   */
+  public ClusterStatus(
+      String cluster,
+      String nodeId,
+      long epoch,
+      int replicas,
+      @Nullable String coordinator,
+      HealthCounts nodes,
+      HealthCounts shards,
+      MetadataStatus metadata,
+      List<String> unsettled,
+      List<String> findings,
+      @Nullable List<UnreachableNode> unreachable) {
+    this(
+        cluster,
+        nodeId,
+        epoch,
+        replicas,
+        coordinator,
+        nodes,
+        shards,
+        metadata,
+        unsettled,
+        findings,
+        unreachable,
+        null);
+  }
 }
