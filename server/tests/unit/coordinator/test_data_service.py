@@ -191,7 +191,8 @@ async def test_a_collection_that_is_dropped_while_it_is_read_ends_the_query(node
 async def test_files_are_read_only_of_shards_whose_state_is_whole(node: InProcess) -> None:
     worker = _Worker(node)
     whole = await worker.ask(OpenSnapshot(1), SnapshotInfo)
-    assert whole == SnapshotInfo(17, dict.fromkeys(worker.data.shards, 0), ring_epoch=node.topology.table_epoch)
+    shards = worker.data.shards
+    assert whole == SnapshotInfo(17, dict.fromkeys(shards, 0), (), node.topology.table_epoch, dict.fromkeys(shards, 1))
     node.replicas.by_group[1].view.installs = 1  # type: ignore[misc]  # a snapshot takes its place
     node.replicas.by_group[2].view.removed = True  # type: ignore[misc]
     assert (await worker.ask(ValidateSnapshot(2), SnapshotInfo)).installs.keys() == whole.installs.keys() - {1, 2}
