@@ -455,6 +455,7 @@ class Node:
         self._end_work = services.stop_work
         if self._port is not None:
             self._port.handlers |= services.methods
+            self._port.has_all_handlers = True
         self._gauges = self._make_gauges()
         self._spawn("catalog-tidy", clean_catalog(services.changes, lambda: self._metadata.is_controller))
         self._spawn("lag-watch", self._group_stats.watch(self._replication.thread))

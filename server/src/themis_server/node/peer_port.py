@@ -148,6 +148,7 @@ class PeerPort:
         self._service: PeerService | None = None
         self._streams: RaftStreams | None = None
         self._listener: PeerListener | None = None
+        self.has_all_handlers = False
         self.handlers: dict[str, Handler] = {}
         self.address = ""
         """HOST:PORT that the topology publishes."""
@@ -186,7 +187,13 @@ class PeerPort:
         assert self._streams is not None
         streams = self._streams
         here = asyncio.get_running_loop()
-        self._service = PeerService(self._peering, self.counters, self.handlers, open_methods=frozenset({JOIN}))
+        self._service = PeerService(
+            self._peering,
+            self.counters,
+            self.handlers,
+            open_methods=frozenset({JOIN}),
+            is_starting=lambda: not self.has_all_handlers,
+        )
         self._listener = PeerListener(
             self._peer.host,
             self._peer.port,

@@ -15,7 +15,7 @@ from collections.abc import Awaitable, Callable, Mapping
 from functools import partial
 from typing import Final, TypeAlias
 
-from themis_server.errors import ThemisServerError
+from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.observability import log
 from themis_server.peer.counters import Counters
 from themis_server.peer.frames import MalformedFrame
@@ -55,6 +55,7 @@ class PeerService:
         counters: the counters of the main loop.
         handlers: by method. A handler is cancelled when its caller cancels or disconnects.
         open_methods: the methods that a node may call before it is a member.
+        is_starting: whether handlers are still to be added; a missing one is then a reason to retry.
     """
 
     def __init__(
@@ -64,11 +65,13 @@ class PeerService:
         handlers: Mapping[str, Handler],
         *,
         open_methods: frozenset[str] = frozenset({"cluster.join"}),
+        is_starting: Callable[[], bool] = lambda: False,
     ) -> None:
         self.peering = peering
         self.counters = counters
         self.handlers = handlers
         self.open_methods = open_methods
+        self.is_starting = is_starting
         self.stopping = False
         self.keepalive = KeepaliveTimer(peering.limits)
         self._loop: asyncio.AbstractEventLoop | None = None
@@ -220,7 +223,9 @@ class _Connection:
                 return None
             link.non_member = None
         handler = self._service.handlers.get(call.method)
-        if handler is None:
+        if handler is None and self._service.is_starting():
+            link.send_soon(encode_error(call.id, ErrorCode.NOT_READY, "this node is starting; retry", {}))
+        elif handler is None:
             link.send_soon(encode_error(call.id, _UNKNOWN_METHOD, f"this node has no method {call.method}", {}))
         return handler
 

@@ -86,6 +86,10 @@ async def test_an_error_of_the_handler_crosses_the_wire(certs: Certificates) -> 
         with pytest.raises(PeerRefused, match=r"unknown_method: this node has no method t\.none"):
             await a.calls.call(b.address, "t.none", b"")
 
+        b.service.is_starting = lambda: True
+        with pytest.raises(PeerRefused, match="not_ready: this node is starting"):
+            await a.calls.call(b.address, "t.none", b"")
+
 
 async def test_a_handler_crash_has_an_unknown_outcome(certs: Certificates) -> None:
     async with PeerNode("a", certs.tls("a")) as a, PeerNode("b", certs.tls("b")) as b:
