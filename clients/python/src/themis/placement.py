@@ -82,7 +82,7 @@ def read_packed(packed: str) -> tuple[int, int, list[str], list[tuple[int, str]]
         if owner:
             owners[at : at + length] = [shard_name(owner)] * length
         at += length
-    splits = []
+    splits: list[tuple[int, str]] = []
     while token := data.read(8):
         splits.append((int.from_bytes(token, "big"), shard_name(_read_varint(data))))
     return shards, virtual_nodes, owners, splits
