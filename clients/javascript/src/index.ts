@@ -34,6 +34,7 @@ export {
   Model,
   type Node,
   OnDelete,
+  type PackedTokenTable,
   QueryView,
   type SeriesFound,
   type Shard,

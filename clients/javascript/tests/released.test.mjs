@@ -19,6 +19,8 @@ const ADDED =
   /; readonly (pointsRetentionDays|points_retention_days)\?: number\b|; readonly existOk\?: boolean\b| \| "snapshot"/g;
 const HISTORY = /; readonly (nodes|span)\?: string\b|readonly history\?: .*?step_ms: number \}; /g;
 const REFERRERS = /; readonly referenced_by\?: .*?on_delete: string \}>/g;
+const KEYLESS = /; readonly shards_without_keys\?: ReadonlyArray<string>/g;
+const LATER = [ADDED, HISTORY, REFERRERS, KEYLESS];
 
 test("released methods that are generated have exactly the types that they had", () => {
   const today = surface(program, index, "ThemisClient");
@@ -26,6 +28,7 @@ test("released methods that are generated have exactly the types that they had",
   const members = [...surface(program, released, "Released")].filter(([name]) => generated.has(name));
   assert.ok(members.length > 20);
   for (const [name, type] of members) {
-    assert.equal(today.get(name)?.replace(ADDED, "").replace(HISTORY, "").replace(REFERRERS, ""), type, name);
+    const stripped = LATER.reduce((text, later) => text?.replace(later, ""), today.get(name));
+    assert.equal(stripped, type, name);
   }
 });

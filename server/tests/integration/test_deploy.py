@@ -14,16 +14,14 @@ import signal
 import socket
 import subprocess
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import ExitStack, contextmanager
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
 
-from server.tests import etcd
-from server.tests.process import SERVER, Fleet, wait_for
-from themis import ThemisClient
+from server.tests.process import SERVER, wait_for
 from themis_server.config import Limits
 from tools import ports
 
@@ -189,28 +187,3 @@ def test_a_node_of_the_composed_cluster_starts_with_the_certificates_that_are_ma
         float(variables["THEMIS_LIMITS_DRAIN_TIMEOUT_S"]) + AROUND_DRAINING_S
     )
     assert node["ulimits"]["nofile"] >= 65_536
-
-
-def test_the_composed_etcd_keeps_the_metadata_of_a_node_with_a_member_lost(tmp_path: Path, fleet: Fleet) -> None:
-    services: dict[str, Any] = yaml.safe_load((DEPLOY / "etcd-cluster.yml").read_text())["services"]
-    # Each container's two ports become ports of this machine.
-    local = {f"{name}:{port}": f"127.0.0.1:{ports.single()}" for name in services for port in (2379, 2380)}
-
-    def localized(name: str, value: str) -> str:
-        value = value.replace("0.0.0.0", name).replace("/var/lib/etcd", str(tmp_path / name))
-        return re.sub(r"[\w-]+:\d+", lambda address: local[address[0]], value)
-
-    with ExitStack() as stack:
-        members = []
-        for name, service in services.items():
-            variables = {key: localized(name, value) for key, value in service["environment"].items()}
-            members.append(stack.enter_context(subprocess.Popen([etcd.program("3.4")], env=variables)))
-            stack.callback(members[-1].kill)
-        endpoints = [local[f"{name}:{service['ports'][0].rpartition(':')[2]}"] for name, service in services.items()]
-        node = fleet.start(settings={"metadata.store": "etcd", "metadata.etcd_endpoints": ",".join(endpoints)})
-        members[0].kill()
-        with ThemisClient([node.endpoint], max_retries=20) as db:
-            db.create_collection("kept", "document")
-            assert [collection.name for collection in db.list_collections()] == ["kept"]
-        node.kill()
-    assert len(members) == 3

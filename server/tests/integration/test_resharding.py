@@ -80,3 +80,17 @@ def test_a_plan_by_load_relieves_the_shard_that_gets_the_requests(fleet: Fleet) 
     (move,) = client.call("adminRebalance", {"by": "load", "dry_run": True}, expect=200).json()["moves"]
     assert move["source"] == shard
     assert move["share"] > 0.1
+
+
+def test_the_replica_of_a_removed_shard_is_destroyed(fleet: Fleet) -> None:
+    node = fleet.start(settings={"shards.count": 1})
+    client = SpecClient(node.port)
+    client.call("adminAddShards", {"count": 1}, expect=200)
+
+    def groups() -> int:
+        text = exchange(node.port, request("GET", "/metrics")).body.decode()
+        return int(sum(float(line.split()[-1]) for line in text.splitlines() if line.startswith("themis_groups{")))
+
+    wait_for(lambda: groups() == 3, "the new group", 60)
+    client.call("adminRemoveShard", {}, shard_id="shard_002", expect=200)
+    wait_for(lambda: groups() == 2, "its removal", 60)

@@ -9,6 +9,7 @@ import asyncio
 import os
 import secrets
 from collections.abc import Callable, Iterable, Sequence
+from functools import partial
 from typing import Final, Protocol
 
 from themis_server.clock import Clock
@@ -24,6 +25,7 @@ from themis_server.replication.driver import Driver
 from themis_server.replication.group import Group
 from themis_server.replication.log import Log
 from themis_server.replication.outcome import Completion
+from themis_server.replication.snapshot.destroy import destroy
 from themis_server.replication.snapshot.transfer import SnapshotTransfers, TransferLimits
 from themis_server.replication.thread import DriverThread
 from themis_server.replication.views import GroupStatus
@@ -128,6 +130,7 @@ class ReplicationService:
                 machine=groups.machine,
                 on_removed=lambda group: _log.info("replica.removed", group=group),
                 timing=groups.timing,
+                destroy=partial(destroy, stores.log, stores.coherent),
             ),
             stores.state,
             tick_ms=raft.tick_ms,

@@ -35,7 +35,7 @@ from themis_server.replication.ports import Observer, SnapshotManager, Transport
 from themis_server.replication.quiescence import Quiescence
 from themis_server.replication.read_index import ReadIndexTracker
 from themis_server.replication.reconciler import MembershipReconciler
-from themis_server.replication.replica_tasks import ReplicaTasks
+from themis_server.replication.replica_tasks import Destroy, ReplicaTasks
 from themis_server.replication.views import GroupView
 from themis_server.replication.work import DriverLimits, Work
 from themis_server.statemachine import version
@@ -66,6 +66,7 @@ class Driver:
         on_removed: Callable[[int], None] | None = None,
         incarnation: int | None = None,
         timing: RaftTiming | None = None,
+        destroy: Destroy | None = None,
     ) -> None:
         """Create a driver for `groups`; call `start` next.
 
@@ -83,6 +84,7 @@ class Driver:
             on_removed: called when a committed change removes this node from a group.
             incarnation: unique to each run of this node; None derives it from the clock.
             timing: tick length and timeouts; None uses those of the first group.
+            destroy: deletes a replica if there are no `snapshots`.
         """
         self._log = log
         self._state = state
@@ -102,7 +104,7 @@ class Driver:
         self._peers = Peers(transport, timing.heartbeat_ticks)
         self._quiescence = Quiescence(self.groups, self._peers, timing)
         self._reconciler = MembershipReconciler(self.groups, self._peers, self._quiescence, timing)
-        self._tasks = ReplicaTasks(snapshots, machine)
+        self._tasks = ReplicaTasks(snapshots, machine, destroy)
         self._compaction = Compaction(self.groups, log, self._disk, self._tasks, self._peers, limits)
         self._commits = CommitNotifier(self.groups)
         self._dirty: dict[int, Group] = {}

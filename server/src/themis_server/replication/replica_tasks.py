@@ -22,6 +22,10 @@ from themis_server.storage.engine import DiskFull
 _END = object()
 
 
+Destroy = Callable[[int, HardState], Iterator[None]]
+"""Returns the steps that delete a group's replica (see `snapshot.destroy`)."""
+
+
 class UnexpectedSnapshot(Exception):
     """The core produced a snapshot whose content was not staged. This is a bug."""
 
@@ -54,7 +58,10 @@ class _Installation:
 class ReplicaTasks:
     """The driver's snapshot installations, snapshot offers and replica removals."""
 
-    def __init__(self, snapshots: SnapshotManager | None, machine: Callable[[int], Machine] | None) -> None:
+    def __init__(
+        self, snapshots: SnapshotManager | None, machine: Callable[[int], Machine] | None, destroy: Destroy | None
+    ) -> None:
+        self._destroy = destroy if snapshots is None else snapshots.destroy
         self._snapshots = snapshots
         self._machine = machine
         self._staged: dict[int, ReceivedSnapshot] = {}
@@ -165,14 +172,14 @@ class ReplicaTasks:
 
     def remove(self, group: Group) -> None:
         """Begin to destroy a replica."""
-        if self._snapshots is None:
-            raise ValueError("cannot destroy a replica: the driver has no snapshot manager")
+        if (destroy := self._destroy) is None:
+            raise ValueError("cannot destroy a replica: the driver has neither a snapshot manager nor `destroy`")
         self._provided.pop(group.id, None)
         snapshots, installation = self._snapshots, self._installing.pop(group.id, None)
 
         def begin() -> Iterator[None]:
-            yield from snapshots.destroy(group.id, group.hard_state)
-            if installation is not None:  # a full disk skips the installation's last steps, including this one
+            yield from destroy(group.id, group.hard_state)
+            if snapshots is not None and installation is not None:  # a full disk skips the installation's last steps
                 snapshots.discard(installation.staged)
 
         def after_installation(steps: Iterator[None]) -> Iterator[None]:
