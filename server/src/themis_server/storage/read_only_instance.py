@@ -3,14 +3,16 @@
 RocksDB calls this a secondary instance; it is unrelated to secondary indexes. It shows the state as of its last
 catch-up, regardless of later writes, compactions and deletions, because it keeps all SST files open. (With a limit on
 open files, rows of deleted files would be missing.) A catch-up reads the list of SST files and then the write-ahead
-logs. Three things can go wrong, and RocksDB reports none of them:
+logs. Four things can go wrong, and RocksDB reports none of them:
 
     a log is flushed and deleted between the two reads             rows are missing
     the newest log is empty because the writer just started it     deleted rows reappear
     the writer reopened the database, as after a full disk         old memtables hide newer rows permanently
+    the memtable of a flushed log is not always discarded          it hides newer rows, and deleted ones reappear
 
 So the set of logs is compared before and after, and the writer ensures that the newest is not empty
-(`RocksEngine.sequence_number`). Reopening starts a new manifest, upon which this instance reopens too.
+(`RocksEngine.sequence_number`). Reopening starts a new manifest, upon which this instance reopens too. It also reopens
+when a log that it has read is gone, so its memtables never outlive their logs.
 """
 
 from __future__ import annotations
@@ -49,6 +51,8 @@ class ReadOnlyInstance:
     def _open(self) -> None:
         self._is_consistent = False
         manifest = self._current_manifest()
+        self._read_logs = set(self._logs())
+        """The logs that the memtables may have rows of."""
         try:
             self._db = Rdict(
                 str(self._path),
@@ -82,14 +86,16 @@ class ReadOnlyInstance:
             return True
         self._is_consistent = False
         for _ in range(_ATTEMPTS_MAX):
-            if self._current_manifest() != self._manifest:
-                self._open()
             logs = self._logs()
+            if self._current_manifest() != self._manifest or not self._read_logs <= logs.keys():
+                self._open()
             try:
                 self._db.try_catch_up_with_primary()
             except Exception as error:
                 raise EngineError(f"cannot catch up with the writer of {self._path}: {error}") from error
-            if logs.keys() == self._logs().keys() and self._current_manifest() == self._manifest:
+            after = self._logs().keys()
+            self._read_logs |= logs.keys() | after
+            if logs.keys() == after and self._current_manifest() == self._manifest:
                 self._is_consistent = bool(logs) and logs[max(logs)] > 0
                 break
         return self._is_consistent and self.sequence >= sequence_number

@@ -139,6 +139,7 @@ def test_a_state_that_may_have_a_hole_is_read_again(tmp_path: Path, reader: Read
     (tmp_path / "CURRENT").write_bytes((tmp_path / "data" / "CURRENT").read_bytes())
     reader._path, removing = tmp_path, _Removing(tmp_path, times=2)
     reader._db = removing  # type: ignore[assignment]
+    reader._open = lambda: None  # type: ignore[method-assign]
     assert reader.catch_up(7)
     assert removing.caught_up == 3
     removing.left = 1000
@@ -183,3 +184,16 @@ def test_whatever_was_written_flushed_and_compacted_it_sees_the_same(tmp_path: P
             assert dict(pair for page in reader.scan(b"k", b"l") for pair in page) == stored
             assert reader.multi_get(keys) == [stored.get(key) for key in keys]
     writer.close()
+
+
+def test_it_reopens_only_once_a_log_that_it_has_read_is_gone(writer: RocksEngine, reader: ReadOnlyInstance) -> None:
+    opened = reader._db
+    _put(writer, range(3))
+    assert reader.catch_up(writer.sequence_number())
+    assert reader._db is opened
+
+    writer.flush()
+    _put(writer, range(3, 5))
+    assert reader.catch_up(writer.sequence_number())
+    assert reader._db is not opened
+    assert _numbers(reader) == list(range(5))
