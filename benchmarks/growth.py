@@ -1,4 +1,4 @@
-"""What range moves cost, and a cluster that grows under load: `python -m benchmarks.growth cost` or `grow`.
+"""What range moves cost, and a cluster that grows under load: `python -m benchmarks.growth cost|hold|grow`.
 
 Clients send requests at a fixed rate, so the CPU time of a move is the difference to the same load without one.
 """
@@ -33,13 +33,13 @@ _PADDING: Final = "x" * 200
 def main() -> None:
     """Run one of the measurements, and print its figures."""
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("what", choices=("cost", "grow"))
+    parser.add_argument("what", choices=("cost", "hold", "grow"))
     parser.add_argument("--documents", type=int, default=50_000)
     parser.add_argument("--nodes", type=int, default=12, help="grow: at the end")
     parser.add_argument("--shards", type=int, default=48, help="grow: at the end")
     parser.add_argument("--seconds", type=float, default=20, help="cost: of each measurement")
     given = parser.parse_args()
-    nodes, shards = (3, 3) if given.what == "cost" else (1, 8)
+    nodes, shards = (1, 8) if given.what == "grow" else (3, 3)
     with (
         tempfile.TemporaryDirectory() as scratch,
         clusters.running(Path(scratch, "c"), nodes, shards=shards) as cluster,
@@ -51,6 +51,8 @@ def main() -> None:
                 db.batch_put("document", "things", items).raise_for_errors()
         if given.what == "cost":
             _cost(cluster, given.documents, given.seconds)
+        elif given.what == "hold":
+            _hold(cluster, given.documents)
         else:
             _grow(cluster, given.documents, given.nodes, given.shards - shards)
         held = [
@@ -87,9 +89,12 @@ def _cost(cluster: clusters.Cluster, documents: int, seconds: float) -> None:
     began_s = time.monotonic()
     _admin(cluster, "rebalance-status --watch", is_shown=False)
     print(f"on idle nodes the rest took {time.monotonic() - began_s:.1f} s")
+
+
+def _hold(cluster: clusters.Cluster, documents: int) -> None:
     with _load(cluster, documents, 3 * _REQUESTS_PER_S):
-        _admin(cluster, "add-shard --count=4")
-        _admin(cluster, "rebalance --mode=fast --wait", is_shown=False)
+        _admin(cluster, "add-shard --count=9")
+        _admin(cluster, "rebalance --wait", is_shown=False)
 
 
 def _grow(cluster: clusters.Cluster, documents: int, nodes: int, added_shards: int) -> None:

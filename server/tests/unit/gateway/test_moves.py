@@ -11,6 +11,7 @@ from server.tests.unit.inprocess import InProcess, prefix, urn, uuid
 from server.tests.unit.inprocess_cluster import InProcessCluster, document, get, put
 from server.tests.unit.moving import moving
 from themis_server._generated.urn import uuid_to_bytes
+from themis_server.clock import ManualClock
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.moves import pacing
@@ -180,3 +181,12 @@ def test_a_move_rests_on_a_busy_node_and_under_a_rate_limit_unless_it_falls_behi
     assert pacing.plan(work, Pace(), is_busy=True)[0] > 0
     assert pacing.plan(work, Pace(bytes_per_s=25_000), is_busy=False)[0] == 2
     assert pacing.plan(work._replace(is_behind=True), Pace(), is_busy=True)[0] == 0
+
+
+def test_a_node_counts_as_busy_until_its_load_has_been_measured():
+    clock = ManualClock()
+    load, seen = pacing.LoadMonitor(lambda: 0, clock), []
+    for seconds in (60, 1):
+        clock.advance(seconds)
+        seen.append(load.is_busy())
+    assert seen == [True, False]

@@ -13,6 +13,8 @@ BUSY_SHARE: Final = 0.01
 """The share of a core that a gradual move may use on a busy node."""
 _BUSY_REQUESTS_PER_S: Final = 50
 _WINDOW_S: Final = 0.5
+_WINDOW_MAX_S: Final = 5.0
+"""An average over a longer time says nothing about now, so the node counts as busy until the next window ends."""
 _GRADUAL_STEP: Final = StepSize(400, 128 << 10)
 """Blocks the event loop or the Raft thread for about two milliseconds."""
 _FAST_STEP: Final = StepSize(2000, 512 << 10)
@@ -37,7 +39,7 @@ class LoadMonitor:
         elapsed_s = self._now_s() - self._since_s
         if elapsed_s >= _WINDOW_S:
             counted = self._requests()
-            self._is_busy = counted - self._counted > _BUSY_REQUESTS_PER_S * elapsed_s
+            self._is_busy = elapsed_s > _WINDOW_MAX_S or counted - self._counted > _BUSY_REQUESTS_PER_S * elapsed_s
             self._since_s, self._counted = self._since_s + elapsed_s, counted
         return self._is_busy
 
