@@ -127,6 +127,7 @@ nav:
       - operate/tls.md
       - operate/migration.md
       - operate/resharding.md
+      - operate/access.md
       - operate/backup.md
       - operate/data-directory.md
       - operate/recovery.md
@@ -156,6 +157,7 @@ nav:
       - Source tree: internals/index.md
       - The write and read paths: internals/paths.md
       - Data access: internals/data-access.md
+      - Access control: internals/access.md
       - Transactions: internals/transactions.md
       - Range moves: internals/moves.md
       - Query execution: internals/queries.md

@@ -225,7 +225,36 @@ errors:
       detail: "the query exceeded its time limit of 30 s (max_runtime_ms)"
       error_num: 1500
       limit: 30000
+  # 401 ---------------------------------------------------------------------------------------------------------------
+  - code: unauthenticated
+    status: 401
+    title: Not authenticated
+    meaning: The cluster enforces access control, and the request has no valid credentials.
+    cause: No token, one that has expired or was revoked, or a client certificate whose name is not that of a user.
+    remedy: Set THEMIS_TOKEN, or send the token in the Authorization header. Log in again if a session has ended.
+    retryable: "no"
+    example:
+      detail: "The token is unknown, expired or revoked."
+  - code: login_failed
+    status: 401
+    title: Login failed
+    meaning: The user name or the password is wrong.
+    cause: A typo, a removed user, or a user without a password.
+    remedy: Try again, or have an admin set the password with `themis-admin user passwd`.
+    retryable: "no"
+    example:
+      detail: "The user name or the password is wrong."
+      instance: /access/login
   # 403 ---------------------------------------------------------------------------------------------------------------
+  - code: forbidden
+    status: 403
+    title: Forbidden
+    meaning: The caller lacks the role that the request needs.
+    cause: A missing or revoked grant, or a token that is limited to reading or to other namespaces.
+    remedy: Ask an admin for the role; `themis-admin whoami` shows what you have.
+    retryable: "no"
+    example:
+      detail: "User 'ann' needs the role writer in namespace 'shop'."
   - code: join_token_invalid
     status: 403
     title: Join token not valid
@@ -338,6 +367,36 @@ errors:
     example:
       detail: "There is no join token '3f9a1c07'."
       instance: /api/admin/join-tokens/3f9a1c07
+  - code: user_not_found
+    status: 404
+    title: User not found
+    meaning: There is no user of this name.
+    cause: A typo, or the user was removed.
+    remedy: List the users with `themis-admin user list`.
+    retryable: "no"
+    example:
+      detail: "There is no user 'ann'."
+      instance: /access/users/ann
+  - code: grant_not_found
+    status: 404
+    title: Grant not found
+    meaning: The user has no grant of exactly this role in this namespace.
+    cause: It was revoked already, or the user holds the role through a higher one or through `*`.
+    remedy: List the grants with `themis-admin grants`, and revoke the one that is there.
+    retryable: "no"
+    example:
+      detail: "User 'ann' has no grant of the role reader in 'shop'."
+      instance: /access/users/ann/grants/reader
+  - code: token_not_found
+    status: 404
+    title: Token not found
+    meaning: The caller manages no valid session or API token with this id.
+    cause: It has expired, was revoked, or is another user's.
+    remedy: List the tokens with `themis-admin token list`.
+    retryable: "no"
+    example:
+      detail: "There is no token with the id 9c1f04d27be8a653."
+      instance: /access/tokens/9c1f04d27be8a653
   - code: graph_not_found
     status: 404
     title: Graph not found
@@ -438,6 +497,37 @@ errors:
     example:
       detail: "The collection 'users' exists already."
       instance: /namespaces/default/collections
+  - code: user_exists
+    status: 409
+    title: User exists
+    meaning: A user of this name exists already.
+    cause: It was created before, perhaps by an earlier attempt of this request.
+    remedy: Choose another name, or set the password of the existing user.
+    retryable: "no"
+    example:
+      detail: "The user 'ann' already exists."
+      instance: /access/users
+  - code: access_limit
+    status: 409
+    title: Too many users, grants or tokens
+    meaning: The cluster has `limit` users, or the user has `limit` grants or API tokens.
+    cause: Old ones were never removed.
+    remedy: Remove some.
+    retryable: "no"
+    example:
+      detail: "User 'ann' has too many API tokens (limit 100)."
+      instance: /access/tokens
+      limit: 100
+  - code: admin_required
+    status: 409
+    title: An admin is required
+    meaning: The change would leave an enforcing cluster without an admin of all namespaces who can get in.
+    cause: Enforcing before there is such an admin, or removing the last one.
+    remedy: First run `themis-admin grant USER admin --namespace '*'` for a user with a password or a token.
+    retryable: "no"
+    example:
+      detail: "Nobody could manage the cluster."
+      instance: /access/mode
   - code: restore_conflict
     status: 409
     title: Restore conflict

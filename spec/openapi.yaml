@@ -2,7 +2,8 @@ openapi: 3.1.0
 # The contract of ThemisDB's HTTP API, written by hand. `python -m tools.codegen` reads it together with errors.yaml and
 # writes the bundle served at /openapi.json, the models and operation tables of server and SDKs, and the reference pages.
 # What the bundle adds to this file: every operation gets the parameters and response headers of x-themis-every-operation,
-# and one response per status for the codes named in x-themis-errors (a name that starts with $ is a group of them).
+# and one response per status for the codes named in x-themis-errors (a name that starts with $ is a group of them) and for
+# those that follow from x-themis-access.
 info:
   title: ThemisDB
   version: 1.0.0
@@ -25,6 +26,10 @@ info:
     `shard_001:347839217664000,shard_004:347839217668096`. Sending it with reads gives read-your-writes and monotonic reads
     on any replica. To merge two tokens, take every shard in either, with its greatest version. A token is not secret, needs
     no cleanup, and need not outlive its caller.
+
+    **Access.** A cluster in the mode `enforced` needs `Authorization: Bearer TOKEN` or the client certificate of a user.
+    InfluxDB's clients may send the token as `Token` or as the password of `Basic`. `x-themis-access` names the role that an
+    operation needs. A namespace in which the caller has no role looks absent.
 
     **HEAD** is supported wherever GET is, with the same status and headers and no body.
 
@@ -81,6 +86,8 @@ tags:
     description: |
       Edges are entities of model graph whose `_from` and `_to` hold a URN or an id such as `airports/JFK`. These operations
       run common graph searches without AQL. A named graph groups related collections.
+  - name: Access
+    description: Users, their roles in namespaces, their tokens, and whether the cluster enforces them.
   - name: Cluster
     description: Topology, server features and health checks.
   - name: Administration
@@ -116,9 +123,10 @@ x-themis-error-groups:
   $query: [query_syntax, query_invalid, query_unsupported, query_failed, query_limit, query_stopped, namespace_not_found, collection_not_found, too_many_requests, snapshot_lost]
   $import: [import_not_found, node_unreachable]
   $restore: [invalid_body, body_too_large, unsupported_media_type, content_encoding_unsupported, restore_conflict, too_many_requests, not_ready, no_leader, node_unreachable, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
+  $access_write: [metadata_conflict, too_many_requests, not_ready, no_leader, metadata_unavailable, metadata_outdated, node_unreachable, outcome_unknown, disk_full]
   $topology_write: [topology_conflict, too_many_requests, not_ready, no_leader, metadata_unavailable, metadata_outdated, node_unreachable, stale_epoch, outcome_unknown, disk_full]
   $item_read: [invalid_urn, entity_not_found, namespace_not_found, collection_not_found, collection_model_mismatch, wrong_shard, no_leader, node_unreachable, lock_timeout, lag_exceeded, session_not_reached, batch_response_limit]
-  $item_write: [invalid_urn, invalid_name, foreign_key_violation, transaction_too_large, namespace_not_found, collection_not_found, collection_model_mismatch, precondition_failed, wrong_shard, too_many_requests, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
+  $item_write: [invalid_urn, invalid_name, forbidden, foreign_key_violation, transaction_too_large, namespace_not_found, collection_not_found, collection_model_mismatch, precondition_failed, wrong_shard, too_many_requests, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
 
 paths:
   /entity/{urn}:
@@ -2087,7 +2095,7 @@ paths:
           example: telegraf
         - name: p
           in: query
-          description: Accepted and ignored.
+          description: Accepted and ignored. Send a token as the password of Basic authentication.
           schema: {type: string}
           example: secret
         - name: precision
@@ -2148,7 +2156,7 @@ paths:
           example: telegraf
         - name: p
           in: query
-          description: Accepted and ignored.
+          description: Accepted and ignored. Send a token as the password of Basic authentication.
           schema: {type: string}
           example: secret
       responses:
@@ -2216,7 +2224,7 @@ paths:
           example: telegraf
         - name: p
           in: query
-          description: Accepted and ignored.
+          description: Accepted and ignored. Send a token as the password of Basic authentication.
           schema: {type: string}
           example: secret
         - name: epoch
@@ -2283,7 +2291,7 @@ paths:
           example: telegraf
         - name: p
           in: query
-          description: Accepted and ignored.
+          description: Accepted and ignored. Send a token as the password of Basic authentication.
           schema: {type: string}
           example: secret
         - name: epoch
@@ -2949,7 +2957,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: start_import
-      x-themis-errors: [$every, $path, $body, $import, import_conflict]
+      x-themis-errors: [$every, namespace_not_found, $path, $body, $import, import_conflict]
       requestBody:
         description: The target collection and parsing options.
         required: true
@@ -4151,7 +4159,7 @@ paths:
       x-themis-routing: all
       x-themis-idempotent: true
       x-themis-body-limit: batch
-      x-themis-access: {role: operator, scope: cluster}
+      x-themis-access: {role: admin, scope: cluster}
       x-themis-errors: [$every, invalid_body, body_too_large, unsupported_media_type, content_encoding_unsupported, not_ready]
       requestBody:
         description: The shard positions and collections of the previous backup; empty for a full backup.
@@ -4180,7 +4188,7 @@ paths:
       x-themis-routing: all
       x-themis-idempotent: true
       x-themis-body-limit: batch
-      x-themis-access: {role: operator, scope: cluster}
+      x-themis-access: {role: admin, scope: cluster}
       x-themis-errors: [$every, $restore, metadata_conflict]
       parameters:
         - name: overwrite
@@ -4228,7 +4236,7 @@ paths:
       x-themis-routing: all
       x-themis-idempotent: true
       x-themis-body-limit: batch
-      x-themis-access: {role: operator, scope: cluster}
+      x-themis-access: {role: admin, scope: cluster}
       x-themis-errors: [$every, $path, $restore]
       parameters:
         - name: position
@@ -4252,6 +4260,428 @@ paths:
       responses:
         '204':
           description: The chunk is loaded.
+  /access/login:
+    post:
+      operationId: logIn
+      tags: [Access]
+      summary: Log in with a password.
+      description: |
+        Returns a session: a token that lasts 12 hours, and ends earlier with a logout or a new password. Wrong passwords are
+        limited per client address.
+      x-themis-routing: leader
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: public}
+      x-themis-errors: [$every, $body, $access_write, login_failed]
+      requestBody:
+        description: The user and the password.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Login'}
+            examples:
+              typical:
+                value: {user: ann, password: correct horse battery}
+      responses:
+        '201':
+          description: The session.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/AccessTokenCreated'}
+              examples:
+                typical:
+                  value:
+                    token_id: 9c1f04d27be8a653
+                    token: themis-session-5b1Yk9sV0mQeX2cTt8uJfH3wLr6aZdNpGoEiKxSvBn4
+                    user: ann
+                    kind: session
+                    description: ''
+                    read_only: false
+                    created_at: '2026-11-23T08:15:30.125Z'
+                    expires_at: '2026-11-23T20:15:30.125Z'
+  /access/logout:
+    post:
+      operationId: logOut
+      tags: [Access]
+      summary: End the session of this request.
+      description: |
+        Without a session, also with an API token, it returns token_not_found.
+      x-themis-routing: leader
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: any_user}
+      x-themis-errors: [$every, $access_write, token_not_found]
+      responses:
+        '200':
+          description: The session has ended.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/AccessTokenRevoked'}
+              examples:
+                typical:
+                  value: {revoked: 9c1f04d27be8a653}
+  /access/caller:
+    get:
+      operationId: whoAmI
+      tags: [Access]
+      summary: Describe the caller and its rights.
+      description: |
+        Unless the mode is `enforced`, it also answers without credentials, and every request is allowed whatever the grants.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: any_user}
+      x-themis-sdk: who_am_i
+      x-themis-errors: [$every]
+      responses:
+        '200':
+          description: The caller.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Caller'}
+              examples:
+                typical:
+                  value: {mode: enforced, user: ann, grants: [{user: ann, role: reader, namespace: shop}]}
+  /access/users:
+    get:
+      operationId: listUsers
+      tags: [Access]
+      summary: List the users.
+      description: |
+        Lists all users by name, with their grants.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: cluster}
+      x-themis-sdk: {name: list_users, result: items}
+      x-themis-errors: [$every, not_ready, metadata_unavailable]
+      responses:
+        '200':
+          description: The users.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/UserList'}
+              examples:
+                typical:
+                  value:
+                    items:
+                      - {name: ann, has_password: true, grants: [{user: ann, role: reader, namespace: shop}], created_at: '2026-11-23T08:15:30.125Z'}
+    post:
+      operationId: createUser
+      tags: [Access]
+      summary: Create a user.
+      description: |
+        A new user has no grants. One without a password uses API tokens or a client certificate.
+      x-themis-routing: leader
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: cluster}
+      x-themis-sdk: create_user
+      x-themis-errors: [$every, $body, $access_write, user_exists, access_limit]
+      requestBody:
+        description: The name and the password.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/UserCreate'}
+            examples:
+              typical:
+                value: {name: ann, password: correct horse battery}
+      responses:
+        '201':
+          description: The user.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/User'}
+              examples:
+                typical:
+                  value: {name: ann, has_password: true, grants: [], created_at: '2026-11-23T08:15:30.125Z'}
+  /access/users/{user}:
+    parameters:
+      - $ref: '#/components/parameters/User'
+    delete:
+      operationId: removeUser
+      tags: [Access]
+      summary: Remove a user.
+      description: |
+        Its sessions, tokens and running queries end. Repeating the request returns user_not_found.
+      x-themis-routing: leader
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: cluster}
+      x-themis-sdk: {name: remove_user, result: dropped}
+      x-themis-errors: [$every, $path, $access_write, user_not_found, admin_required]
+      responses:
+        '200':
+          description: The user was removed.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Dropped'}
+              examples:
+                typical:
+                  value: {dropped: ann}
+  /access/users/{user}/password:
+    parameters:
+      - $ref: '#/components/parameters/User'
+    put:
+      operationId: setPassword
+      tags: [Access]
+      summary: Set the password of a user.
+      description: |
+        An admin of all namespaces sets any password; other users set their own, and give the current one. All sessions of the
+        user end. API tokens stay valid.
+      x-themis-routing: leader
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: any_user}
+      x-themis-sdk: set_password
+      x-themis-errors: [$every, $path, $body, $access_write, forbidden, user_not_found]
+      requestBody:
+        description: The new password.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/PasswordChange'}
+            examples:
+              typical:
+                value: {password: staple of the stable}
+      responses:
+        '200':
+          description: The user.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/User'}
+              examples:
+                typical:
+                  value: {name: ann, has_password: true, grants: [{user: ann, role: reader, namespace: shop}], created_at: '2026-11-23T08:15:30.125Z'}
+  /access/grants:
+    get:
+      operationId: listGrants
+      tags: [Access]
+      summary: List the grants.
+      description: |
+        Lists the grants in the namespaces of which the caller is an admin, by user.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: {name: list_grants, result: items}
+      x-themis-errors: [$every, not_ready, metadata_unavailable]
+      responses:
+        '200':
+          description: The grants.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/GrantList'}
+              examples:
+                typical:
+                  value: {items: [{user: ann, role: reader, namespace: shop}]}
+  /access/users/{user}/grants/{role}:
+    parameters:
+      - $ref: '#/components/parameters/User'
+      - $ref: '#/components/parameters/Role'
+    put:
+      operationId: grantRole
+      tags: [Access]
+      summary: Give a user a role.
+      description: |
+        The caller must be an admin of the namespace; for `*` and for the role operator, of all. Grants add up. They name a
+        namespace that need not exist, and outlast its drop.
+      x-themis-routing: leader
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: {name: grant_role, result: items}
+      x-themis-errors: [$every, $path, $access_write, namespace_not_found, user_not_found, access_limit]
+      parameters:
+        - $ref: '#/components/parameters/GrantNamespace'
+      responses:
+        '200':
+          description: The user's grants in the namespaces of which the caller is an admin.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/GrantList'}
+              examples:
+                typical:
+                  value: {items: [{user: ann, role: reader, namespace: shop}]}
+    delete:
+      operationId: revokeRole
+      tags: [Access]
+      summary: Take a role from a user.
+      description: |
+        Removes exactly this grant; the user's others stay. Repeating the request returns grant_not_found.
+      x-themis-routing: leader
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: {name: revoke_role, result: items}
+      x-themis-errors: [$every, $path, $access_write, namespace_not_found, user_not_found, grant_not_found, admin_required]
+      parameters:
+        - $ref: '#/components/parameters/GrantNamespace'
+      responses:
+        '200':
+          description: The user's grants in the namespaces of which the caller is an admin.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/GrantList'}
+              examples:
+                typical:
+                  value: {items: []}
+  /access/tokens:
+    get:
+      operationId: listTokens
+      tags: [Access]
+      summary: List sessions and API tokens.
+      description: |
+        An admin of all namespaces sees everybody's; other users see their own.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: any_user}
+      x-themis-sdk: {name: list_tokens, result: items}
+      x-themis-errors: [$every, not_ready, metadata_unavailable, forbidden, user_not_found]
+      parameters:
+        - name: user
+          in: query
+          description: Only the tokens of this user.
+          schema: {$ref: '#/components/schemas/UserName'}
+          example: ann
+      responses:
+        '200':
+          description: The valid tokens.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/AccessTokenList'}
+              examples:
+                typical:
+                  value:
+                    items:
+                      - token_id: 9c1f04d27be8a653
+                        user: ann
+                        kind: api
+                        description: ''
+                        read_only: false
+                        created_at: '2026-11-23T08:15:30.125Z'
+                        expires_at: '2027-02-21T08:15:30.125Z'
+    post:
+      operationId: createToken
+      tags: [Access]
+      summary: Create an API token.
+      description: |
+        An admin of all namespaces creates tokens for anybody. Other users create their own, but not with a token that has a
+        scope or expires sooner. The secret is returned only once. Repeating the request creates another token.
+      x-themis-routing: leader
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: any_user}
+      x-themis-sdk: create_token
+      x-themis-errors: [$every, $body, $access_write, forbidden, user_not_found, access_limit]
+      requestBody:
+        description: Its user, lifetime and scope.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/AccessTokenCreate'}
+            examples:
+              typical:
+                value: {user: ann}
+      responses:
+        '201':
+          description: The token.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/AccessTokenCreated'}
+              examples:
+                typical:
+                  value:
+                    token_id: 9c1f04d27be8a653
+                    token: themis-token-5b1Yk9sV0mQeX2cTt8uJfH3wLr6aZdNpGoEiKxSvBn4
+                    user: ann
+                    kind: api
+                    description: ''
+                    read_only: false
+                    created_at: '2026-11-23T08:15:30.125Z'
+                    expires_at: '2027-02-21T08:15:30.125Z'
+  /access/tokens/{token_id}:
+    parameters:
+      - $ref: '#/components/parameters/AccessTokenId'
+    delete:
+      operationId: revokeToken
+      tags: [Access]
+      summary: Revoke a session or an API token.
+      description: |
+        An admin of all namespaces revokes any; other users revoke their own. Repeating the request returns token_not_found.
+      x-themis-routing: leader
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: any_user}
+      x-themis-sdk: {name: revoke_token, result: revoked}
+      x-themis-errors: [$every, $path, $access_write, token_not_found]
+      responses:
+        '200':
+          description: The token was revoked.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/AccessTokenRevoked'}
+              examples:
+                typical:
+                  value: {revoked: 9c1f04d27be8a653}
+  /access/mode:
+    put:
+      operationId: setAccessMode
+      tags: [Access]
+      summary: Set the access mode of the cluster.
+      description: |
+        `enforced` is refused unless an admin of all namespaces has a password, a token or a client certificate.
+      x-themis-routing: leader
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: cluster}
+      x-themis-sdk: {name: set_access_mode, result: mode}
+      x-themis-errors: [$every, $body, $access_write, admin_required]
+      requestBody:
+        description: The mode.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/AccessSetting'}
+            examples:
+              typical:
+                value: {mode: open}
+      responses:
+        '200':
+          description: The new mode.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/AccessState'}
+              examples:
+                typical:
+                  value: {mode: open}
+  /access/refusals:
+    get:
+      operationId: listRefusals
+      tags: [Access]
+      summary: List what was refused, or would have been.
+      description: |
+        In the mode `observe` this shows whom `enforced` would lock out. Each node counts in memory, since its start.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: cluster}
+      x-themis-sdk: list_refusals
+      x-themis-errors: [$every]
+      responses:
+        '200':
+          description: The refusals.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/AccessRefusalList'}
+              examples:
+                typical:
+                  value:
+                    items:
+                      - {user: ann, role: writer, operation: putEntity, address: 10.0.0.7, count: 12, last_at: '2026-11-23T08:15:30.125Z'}
+                    missing: []
   /api/admin/join-tokens:
     get:
       operationId: adminJoinTokens
@@ -4482,6 +4912,33 @@ components:
       required: true
       schema: {$ref: '#/components/schemas/ShardId'}
       example: shard_001
+    User:
+      name: user
+      in: path
+      description: The name of the user.
+      required: true
+      schema: {$ref: '#/components/schemas/UserName'}
+      example: ann
+    Role:
+      name: role
+      in: path
+      description: The role, an `AccessRole`.
+      required: true
+      schema: {type: string, minLength: 1, maxLength: 63, pattern: '^(reader|writer|admin|operator)$'}
+      example: reader
+    GrantNamespace:
+      name: namespace
+      in: query
+      description: The namespace, or `*` for all. Required, except for the role operator.
+      schema: {$ref: '#/components/schemas/NamespaceOrAll'}
+      example: shop
+    AccessTokenId:
+      name: token_id
+      in: path
+      description: The id of the token, as listed; not the token itself, which is a secret.
+      required: true
+      schema: {$ref: '#/components/schemas/AccessTokenId'}
+      example: 9c1f04d27be8a653
     TokenId:
       name: token_id
       in: path
@@ -4598,6 +5055,11 @@ components:
       example: req-7f3a9c
 
   headers:
+    WWW-Authenticate:
+      description: The authentication scheme.
+      required: true
+      schema: {type: string}
+      example: Bearer
     ETag:
       description: The version of the entity, quoted.
       required: true
@@ -6373,7 +6835,7 @@ components:
         query_id: {description: Its id., $ref: '#/components/schemas/QueryIdText'}
         node_id: {description: The node that runs it., $ref: '#/components/schemas/NodeId'}
         namespace: {description: Its namespace., $ref: '#/components/schemas/Name'}
-        query: {type: string, description: 'Its text, cut after 4,096 characters. Values of parameters are never shown.'}
+        query: {type: string, description: 'Its text, cut after 4,096 characters; empty for an operator. Values of parameters are never shown.'}
         started_at: {type: string, format: date-time, description: When it began (RFC 3339).}
         running_s: {type: number, description: 'How many seconds ago that was, or how long it took.', minimum: 0}
         state: {type: string, enum: [waiting, running, idle, ended, failed, stopped], description: Its state; an idle query waits for its rows to be fetched.}
@@ -7058,6 +7520,209 @@ components:
       properties:
         replicas: {type: integer, format: int32, description: The desired number of voters per shard., minimum: 1, maximum: 9}
         epoch: {description: The epoch of the topology that names this owner., $ref: '#/components/schemas/Epoch'}
+    UserName:
+      type: string
+      description: The name of a user. Case-sensitive.
+      minLength: 1
+      maxLength: 63
+      pattern: '^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}$'
+    NamespaceOrAll:
+      type: string
+      description: The name of a namespace, or `*` for all.
+      minLength: 1
+      maxLength: 63
+      pattern: '^(\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})$'
+    AccessTokenId:
+      type: string
+      description: The id of a session or an API token.
+      minLength: 1
+      maxLength: 16
+      pattern: '^[0-9a-f]{16}$'
+    AccessRole:
+      type: string
+      description: |
+        A reader reads and queries, a writer also writes, and an admin also manages collections and grants. An operator manages
+        nodes and reads no documents. An admin of all namespaces also manages users, namespaces and backups, and is an operator.
+      enum: [reader, writer, admin, operator]
+    AccessMode:
+      type: string
+      description: '`open` allows everything; `observe` too, but lists what `enforced` would refuse.'
+      enum: [open, observe, enforced]
+    Login:
+      type: object
+      description: The credentials of a user.
+      additionalProperties: false
+      required: [user, password]
+      properties:
+        user: {description: 'The name.', $ref: '#/components/schemas/UserName'}
+        password: {type: string, x-themis-secret: true, minLength: 1, maxLength: 1024, description: 'The password.'}
+    Caller:
+      type: object
+      description: Who made a request, and what it may do.
+      required: [mode, grants]
+      properties:
+        mode: {description: 'The mode of the cluster.', $ref: '#/components/schemas/AccessMode'}
+        user: {description: 'The user; absent without valid credentials.', $ref: '#/components/schemas/UserName'}
+        grants:
+          type: array
+          description: 'The grants of the user, narrowed to the scope of the token.'
+          items: {$ref: '#/components/schemas/Grant'}
+        credential: {description: 'The token of the request; absent for a client certificate.', $ref: '#/components/schemas/AccessToken'}
+    Grant:
+      type: object
+      description: A role of a user.
+      required: [user, role, namespace]
+      properties:
+        user: {description: 'The user.', $ref: '#/components/schemas/UserName'}
+        role: {description: 'The role.', $ref: '#/components/schemas/AccessRole'}
+        namespace: {description: 'Where it is held.', $ref: '#/components/schemas/NamespaceOrAll'}
+    GrantList:
+      type: object
+      description: Grants.
+      required: [items]
+      properties:
+        items:
+          type: array
+          description: 'The grants, by user and namespace.'
+          items: {$ref: '#/components/schemas/Grant'}
+    User:
+      type: object
+      description: A user.
+      required: [name, has_password, grants, created_at]
+      properties:
+        name: {description: 'Its name.', $ref: '#/components/schemas/UserName'}
+        has_password: {type: boolean, description: Whether it can log in.}
+        grants:
+          type: array
+          description: 'Its grants.'
+          items: {$ref: '#/components/schemas/Grant'}
+        created_at: {type: string, format: date-time, description: When it was created (RFC 3339).}
+    UserList:
+      type: object
+      description: The users.
+      required: [items]
+      properties:
+        items:
+          type: array
+          description: 'The users, by name.'
+          items: {$ref: '#/components/schemas/User'}
+    UserCreate:
+      type: object
+      description: A user to create.
+      additionalProperties: false
+      required: [name]
+      properties:
+        name: {description: 'Its name.', $ref: '#/components/schemas/UserName'}
+        password: {type: string, x-themis-secret: true, minLength: 8, maxLength: 1024, description: 'Its password, if it is to log in.'}
+    PasswordChange:
+      type: object
+      description: A new password.
+      additionalProperties: false
+      required: [password]
+      properties:
+        password: {type: string, x-themis-secret: true, minLength: 8, maxLength: 1024, description: 'The new password.'}
+        current_password: {type: string, x-themis-secret: true, minLength: 1, maxLength: 1024, description: 'The current one; an admin of all namespaces may leave it out.'}
+    AccessTokenCreate:
+      type: object
+      description: An API token to create. It never has more rights than its user has at the time of a request.
+      additionalProperties: false
+      properties:
+        user: {description: 'Its user. Default: the caller.', $ref: '#/components/schemas/UserName'}
+        ttl_s: {type: integer, format: int32, description: 'Its lifetime in seconds. Default: 90 days.', minimum: 1, maximum: 315360000}
+        namespaces:
+          type: array
+          description: 'Limits it to these namespaces, without any right to the cluster.'
+          minItems: 1
+          maxItems: 64
+          items: {$ref: '#/components/schemas/Name'}
+        read_only: {type: boolean, description: Limits it to reading.}
+        description: {type: string, maxLength: 200, description: What it is for.}
+    AccessToken:
+      type: object
+      description: A session or an API token, without its secret.
+      required: [token_id, user, kind, description, read_only, created_at, expires_at]
+      properties:
+        token_id: {description: 'Its id.', $ref: '#/components/schemas/AccessTokenId'}
+        user: {description: 'Its user.', $ref: '#/components/schemas/UserName'}
+        kind: {type: string, enum: [session, api], description: Whether a login created it.}
+        description: {type: string, description: What it is for; may be empty.}
+        namespaces:
+          type: array
+          description: 'The namespaces to which it is limited, if any.'
+          items: {$ref: '#/components/schemas/Name'}
+        read_only: {type: boolean, description: Whether it is limited to reading.}
+        created_at: {type: string, format: date-time, description: When it was created (RFC 3339).}
+        expires_at: {type: string, format: date-time, description: When it expires (RFC 3339).}
+    AccessTokenCreated:
+      type: object
+      description: A new session or API token, with its secret.
+      required: [token, token_id, user, kind, description, read_only, created_at, expires_at]
+      properties:
+        token: {type: string, x-themis-secret: true, description: The token itself. A secret; it is not shown again.}
+        token_id: {description: 'Its id.', $ref: '#/components/schemas/AccessTokenId'}
+        user: {description: 'Its user.', $ref: '#/components/schemas/UserName'}
+        kind: {type: string, enum: [session, api], description: Whether a login created it.}
+        description: {type: string, description: What it is for; may be empty.}
+        namespaces:
+          type: array
+          description: 'The namespaces to which it is limited, if any.'
+          items: {$ref: '#/components/schemas/Name'}
+        read_only: {type: boolean, description: Whether it is limited to reading.}
+        created_at: {type: string, format: date-time, description: When it was created (RFC 3339).}
+        expires_at: {type: string, format: date-time, description: When it expires (RFC 3339).}
+    AccessTokenList:
+      type: object
+      description: Valid sessions and API tokens.
+      required: [items]
+      properties:
+        items:
+          type: array
+          description: 'The tokens, in creation order.'
+          items: {$ref: '#/components/schemas/AccessToken'}
+    AccessTokenRevoked:
+      type: object
+      description: A token that was revoked.
+      required: [revoked]
+      properties:
+        revoked: {description: 'Its id.', $ref: '#/components/schemas/AccessTokenId'}
+    AccessSetting:
+      type: object
+      description: The access mode to set.
+      additionalProperties: false
+      required: [mode]
+      properties:
+        mode: {description: 'The mode.', $ref: '#/components/schemas/AccessMode'}
+    AccessState:
+      type: object
+      description: The access mode of the cluster.
+      required: [mode]
+      properties:
+        mode: {description: 'The mode.', $ref: '#/components/schemas/AccessMode'}
+    AccessRefusal:
+      type: object
+      description: Something that a caller lacked.
+      required: [count, last_at]
+      properties:
+        user: {description: 'The user; absent without valid credentials.', $ref: '#/components/schemas/UserName'}
+        role: {description: 'The missing role; absent without valid credentials.', $ref: '#/components/schemas/AccessRole'}
+        namespace: {type: string, description: 'Where it was missing; absent if the user holds it nowhere.'}
+        operation: {type: string, description: 'The operation; absent if the refusal came later, for a name in the request.'}
+        address: {type: string, description: The address of the client; absent like the operation.}
+        count: {description: 'How many checks failed; a request may have several.', $ref: '#/components/schemas/Count'}
+        last_at: {type: string, format: date-time, description: When the last one failed (RFC 3339).}
+    AccessRefusalList:
+      type: object
+      description: The refusals of the cluster.
+      required: [items, missing]
+      properties:
+        items:
+          type: array
+          description: 'The refusals, the latest first.'
+          items: {$ref: '#/components/schemas/AccessRefusal'}
+        missing:
+          type: array
+          description: 'The nodes that did not respond.'
+          items: {$ref: '#/components/schemas/NodeId'}
     JoinTokenCreate:
       type: object
       description: A join token to create.

@@ -123,6 +123,17 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("nesting of its filter", "coordinator.document_filters:DEPTH_MAX", "levels"),
         Limit("text of a hybrid search", "VectorSearch/text/maxLength", "characters"),
     ),
+    "Access control": (
+        Limit("users", "admin.users:USERS_MAX"),
+        Limit("grants of a user", "admin.users:GRANTS_MAX"),
+        Limit("API tokens of a user", "admin.credentials:TOKENS_MAX"),
+        Limit("sessions of a user; one more ends the oldest", "admin.credentials:SESSIONS_MAX"),
+        Limit("password", "UserCreate/password/maxLength", "characters"),
+        Limit("wrong passwords a minute, for one user from one address", "admin.passwords:USER_FAILURES_MAX"),
+        Limit("wrong passwords a minute, from one address", "admin.passwords:ADDRESS_FAILURES_MAX"),
+        Limit("logins waiting on a node", "admin.passwords:WAITING_MAX"),
+        Limit("distinct refusals that a node remembers", "admin.refusals:REFUSALS_MAX"),
+    ),
     "Change feed": (
         Limit("age of a position", "storage.change_feed_retention_s", "s"),
         Limit("size at which a batch of changes ends", "gateway.feed.batch:BATCH_BYTES_MAX", "bytes"),

@@ -104,6 +104,7 @@ def _run(node: Node, schema: Path, examples: int, seed: int, options: list[str])
     command += ["--max-examples", str(examples), "--seed", str(seed), "--checks", _CHECKS, "--warnings", "off"]
     command += ["--suppress-health-check", "all", "--no-shrink", "--no-color", "--continue-on-failure"]
     command += ["--generation-database", "none"]
+    command += ["--exclude-operation-id", "setAccessMode"]  # it would lock the fuzzer out
     hooks = {"SCHEMATHESIS_HOOKS": "robustness.fuzz.hooks", "PYTHONPATH": str(_ROOT)}
     done = subprocess.run(
         command,

@@ -27,7 +27,13 @@ _ITEM_ERRORS: Final = "x-themis-item-errors"
 # Every problem is named in a header, too: an answer to HEAD has no body.
 _HEADERS_OF_PROBLEM: Final = ("Themis-Error",)
 # Statuses and codes whose answers carry a further one.
-_HEADERS_OF_STATUS: Final = {405: ("Allow",), 429: ("Retry-After",), 503: ("Retry-After",), 507: ("Retry-After",)}
+_HEADERS_OF_STATUS: Final = {
+    401: ("WWW-Authenticate",),
+    405: ("Allow",),
+    429: ("Retry-After",),
+    503: ("Retry-After",),
+    507: ("Retry-After",),
+}
 _STATE: Final = ("Themis-Node", "Themis-Role", "Themis-Lag-Ms", "Themis-Session")
 _HEADERS_OF_CODE: Final = {"entity_not_found": _STATE, "precondition_failed": _STATE}
 """That there is no entity, or another version of it, was read from a replica as well as an entity is."""
@@ -49,7 +55,7 @@ def bundle(source: dict[str, Any], errors: dict[str, ErrorEntry]) -> dict[str, A
     unused = set(groups)
     for path, method, _, operation in operations_of(document):
         where = f"{method.upper()} {path}"
-        codes = _expand(operation.pop(_ERRORS, []), groups, errors, where, unused)
+        codes = _expand([*operation.pop(_ERRORS, []), *_access_errors(operation)], groups, errors, where, unused)
         if wrong := [code for code in codes if errors[code].item_only]:
             raise SpecError(f"{where}: {wrong[0]} occurs only inside the items of a batch")
         if _ITEM_ERRORS in operation:
@@ -79,6 +85,16 @@ def bundle(source: dict[str, Any], errors: dict[str, ErrorEntry]) -> dict[str, A
         if not entry.peer_only
     }
     return document
+
+
+def _access_errors(operation: dict[str, Any]) -> list[str]:
+    """Return the codes with which access control refuses an operation."""
+    match operation.get("x-themis-access"):
+        case {"scope": _}:
+            return ["unauthenticated", "forbidden"]
+        case {"role": "any_user"}:
+            return ["unauthenticated"]
+    return []
 
 
 def _example_name(entry: ErrorEntry) -> str:

@@ -103,9 +103,23 @@ def entity_not_found(urn: str) -> ThemisServerError:
     return ThemisServerError(ErrorCode.ENTITY_NOT_FOUND, f"There is no entity {urn}.")
 
 
+def forbidden(detail: str) -> ThemisServerError:
+    """Return the error for a caller who lacks a right."""
+    return ThemisServerError(ErrorCode.FORBIDDEN, detail)
+
+
+def model_mismatch(namespace: str, collection: str, model: str, requested: str) -> ThemisServerError:
+    """Return the error for a URN whose model is not that of its collection."""
+    return ThemisServerError(
+        ErrorCode.COLLECTION_MODEL_MISMATCH,
+        f"collection {collection!r} of namespace {namespace!r} is of model {model}, not {requested}",
+        expected=model,
+    )
+
+
 def namespace_not_found(namespace: str) -> ThemisServerError:
     """Return the error for a missing namespace."""
-    return ThemisServerError(ErrorCode.NAMESPACE_NOT_FOUND, f"There is no namespace {namespace!r}.")
+    return ThemisServerError(ErrorCode.NAMESPACE_NOT_FOUND, f"there is no namespace {namespace!r}")
 
 
 def collection_not_found(namespace: str, collection: str) -> ThemisServerError:

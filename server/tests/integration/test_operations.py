@@ -16,6 +16,7 @@ import pytest
 
 from server.tests.conformance import SpecClient, SpecOperation, check_problem, check_reply, operations
 from server.tests.integration import cases
+from server.tests.integration.access_cases import ACCESS_CASES, ACCESS_ELSEWHERE, access_writes
 from server.tests.integration.agent_cases import AGENT_CASES, LINE, MESSAGE, SAMPLE, TEXT
 from server.tests.integration.backup_cases import BACKUP_CASES, BYTES, CHUNK, begun, plan
 from server.tests.integration.cases import BODIES, DOCUMENTS, Case, Stage, name, urn
@@ -48,6 +49,7 @@ CASES = [
     *AGENT_CASES,
     *BACKUP_CASES,
     *REBALANCE_CASES,
+    *ACCESS_CASES,
 ]
 
 CONNECTIONS = len(operations()) + 10
@@ -71,6 +73,8 @@ GENERIC = {
 # What no request can provoke here, and why.
 NOT_PROVOKED = {
     "internal": "there is no request that is known to make the server fail, and there is to be none",
+    "unauthenticated": "needs the mode enforced; see test_access.py",
+    "forbidden": "needs the mode enforced; see test_access.py",
     "not_ready": "a node listens only when it is ready; the code is for a node that lags behind after a start",
     "shutting_down": "connections are closed when a node begins to stop; test_life.py shows what is answered then",
     "no_leader": "a node that is alone leads all its shards",
@@ -113,6 +117,7 @@ ELSEWHERE = {
     "queryNext": QUERY_ENDS,
     "queryExplain": QUERY_ENDS,
     "createExport": QUERY_ENDS,
+    **ACCESS_ELSEWHERE,
     "sendImportPart": {"import_limit"},
     "createCollection": {"namespace_not_found"},
     "createGraph": {"collection_not_found", "index_limit"},  # the first needs a concurrent drop
@@ -160,7 +165,7 @@ def test_cases(stage: Stage, case: Case) -> None:
 
 def _parameters(operation: SpecOperation) -> dict[str, str]:
     values = {"urn": urn(), "namespace": "spec", "collection": "docs", "graph": "nothing", "index": "nothing"}
-    values |= {"node_id": "nobody", "shard_id": "shard_999", "token_id": "nothing"}
+    values |= {"node_id": "nobody", "shard_id": "shard_999", "token_id": "0" * 16, "user": "nobody", "role": "reader"}
     return {key: value for key, value in values.items() if "{" + key + "}" in operation.path}
 
 
@@ -306,7 +311,7 @@ def _code(reply: Reply) -> str:
 def test_every_write_is_refused_when_the_disk_is_full(fleet: Fleet) -> None:
     node = fleet.start()
     stage = Stage(SpecClient(node.port))
-    writes = _writes(stage)
+    writes = _writes(stage) | access_writes(stage)
     assert node.stop() == 0
     node.settings["storage.disk_reserve_bytes"] = 1 << 40
     node.start()

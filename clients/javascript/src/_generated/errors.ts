@@ -148,6 +148,28 @@ export const ErrorCode = {
    */
   QUERY_LIMIT: "query_limit",
   /**
+   * 401: The cluster enforces access control, and the request has no valid
+   * credentials.
+   *
+   * What to do: Set THEMIS_TOKEN, or send the token in the Authorization
+   * header. Log in again if a session has ended.
+   */
+  UNAUTHENTICATED: "unauthenticated",
+  /**
+   * 401: The user name or the password is wrong.
+   *
+   * What to do: Try again, or have an admin set the password with
+   * `themis-admin user passwd`.
+   */
+  LOGIN_FAILED: "login_failed",
+  /**
+   * 403: The caller lacks the role that the request needs.
+   *
+   * What to do: Ask an admin for the role; `themis-admin whoami` shows what you
+   * have.
+   */
+  FORBIDDEN: "forbidden",
+  /**
    * 404: No operation has this path.
    *
    * What to do: Compare the path with /openapi.json of this server.
@@ -204,6 +226,25 @@ export const ErrorCode = {
    * tokens.
    */
   JOIN_TOKEN_NOT_FOUND: "join_token_not_found",
+  /**
+   * 404: There is no user of this name.
+   *
+   * What to do: List the users with `themis-admin user list`.
+   */
+  USER_NOT_FOUND: "user_not_found",
+  /**
+   * 404: The user has no grant of exactly this role in this namespace.
+   *
+   * What to do: List the grants with `themis-admin grants`, and revoke the one
+   * that is there.
+   */
+  GRANT_NOT_FOUND: "grant_not_found",
+  /**
+   * 404: The caller manages no valid session or API token with this id.
+   *
+   * What to do: List the tokens with `themis-admin token list`.
+   */
+  TOKEN_NOT_FOUND: "token_not_found",
   /**
    * 404: There is no graph of this name in the namespace.
    *
@@ -266,6 +307,27 @@ export const ErrorCode = {
    * What to do: Use it as it is, or change its options with alterCollection.
    */
   COLLECTION_EXISTS: "collection_exists",
+  /**
+   * 409: A user of this name exists already.
+   *
+   * What to do: Choose another name, or set the password of the existing user.
+   */
+  USER_EXISTS: "user_exists",
+  /**
+   * 409: The cluster has `limit` users, or the user has `limit` grants or API
+   * tokens.
+   *
+   * What to do: Remove some.
+   */
+  ACCESS_LIMIT: "access_limit",
+  /**
+   * 409: The change would leave an enforcing cluster without an admin of all
+   * namespaces who can get in.
+   *
+   * What to do: First run `themis-admin grant USER admin --namespace '*'` for a
+   * user with a password or a token.
+   */
+  ADMIN_REQUIRED: "admin_required",
   /**
    * 409: A restore cannot go on with the cluster as it is.
    *
@@ -813,6 +875,27 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     retryable: "no",
     itemOnly: false,
   },
+  unauthenticated: {
+    code: "unauthenticated",
+    status: 401,
+    title: "Not authenticated",
+    retryable: "no",
+    itemOnly: false,
+  },
+  login_failed: {
+    code: "login_failed",
+    status: 401,
+    title: "Login failed",
+    retryable: "no",
+    itemOnly: false,
+  },
+  forbidden: {
+    code: "forbidden",
+    status: 403,
+    title: "Forbidden",
+    retryable: "no",
+    itemOnly: false,
+  },
   route_not_found: {
     code: "route_not_found",
     status: 404,
@@ -873,6 +956,27 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     code: "join_token_not_found",
     status: 404,
     title: "Join token not found",
+    retryable: "no",
+    itemOnly: false,
+  },
+  user_not_found: {
+    code: "user_not_found",
+    status: 404,
+    title: "User not found",
+    retryable: "no",
+    itemOnly: false,
+  },
+  grant_not_found: {
+    code: "grant_not_found",
+    status: 404,
+    title: "Grant not found",
+    retryable: "no",
+    itemOnly: false,
+  },
+  token_not_found: {
+    code: "token_not_found",
+    status: 404,
+    title: "Token not found",
     retryable: "no",
     itemOnly: false,
   },
@@ -943,6 +1047,27 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     code: "collection_exists",
     status: 409,
     title: "Collection exists",
+    retryable: "no",
+    itemOnly: false,
+  },
+  user_exists: {
+    code: "user_exists",
+    status: 409,
+    title: "User exists",
+    retryable: "no",
+    itemOnly: false,
+  },
+  access_limit: {
+    code: "access_limit",
+    status: 409,
+    title: "Too many users, grants or tokens",
+    retryable: "no",
+    itemOnly: false,
+  },
+  admin_required: {
+    code: "admin_required",
+    status: 409,
+    title: "An admin is required",
     retryable: "no",
     itemOnly: false,
   },

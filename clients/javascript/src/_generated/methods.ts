@@ -14,9 +14,14 @@ import {
 } from "../options.js";
 import { orExisting, untilReady } from "../provisioning.js";
 import {
+  AccessMode,
+  type AccessRefusalList,
+  type AccessToken,
+  type AccessTokenCreated,
   type AdminHistory,
   type AdminMetrics,
   type AdminTopology,
+  type Caller,
   type ClusterNodeDetail,
   type ClusterNodeList,
   type ClusterShard,
@@ -32,6 +37,7 @@ import {
   type FileExport,
   type FileImport,
   type ForeignKeyDefinition,
+  type Grant,
   type Graph,
   type GraphPath,
   ImportDuplicates,
@@ -57,14 +63,21 @@ import {
   type SeriesFound,
   type ShardChanged,
   TimeUnit,
+  type User,
   type VectorMatch,
   VectorMetric,
   type VersionInfo,
 } from "./models.js";
 import {
+  isAccessRefusalList,
+  isAccessState,
+  isAccessTokenCreated,
+  isAccessTokenList,
+  isAccessTokenRevoked,
   isAdminHistory,
   isAdminMetrics,
   isAdminTopology,
+  isCaller,
   isClusterNodeDetail,
   isClusterNodeList,
   isClusterShard,
@@ -78,6 +91,7 @@ import {
   isFieldSample,
   isFileExport,
   isFileImport,
+  isGrantList,
   isGraph,
   isGraphList,
   isGraphNodes,
@@ -103,15 +117,22 @@ import {
   isSavedQuery,
   isSavedQueryList,
   isShardChanged,
+  isUser,
+  isUserList,
   isVectorMatches,
   isVersionInfo,
 } from "./shapes.js";
 
 export type {
+  AccessRefusal,
+  AccessRefusalList,
+  AccessToken,
+  AccessTokenCreated,
   AdminHistory,
   AdminMetrics,
   AdminShard,
   AdminTopology,
+  Caller,
   ClusterNode,
   ClusterNodeDetail,
   ClusterNodeList,
@@ -131,6 +152,7 @@ export type {
   FileImport,
   ForeignKey,
   ForeignKeyDefinition,
+  Grant,
   Graph,
   GraphEdges,
   GraphPath,
@@ -187,6 +209,7 @@ export type {
   ShardCount,
   TokenRange,
   UnreachableNode,
+  User,
   VectorMatch,
   VersionInfo,
   Violation,
@@ -775,6 +798,66 @@ export interface AdminReplaceReplicaOptions extends CallOptions {
    * removed.
    */
   readonly force?: boolean;
+}
+
+/** Options of `createUser`. */
+export interface CreateUserOptions extends CallOptions {
+  /** Its name. */
+  readonly name: string;
+
+  /** Its password, if it is to log in. */
+  readonly password?: string;
+}
+
+/** Options of `setPassword`. */
+export interface SetPasswordOptions extends CallOptions {
+  /** The new password. */
+  readonly password: string;
+
+  /** The current one; an admin of all namespaces may leave it out. */
+  readonly currentPassword?: string;
+}
+
+/** Options of `grantRole`. */
+export interface GrantRoleOptions extends CallOptions {
+  /** The namespace, or `*` for all. Required, except for the role operator. */
+  readonly namespace?: string;
+}
+
+/** Options of `revokeRole`. */
+export interface RevokeRoleOptions extends CallOptions {
+  /** The namespace, or `*` for all. Required, except for the role operator. */
+  readonly namespace?: string;
+}
+
+/** Options of `listTokens`. */
+export interface ListTokensOptions extends CallOptions {
+  /** Only the tokens of this user. */
+  readonly user?: string;
+}
+
+/** Options of `createToken`. */
+export interface CreateTokenOptions extends CallOptions {
+  /** Its user. Default: the caller. */
+  readonly user?: string;
+
+  /** Its lifetime in seconds. Default: 90 days. */
+  readonly ttlS?: number;
+
+  /** Limits it to these namespaces, without any right to the cluster. */
+  readonly namespaces?: readonly string[];
+
+  /** Limits it to reading. */
+  readonly readOnly?: boolean;
+
+  /** What it is for. */
+  readonly description?: string;
+}
+
+/** Options of `setAccessMode`. */
+export interface SetAccessModeOptions extends CallOptions {
+  /** The mode. */
+  readonly mode: AccessMode;
 }
 
 /** Options of `adminCreateJoinToken`. */
@@ -1770,6 +1853,7 @@ export abstract class OperationMethods {
    * rows.
    *
    * @param importId The id of the import, as received.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws NotFoundError: The import does not exist or has expired.
    * @throws ConflictError: The import's state does not allow this operation.
    */
@@ -2084,6 +2168,223 @@ export abstract class OperationMethods {
    */
   async adminSetReplicas(replicas: number, options: CallOptions = {}): Promise<ReplicasSet> {
     return ask(this.#core, "adminSetReplicas", isReplicasSet, options, { body: { replicas } });
+  }
+
+  /**
+   * Describe the caller and its rights.
+   *
+   * Unless the mode is `enforced`, it also answers without credentials, and
+   * every request is allowed whatever the grants.
+   */
+  async whoAmI(options: CallOptions = {}): Promise<Caller> {
+    return ask(this.#core, "whoAmI", isCaller, options);
+  }
+
+  /**
+   * List the users.
+   *
+   * Lists all users by name, with their grants.
+   */
+  async listUsers(options: CallOptions = {}): Promise<User[]> {
+    const answer = await ask(this.#core, "listUsers", isUserList, options);
+    return [...answer.items];
+  }
+
+  /**
+   * Create a user.
+   *
+   * A new user has no grants. One without a password uses API tokens or a
+   * client certificate.
+   *
+   * @throws ConflictError: A user of this name exists already. The cluster has
+   * `limit` users, or the user has `limit` grants or API tokens.
+   */
+  async createUser(options: CreateUserOptions): Promise<User> {
+    return ask(this.#core, "createUser", isUser, options, {
+      body: { name: checkName(options.name, "name"), password: options.password },
+    });
+  }
+
+  /**
+   * Remove a user.
+   *
+   * Its sessions, tokens and running queries end. Repeating the request returns
+   * user_not_found.
+   *
+   * @param user The name of the user.
+   * @throws NotFoundError: There is no user of this name.
+   * @throws ConflictError: The change would leave an enforcing cluster without
+   * an admin of all namespaces who can get in.
+   */
+  async removeUser(user: string, options: CallOptions = {}): Promise<string> {
+    const answer = await ask(this.#core, "removeUser", isDropped, options, {
+      path: { user: checkName(user, "user") },
+    });
+    return answer.dropped;
+  }
+
+  /**
+   * Set the password of a user.
+   *
+   * An admin of all namespaces sets any password; other users set their own,
+   * and give the current one. All sessions of the user end. API tokens stay
+   * valid.
+   *
+   * @param user The name of the user.
+   * @throws NotFoundError: There is no user of this name.
+   */
+  async setPassword(user: string, options: SetPasswordOptions): Promise<User> {
+    return ask(this.#core, "setPassword", isUser, options, {
+      path: { user: checkName(user, "user") },
+      body: { password: options.password, current_password: options.currentPassword },
+    });
+  }
+
+  /**
+   * List the grants.
+   *
+   * Lists the grants in the namespaces of which the caller is an admin, by
+   * user.
+   */
+  async listGrants(options: CallOptions = {}): Promise<Grant[]> {
+    const answer = await ask(this.#core, "listGrants", isGrantList, options);
+    return [...answer.items];
+  }
+
+  /**
+   * Give a user a role.
+   *
+   * The caller must be an admin of the namespace; for `*` and for the role
+   * operator, of all. Grants add up. They name a namespace that need not exist,
+   * and outlast its drop.
+   *
+   * @param user The name of the user.
+   * @param role The role, an `AccessRole`.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws NotFoundError: There is no user of this name.
+   * @throws ConflictError: The cluster has `limit` users, or the user has
+   * `limit` grants or API tokens.
+   */
+  async grantRole(user: string, role: string, options: GrantRoleOptions = {}): Promise<Grant[]> {
+    const answer = await ask(this.#core, "grantRole", isGrantList, options, {
+      path: {
+        user: checkName(user, "user"),
+        role: checkText(role, "role", /^(reader|writer|admin|operator)$/, "reader, writer, admin or operator"),
+      },
+      query: {
+        namespace: ifGiven(checkText, options.namespace, "namespace", /^(\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})$/, "the name of a namespace, or * for all"),
+      },
+    });
+    return [...answer.items];
+  }
+
+  /**
+   * Take a role from a user.
+   *
+   * Removes exactly this grant; the user's others stay. Repeating the request
+   * returns grant_not_found.
+   *
+   * @param user The name of the user.
+   * @param role The role, an `AccessRole`.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws NotFoundError: There is no user of this name. The user has no grant
+   * of exactly this role in this namespace.
+   * @throws ConflictError: The change would leave an enforcing cluster without
+   * an admin of all namespaces who can get in.
+   */
+  async revokeRole(user: string, role: string, options: RevokeRoleOptions = {}): Promise<Grant[]> {
+    const answer = await ask(this.#core, "revokeRole", isGrantList, options, {
+      path: {
+        user: checkName(user, "user"),
+        role: checkText(role, "role", /^(reader|writer|admin|operator)$/, "reader, writer, admin or operator"),
+      },
+      query: {
+        namespace: ifGiven(checkText, options.namespace, "namespace", /^(\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})$/, "the name of a namespace, or * for all"),
+      },
+    });
+    return [...answer.items];
+  }
+
+  /**
+   * List sessions and API tokens.
+   *
+   * An admin of all namespaces sees everybody's; other users see their own.
+   *
+   * @throws NotFoundError: There is no user of this name.
+   */
+  async listTokens(options: ListTokensOptions = {}): Promise<AccessToken[]> {
+    const answer = await ask(this.#core, "listTokens", isAccessTokenList, options, {
+      query: { user: ifGiven(checkName, options.user, "user") },
+    });
+    return [...answer.items];
+  }
+
+  /**
+   * Create an API token.
+   *
+   * An admin of all namespaces creates tokens for anybody. Other users create
+   * their own, but not with a token that has a scope or expires sooner. The
+   * secret is returned only once. Repeating the request creates another token.
+   *
+   * @throws NotFoundError: There is no user of this name.
+   * @throws ConflictError: The cluster has `limit` users, or the user has
+   * `limit` grants or API tokens.
+   */
+  async createToken(options: CreateTokenOptions = {}): Promise<AccessTokenCreated> {
+    const answer = await ask(this.#core, "createToken", isAccessTokenCreated, options, {
+      body: {
+        user: ifGiven(checkName, options.user, "user"),
+        ttl_s: options.ttlS,
+        namespaces: options.namespaces,
+        read_only: options.readOnly,
+        description: options.description,
+      },
+    });
+    return withoutSecrets(answer, "token");
+  }
+
+  /**
+   * Revoke a session or an API token.
+   *
+   * An admin of all namespaces revokes any; other users revoke their own.
+   * Repeating the request returns token_not_found.
+   *
+   * @param tokenId The id of the token, as listed; not the token itself, which
+   * is a secret.
+   * @throws NotFoundError: The caller manages no valid session or API token
+   * with this id.
+   */
+  async revokeToken(tokenId: string, options: CallOptions = {}): Promise<string> {
+    const answer = await ask(this.#core, "revokeToken", isAccessTokenRevoked, options, {
+      path: { token_id: checkText(tokenId, "token id", /^[0-9a-f]{16}$/, "16 hexadecimal digits in lower case") },
+    });
+    return answer.revoked;
+  }
+
+  /**
+   * Set the access mode of the cluster.
+   *
+   * `enforced` is refused unless an admin of all namespaces has a password, a
+   * token or a client certificate.
+   *
+   * @throws ConflictError: The change would leave an enforcing cluster without
+   * an admin of all namespaces who can get in.
+   */
+  async setAccessMode(options: SetAccessModeOptions): Promise<string> {
+    const answer = await ask(this.#core, "setAccessMode", isAccessState, options, {
+      body: { mode: checkChoice(options.mode, "mode", Object.values(AccessMode)) },
+    });
+    return answer.mode;
+  }
+
+  /**
+   * List what was refused, or would have been.
+   *
+   * In the mode `observe` this shows whom `enforced` would lock out. Each node
+   * counts in memory, since its start.
+   */
+  async listRefusals(options: CallOptions = {}): Promise<AccessRefusalList> {
+    return ask(this.#core, "listRefusals", isAccessRefusalList, options);
   }
 
   /**
@@ -2475,6 +2776,7 @@ export abstract class HandleOperations {
    * rows.
    *
    * @param importId The id of the import, as received.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws NotFoundError: The import does not exist or has expired.
    * @throws ConflictError: The import's state does not allow this operation.
    */

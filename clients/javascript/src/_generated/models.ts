@@ -313,6 +313,50 @@ export const RebalanceMeasure = {
  */
 export type RebalanceMeasure = (typeof RebalanceMeasure)[keyof typeof RebalanceMeasure];
 
+/**
+ * A reader reads and queries, a writer also writes, and an admin also manages
+ * collections and grants. An operator manages nodes and reads no documents. An
+ * admin of all namespaces also manages users, namespaces and backups, and is an
+ * operator.
+ */
+export const AccessRole = {
+  /** `reader`. */
+  READER: "reader",
+  /** `writer`. */
+  WRITER: "writer",
+  /** `admin`. */
+  ADMIN: "admin",
+  /** `operator`. */
+  OPERATOR: "operator",
+} as const;
+
+/**
+ * A reader reads and queries, a writer also writes, and an admin also manages
+ * collections and grants. An operator manages nodes and reads no documents. An
+ * admin of all namespaces also manages users, namespaces and backups, and is an
+ * operator.
+ */
+export type AccessRole = (typeof AccessRole)[keyof typeof AccessRole];
+
+/**
+ * `open` allows everything; `observe` too, but lists what `enforced` would
+ * refuse.
+ */
+export const AccessMode = {
+  /** `open`. */
+  OPEN: "open",
+  /** `observe`. */
+  OBSERVE: "observe",
+  /** `enforced`. */
+  ENFORCED: "enforced",
+} as const;
+
+/**
+ * `open` allows everything; `observe` too, but lists what `enforced` would
+ * refuse.
+ */
+export type AccessMode = (typeof AccessMode)[keyof typeof AccessMode];
+
 /** The outcome of a write. */
 export interface WriteResult {
   /** The URN, normalized. */
@@ -2234,7 +2278,8 @@ export interface QueryInfo {
   readonly namespace: string;
 
   /**
-   * Its text, cut after 4,096 characters. Values of parameters are never shown.
+   * Its text, cut after 4,096 characters; empty for an operator. Values of
+   * parameters are never shown.
    */
   readonly query: string;
 
@@ -3232,6 +3277,224 @@ export interface ReplicasSet {
 
   /** The epoch of the topology that names this owner. */
   readonly epoch: number;
+}
+
+/** The credentials of a user. */
+export interface Login {
+  /** The name. */
+  readonly user: string;
+
+  /** The password. */
+  readonly password: string;
+}
+
+/** A role of a user. */
+export interface Grant {
+  /** The user. */
+  readonly user: string;
+
+  /** The role. */
+  readonly role: string;
+
+  /** Where it is held. */
+  readonly namespace: string;
+}
+
+/** A session or an API token, without its secret. */
+export interface AccessToken {
+  /** Its id. */
+  readonly token_id: string;
+
+  /** Its user. */
+  readonly user: string;
+
+  /** Whether a login created it. */
+  readonly kind: string;
+
+  /** What it is for; may be empty. */
+  readonly description: string;
+
+  /** The namespaces to which it is limited, if any. */
+  readonly namespaces?: readonly string[];
+
+  /** Whether it is limited to reading. */
+  readonly read_only: boolean;
+
+  /** When it was created (RFC 3339). */
+  readonly created_at: string;
+
+  /** When it expires (RFC 3339). */
+  readonly expires_at: string;
+}
+
+/** Who made a request, and what it may do. */
+export interface Caller {
+  /** The mode of the cluster. */
+  readonly mode: string;
+
+  /** The user; absent without valid credentials. */
+  readonly user?: string;
+
+  /** The grants of the user, narrowed to the scope of the token. */
+  readonly grants: readonly Grant[];
+
+  /** The token of the request; absent for a client certificate. */
+  readonly credential?: AccessToken;
+}
+
+/** Grants. */
+export interface GrantList {
+  /** The grants, by user and namespace. */
+  readonly items: readonly Grant[];
+}
+
+/** A user. */
+export interface User {
+  /** Its name. */
+  readonly name: string;
+
+  /** Whether it can log in. */
+  readonly has_password: boolean;
+
+  /** Its grants. */
+  readonly grants: readonly Grant[];
+
+  /** When it was created (RFC 3339). */
+  readonly created_at: string;
+}
+
+/** The users. */
+export interface UserList {
+  /** The users, by name. */
+  readonly items: readonly User[];
+}
+
+/** A user to create. */
+export interface UserCreate {
+  /** Its name. */
+  readonly name: string;
+
+  /** Its password, if it is to log in. */
+  readonly password?: string;
+}
+
+/** A new password. */
+export interface PasswordChange {
+  /** The new password. */
+  readonly password: string;
+
+  /** The current one; an admin of all namespaces may leave it out. */
+  readonly current_password?: string;
+}
+
+/**
+ * An API token to create. It never has more rights than its user has at the
+ * time of a request.
+ */
+export interface AccessTokenCreate {
+  /** Its user. Default: the caller. */
+  readonly user?: string;
+
+  /** Its lifetime in seconds. Default: 90 days. */
+  readonly ttl_s?: number;
+
+  /** Limits it to these namespaces, without any right to the cluster. */
+  readonly namespaces?: readonly string[];
+
+  /** Limits it to reading. */
+  readonly read_only?: boolean;
+
+  /** What it is for. */
+  readonly description?: string;
+}
+
+/** A new session or API token, with its secret. */
+export interface AccessTokenCreated {
+  /** The token itself. A secret; it is not shown again. */
+  readonly token: string;
+
+  /** Its id. */
+  readonly token_id: string;
+
+  /** Its user. */
+  readonly user: string;
+
+  /** Whether a login created it. */
+  readonly kind: string;
+
+  /** What it is for; may be empty. */
+  readonly description: string;
+
+  /** The namespaces to which it is limited, if any. */
+  readonly namespaces?: readonly string[];
+
+  /** Whether it is limited to reading. */
+  readonly read_only: boolean;
+
+  /** When it was created (RFC 3339). */
+  readonly created_at: string;
+
+  /** When it expires (RFC 3339). */
+  readonly expires_at: string;
+}
+
+/** Valid sessions and API tokens. */
+export interface AccessTokenList {
+  /** The tokens, in creation order. */
+  readonly items: readonly AccessToken[];
+}
+
+/** A token that was revoked. */
+export interface AccessTokenRevoked {
+  /** Its id. */
+  readonly revoked: string;
+}
+
+/** The access mode to set. */
+export interface AccessSetting {
+  /** The mode. */
+  readonly mode: AccessMode;
+}
+
+/** The access mode of the cluster. */
+export interface AccessState {
+  /** The mode. */
+  readonly mode: string;
+}
+
+/** Something that a caller lacked. */
+export interface AccessRefusal {
+  /** The user; absent without valid credentials. */
+  readonly user?: string;
+
+  /** The missing role; absent without valid credentials. */
+  readonly role?: string;
+
+  /** Where it was missing; absent if the user holds it nowhere. */
+  readonly namespace?: string;
+
+  /**
+   * The operation; absent if the refusal came later, for a name in the request.
+   */
+  readonly operation?: string;
+
+  /** The address of the client; absent like the operation. */
+  readonly address?: string;
+
+  /** How many checks failed; a request may have several. */
+  readonly count: number;
+
+  /** When the last one failed (RFC 3339). */
+  readonly last_at: string;
+}
+
+/** The refusals of the cluster. */
+export interface AccessRefusalList {
+  /** The refusals, the latest first. */
+  readonly items: readonly AccessRefusal[];
+
+  /** The nodes that did not respond. */
+  readonly missing: readonly string[];
 }
 
 /** A join token to create. */

@@ -84,6 +84,19 @@ export type OperationId =
   | "adminTransferLeader"
   | "adminReplaceReplica"
   | "adminSetReplicas"
+  | "whoAmI"
+  | "listUsers"
+  | "createUser"
+  | "removeUser"
+  | "setPassword"
+  | "listGrants"
+  | "grantRole"
+  | "revokeRole"
+  | "listTokens"
+  | "createToken"
+  | "revokeToken"
+  | "setAccessMode"
+  | "listRefusals"
   | "adminJoinTokens"
   | "adminCreateJoinToken"
   | "adminRevokeJoinToken";
@@ -739,6 +752,110 @@ export const OPERATIONS: Readonly<Record<OperationId, Operation>> = {
     operationId: "adminSetReplicas",
     method: "PUT",
     path: "/api/admin/replicas",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  whoAmI: {
+    operationId: "whoAmI",
+    method: "GET",
+    path: "/access/caller",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  listUsers: {
+    operationId: "listUsers",
+    method: "GET",
+    path: "/access/users",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  createUser: {
+    operationId: "createUser",
+    method: "POST",
+    path: "/access/users",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  removeUser: {
+    operationId: "removeUser",
+    method: "DELETE",
+    path: "/access/users/{user}",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  setPassword: {
+    operationId: "setPassword",
+    method: "PUT",
+    path: "/access/users/{user}/password",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  listGrants: {
+    operationId: "listGrants",
+    method: "GET",
+    path: "/access/grants",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  grantRole: {
+    operationId: "grantRole",
+    method: "PUT",
+    path: "/access/users/{user}/grants/{role}",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  revokeRole: {
+    operationId: "revokeRole",
+    method: "DELETE",
+    path: "/access/users/{user}/grants/{role}",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  listTokens: {
+    operationId: "listTokens",
+    method: "GET",
+    path: "/access/tokens",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  createToken: {
+    operationId: "createToken",
+    method: "POST",
+    path: "/access/tokens",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  revokeToken: {
+    operationId: "revokeToken",
+    method: "DELETE",
+    path: "/access/tokens/{token_id}",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  setAccessMode: {
+    operationId: "setAccessMode",
+    method: "PUT",
+    path: "/access/mode",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  listRefusals: {
+    operationId: "listRefusals",
+    method: "GET",
+    path: "/access/refusals",
     idempotent: true,
     isKeyed: false,
     isRead: false,

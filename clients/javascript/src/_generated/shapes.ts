@@ -15,12 +15,20 @@ import {
   text,
 } from "../shapes.js";
 import type {
+  AccessRefusal,
+  AccessRefusalList,
+  AccessState,
+  AccessToken,
+  AccessTokenCreated,
+  AccessTokenList,
+  AccessTokenRevoked,
   AdminHistory,
   AdminMetrics,
   AdminShard,
   AdminTopology,
   BatchItem,
   BatchResponse,
+  Caller,
   ChangeBatch,
   ChangeRecord,
   ClusterNode,
@@ -42,6 +50,8 @@ import type {
   FileExport,
   FileImport,
   ForeignKey,
+  Grant,
+  GrantList,
   Graph,
   GraphEdges,
   GraphList,
@@ -116,6 +126,8 @@ import type {
   TransactionResponse,
   TransactionResult,
   UnreachableNode,
+  User,
+  UserList,
   VectorMatch,
   VectorMatches,
   VersionInfo,
@@ -860,6 +872,84 @@ export const isShardChanged: Shape<ShardChanged> = record<ShardChanged>({
 export const isReplicasSet: Shape<ReplicasSet> = record<ReplicasSet>({
   replicas: integer,
   epoch: integer,
+});
+
+export const isGrant: Shape<Grant> = record<Grant>({
+  user: text,
+  role: text,
+  namespace: text,
+});
+
+export const isAccessToken: Shape<AccessToken> = record<AccessToken>({
+  token_id: text,
+  user: text,
+  kind: text,
+  description: text,
+  namespaces: optional(list(text)),
+  read_only: flag,
+  created_at: text,
+  expires_at: text,
+});
+
+export const isCaller: Shape<Caller> = record<Caller>({
+  mode: text,
+  user: optional(text),
+  grants: list(isGrant),
+  credential: optional(isAccessToken),
+});
+
+export const isUser: Shape<User> = record<User>({
+  name: text,
+  has_password: flag,
+  grants: list(isGrant),
+  created_at: text,
+});
+
+export const isUserList: Shape<UserList> = record<UserList>({
+  items: list(isUser),
+});
+
+export const isGrantList: Shape<GrantList> = record<GrantList>({
+  items: list(isGrant),
+});
+
+export const isAccessTokenList: Shape<AccessTokenList> = record<AccessTokenList>({
+  items: list(isAccessToken),
+});
+
+export const isAccessTokenCreated: Shape<AccessTokenCreated> = record<AccessTokenCreated>({
+  token: text,
+  token_id: text,
+  user: text,
+  kind: text,
+  description: text,
+  namespaces: optional(list(text)),
+  read_only: flag,
+  created_at: text,
+  expires_at: text,
+});
+
+export const isAccessTokenRevoked: Shape<AccessTokenRevoked> = record<AccessTokenRevoked>({
+  revoked: text,
+});
+
+export const isAccessState: Shape<AccessState> = record<AccessState>({
+  mode: text,
+});
+
+export const isAccessRefusal: Shape<AccessRefusal> = record<AccessRefusal>({
+  user: optional(text),
+  role: optional(text),
+  namespace: optional(text),
+  operation: optional(text),
+  address: optional(text),
+  count: integer,
+  last_at: text,
+});
+
+export const isAccessRefusalList: Shape<AccessRefusalList> = record<AccessRefusalList>({
+  items: list(isAccessRefusal),
+  missing: list(text),
 });
 
 export const isJoinToken: Shape<JoinToken> = record<JoinToken>({

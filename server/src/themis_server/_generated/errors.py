@@ -72,6 +72,15 @@ class ErrorCode(StrEnum):
     QUERY_LIMIT = "query_limit"
     """400: Query limit exceeded"""
 
+    UNAUTHENTICATED = "unauthenticated"
+    """401: Not authenticated"""
+
+    LOGIN_FAILED = "login_failed"
+    """401: Login failed"""
+
+    FORBIDDEN = "forbidden"
+    """403: Forbidden"""
+
     JOIN_TOKEN_INVALID = "join_token_invalid"
     """403: Join token not valid"""
 
@@ -105,6 +114,15 @@ class ErrorCode(StrEnum):
     JOIN_TOKEN_NOT_FOUND = "join_token_not_found"
     """404: Join token not found"""
 
+    USER_NOT_FOUND = "user_not_found"
+    """404: User not found"""
+
+    GRANT_NOT_FOUND = "grant_not_found"
+    """404: Grant not found"""
+
+    TOKEN_NOT_FOUND = "token_not_found"
+    """404: Token not found"""
+
     GRAPH_NOT_FOUND = "graph_not_found"
     """404: Graph not found"""
 
@@ -134,6 +152,15 @@ class ErrorCode(StrEnum):
 
     COLLECTION_EXISTS = "collection_exists"
     """409: Collection exists"""
+
+    USER_EXISTS = "user_exists"
+    """409: User exists"""
+
+    ACCESS_LIMIT = "access_limit"
+    """409: Too many users, grants or tokens"""
+
+    ADMIN_REQUIRED = "admin_required"
+    """409: An admin is required"""
 
     RESTORE_CONFLICT = "restore_conflict"
     """409: Restore conflict"""
@@ -496,6 +523,33 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         remedy="Process less data per query, or raise `options.max_runtime_ms` or `options.memory_limit`.",
         retryable="no",
     ),
+    ErrorCode.UNAUTHENTICATED: ErrorInfo(
+        code=ErrorCode.UNAUTHENTICATED,
+        status=401,
+        title="Not authenticated",
+        meaning="The cluster enforces access control, and the request has no valid credentials.",
+        cause="No token, one that has expired or was revoked, or a client certificate whose name is not that of a user.",
+        remedy="Set THEMIS_TOKEN, or send the token in the Authorization header. Log in again if a session has ended.",
+        retryable="no",
+    ),
+    ErrorCode.LOGIN_FAILED: ErrorInfo(
+        code=ErrorCode.LOGIN_FAILED,
+        status=401,
+        title="Login failed",
+        meaning="The user name or the password is wrong.",
+        cause="A typo, a removed user, or a user without a password.",
+        remedy="Try again, or have an admin set the password with `themis-admin user passwd`.",
+        retryable="no",
+    ),
+    ErrorCode.FORBIDDEN: ErrorInfo(
+        code=ErrorCode.FORBIDDEN,
+        status=403,
+        title="Forbidden",
+        meaning="The caller lacks the role that the request needs.",
+        cause="A missing or revoked grant, or a token that is limited to reading or to other namespaces.",
+        remedy="Ask an admin for the role; `themis-admin whoami` shows what you have.",
+        retryable="no",
+    ),
     ErrorCode.JOIN_TOKEN_INVALID: ErrorInfo(
         code=ErrorCode.JOIN_TOKEN_INVALID,
         status=403,
@@ -595,6 +649,33 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         remedy="None, if it was to be revoked; adminJoinTokens lists the valid tokens.",
         retryable="no",
     ),
+    ErrorCode.USER_NOT_FOUND: ErrorInfo(
+        code=ErrorCode.USER_NOT_FOUND,
+        status=404,
+        title="User not found",
+        meaning="There is no user of this name.",
+        cause="A typo, or the user was removed.",
+        remedy="List the users with `themis-admin user list`.",
+        retryable="no",
+    ),
+    ErrorCode.GRANT_NOT_FOUND: ErrorInfo(
+        code=ErrorCode.GRANT_NOT_FOUND,
+        status=404,
+        title="Grant not found",
+        meaning="The user has no grant of exactly this role in this namespace.",
+        cause="It was revoked already, or the user holds the role through a higher one or through `*`.",
+        remedy="List the grants with `themis-admin grants`, and revoke the one that is there.",
+        retryable="no",
+    ),
+    ErrorCode.TOKEN_NOT_FOUND: ErrorInfo(
+        code=ErrorCode.TOKEN_NOT_FOUND,
+        status=404,
+        title="Token not found",
+        meaning="The caller manages no valid session or API token with this id.",
+        cause="It has expired, was revoked, or is another user's.",
+        remedy="List the tokens with `themis-admin token list`.",
+        retryable="no",
+    ),
     ErrorCode.GRAPH_NOT_FOUND: ErrorInfo(
         code=ErrorCode.GRAPH_NOT_FOUND,
         status=404,
@@ -683,6 +764,33 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         meaning="A collection of this name and this model exists already in the namespace.",
         cause="It was created before, perhaps by the first write into it.",
         remedy="Use it as it is, or change its options with alterCollection.",
+        retryable="no",
+    ),
+    ErrorCode.USER_EXISTS: ErrorInfo(
+        code=ErrorCode.USER_EXISTS,
+        status=409,
+        title="User exists",
+        meaning="A user of this name exists already.",
+        cause="It was created before, perhaps by an earlier attempt of this request.",
+        remedy="Choose another name, or set the password of the existing user.",
+        retryable="no",
+    ),
+    ErrorCode.ACCESS_LIMIT: ErrorInfo(
+        code=ErrorCode.ACCESS_LIMIT,
+        status=409,
+        title="Too many users, grants or tokens",
+        meaning="The cluster has `limit` users, or the user has `limit` grants or API tokens.",
+        cause="Old ones were never removed.",
+        remedy="Remove some.",
+        retryable="no",
+    ),
+    ErrorCode.ADMIN_REQUIRED: ErrorInfo(
+        code=ErrorCode.ADMIN_REQUIRED,
+        status=409,
+        title="An admin is required",
+        meaning="The change would leave an enforcing cluster without an admin of all namespaces who can get in.",
+        cause="Enforcing before there is such an admin, or removing the last one.",
+        remedy="First run `themis-admin grant USER admin --namespace '*'` for a user with a password or a token.",
         retryable="no",
     ),
     ErrorCode.RESTORE_CONFLICT: ErrorInfo(

@@ -1,4 +1,4 @@
-"""Cluster administration: inspects and changes nodes, shards, leaders, replicas and join tokens for operators.
+"""Cluster administration: inspects and changes nodes, shards, leaders, replicas, join tokens and users.
 
 Knows nothing about HTTP or queries.
 
@@ -7,4 +7,8 @@ Knows nothing about HTTP or queries.
     shard_state  merges the nodes' responses into the state of one shard
     join_tokens  creates, lists, revokes and checks join tokens
     rebalance    adds, removes and rebalances shards
+    users        users, their grants, and the access mode
+    credentials  logins, sessions and API tokens
+    passwords    password hashing off the event loop, with limits on guessing
+    refusals     the tally and the log of what access control refuses
 """

@@ -6,7 +6,7 @@ import asyncio
 import re
 from collections.abc import Coroutine, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from typing import Any, Final, TypeVar
+from typing import TYPE_CHECKING, Any, Final, TypeVar
 from urllib.parse import unquote
 
 from aiohttp import web
@@ -19,11 +19,17 @@ from themis_server._generated.urn import InvalidUrn, split_urn
 from themis_server.api.request import Request
 from themis_server.config import Limits
 from themis_server.errors import ThemisServerError, body_too_large
+from themis_server.observability.redaction import redact_text
+from themis_server.security.rights import NOBODY
+
+if TYPE_CHECKING:
+    from themis_server.api.gate import Gate
 
 ANY_MEDIA_TYPE: Final = "*/*"
 # Beside its documents, a transaction has the URNs, names and versions of up to 20,000 operations.
 _TRANSACTION_OVERHEAD_BYTES: Final = 12 * 1024 * 1024
 _SMALL_BODY_BYTES_MAX: Final = 64 << 10
+_TARGET_LENGTH_MAX: Final = 512
 _IDEMPOTENCY_KEY: Final = re.compile(r"[\x21-\x7e]{1,255}")
 _INTEGER: Final = re.compile(r"-?[0-9]{1,19}")
 _WIDE_CHARSET: Final = re.compile(r'charset="?utf-(?:16|32)', re.IGNORECASE)
@@ -67,12 +73,14 @@ class Call:
     __slots__ = (
         "_budget",
         "_defaults",
+        "_gate",
         "_limits",
-        "_parameters",
         "_query",
         "headers",
         "operation",
         "path",
+        "principal",
+        "raw_path_values",
         "request",
         "request_id",
     )
@@ -88,14 +96,18 @@ class Call:
         query: str,
         limits: Limits,
         budget: BodyBudget,
-        request_id: str = "",
+        request_id: str,
+        gate: Gate,
     ) -> None:
+        self.principal = NOBODY
+        """The caller, once the gate has admitted the call."""
+        self._gate = gate
         self.request = request
         self.request_id = request_id
         self.operation = operation
         self.path = path
         self.headers = headers
-        self._parameters = parameters
+        self.raw_path_values = parameters
         self._defaults = defaults
         self._query = query
         self._limits = limits
@@ -103,7 +115,7 @@ class Call:
 
     def urn(self) -> tuple[str, str]:
         """Return the URN of the path as (normalised text up to the uuid, uuid in lower case)."""
-        text = self._parameters[0].replace("%3A", ":")
+        text = self.raw_path_values[0].replace("%3A", ":")
         if "%" in text:
             text = decode_percent(text)
         try:
@@ -113,7 +125,7 @@ class Call:
 
     def path_values(self) -> list[str]:
         """Return the path parameters, decoded and checked against the spec."""
-        decoded = [decode_percent(raw) for raw in self._parameters]
+        decoded = [decode_percent(raw) for raw in self.raw_path_values]
         for param, value in zip(self.operation.path_params, decoded, strict=True):
             _check_text(param, value)
         return decoded
@@ -146,13 +158,18 @@ class Call:
             values[name] = _parse_parameter(param, decode_percent(raw_value.replace("+", " ")))
         return values
 
+    def redacted_target(self) -> str:
+        """Return the path for a log, with the query only if it names what is changed: InfluxDB's has passwords."""
+        has_query = self._query and self.path.startswith(("/access/", "/namespaces/", "/api/admin/"))
+        return redact_text(f"{self.path}?{self._query}" if has_query else self.path, _TARGET_LENGTH_MAX)
+
     def header_list(self, name: str) -> str | None:
         """Return a header that is a list: its lines joined, as RFC 9110 (section 5.3) reads them."""
         lines = self.request.headers.getall(name, None)
         return None if lines is None else ", ".join(lines)
 
     def idempotency_key(self) -> str | None:
-        """Return the Idempotency-Key, checked."""
+        """Return the Idempotency-Key, checked, and scoped to the user so that nobody gets another's response."""
         keys = self.request.headers.getall("Idempotency-Key", None)
         if keys is None:
             return None
@@ -167,7 +184,8 @@ class Call:
                 "an Idempotency-Key must have 1 to 255 visible ASCII characters",
                 parameter="Idempotency-Key",
             )
-        return key
+        user_id = self.principal.user_id
+        return f"{user_id} {key}" if user_id else key  # a client's key has no space
 
     @contextmanager
     def reserve_body(self, body: bytes) -> Iterator[None]:
@@ -177,6 +195,14 @@ class Call:
             yield
         finally:
             self._budget.release(len(body))
+
+    async def recheck(self) -> None:
+        """Raise `ThemisServerError` if the caller has lost the right to this call."""
+        await self._gate.recheck(self)
+
+    async def while_permitted(self, work: Coroutine[Any, Any, T]) -> T:
+        """Await a read that waits for long, and raise `ThemisServerError` as soon as the caller loses the right."""
+        return await self._gate.guard(self, work)
 
     async def cancel_on_disconnect(self, work: Coroutine[Any, Any, T]) -> T:
         """Await `work`, canceling it if the client disconnects.
@@ -237,7 +263,9 @@ class Call:
         # Only check, do not reserve: a client that declares a large body and sends nothing would block other writers.
         self._budget.check(limit if length is None else int(length))
         self._send_continue()
-        return await self._read_body(limit)
+        raw = await self._read_body(limit)
+        await self.recheck()  # a client could hold back its body until after a revocation
+        return raw
 
     def _send_continue(self) -> None:
         """Send 100 Continue if the client is waiting for it (RFC 9110, section 10.1.1)."""

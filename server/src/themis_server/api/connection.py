@@ -21,10 +21,11 @@ from aiohttp.streams import EMPTY_PAYLOAD
 from aiohttp.web_protocol import RequestHandler
 
 from themis_server._generated.errors import ErrorCode
-from themis_server.api.request import Request
+from themis_server.api.request import Origin, Request
 from themis_server.api.response import Stream
 from themis_server.errors import ThemisServerError
 from themis_server.observability.log import get_logger
+from themis_server.security.rights import Principal
 
 if TYPE_CHECKING:
     from themis_server.api.edge import Edge
@@ -48,21 +49,21 @@ class Connection(RequestHandler):
     """An HTTP/1.1 connection with limits."""
 
     __slots__ = (
-        "_address",
         "_body_left",
         "_desynced",
         "_edge",
         "_fragmented",
         "_next_begun",
+        "_origin",
         "_rejected",
         "head_since_s",
     )
 
-    def __init__(self, server: Server, **options: Any) -> None:
+    def __init__(self, server: Server, delegate: Principal | None = None, **options: Any) -> None:
         super().__init__(server, **options)
         self._max_msg_queue_size, self._msg_queue_resume_size = _QUEUE_MAX, 0
         self._edge = server.edge
-        self._address = ""
+        self._origin = Origin(delegate=delegate)
         self._rejected = False
         self._desynced = False
         """The parser may have dropped bytes after the last request, so the next ones may be from the middle of another.
@@ -81,8 +82,8 @@ class Connection(RequestHandler):
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         """Count the connection; reject it if its address has too many."""
         peer = transport.get_extra_info("peername")
-        self._address = str(peer[0]) if peer else ""
-        if not self._edge.connection_opened(self._address):
+        self._origin.address = str(peer[0]) if peer else ""
+        if not self._edge.connection_opened(self._origin.address):
             self._rejected = True
             # A cast and no isinstance: uvloop's transports do not inherit from asyncio's.
             stream = cast(asyncio.Transport, transport)
@@ -94,7 +95,7 @@ class Connection(RequestHandler):
 
     def connection_lost(self, exc: BaseException | None) -> None:
         """Uncount the connection."""
-        self._edge.connection_closed(self._address)
+        self._edge.connection_closed(self._origin.address)
         if not self._rejected:
             super().connection_lost(exc)
 
@@ -151,7 +152,7 @@ class Connection(RequestHandler):
                         self._edge.reject_malformed(_head_error(message.exc, message.message)).encode_standalone()
                     )
                     break
-                if not await self._respond(Request(message, content, self.transport)):
+                if not await self._respond(Request(message, content, self.transport, self._origin)):
                     break
                 if self._messages:
                     await asyncio.sleep(0)  # do not let a pipelining client starve the others
@@ -358,9 +359,9 @@ class Server(web.Server):
         self._options = options
         self._sweeper: asyncio.TimerHandle | None = None
 
-    def __call__(self) -> RequestHandler:
-        """Make the protocol of a new connection."""
-        return Connection(self, loop=self._loop, **self._options)
+    def __call__(self, delegate: Principal | None = None) -> RequestHandler:
+        """Make the protocol of a new connection; see `Origin.delegate`."""
+        return Connection(self, delegate, loop=self._loop, **self._options)
 
     def pre_shutdown(self) -> None:
         """Close connections that are idle, and the others after the request that is under way."""

@@ -17,6 +17,7 @@ from themis_server.api.connection import ConnectionCounter, Server, TooManyHeade
 from themis_server.api.consistency import with_table_epoch
 from themis_server.api.console import SECURITY_HEADERS, Console, is_for_console
 from themis_server.api.cors import Cors
+from themis_server.api.gate import ADMINISTRATION, Gate
 from themis_server.api.hosts import LocalHosts
 from themis_server.api.listener import Listener
 from themis_server.api.problems import problem
@@ -29,6 +30,7 @@ from themis_server.ids import RequestIds
 from themis_server.metadata.topology import TopologyView
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
+from themis_server.security.rights import Principal
 from themis_server.storage.ownership import FIRST_EPOCH
 
 _REQUEST_ID: Final = re.compile(r"[A-Za-z0-9._-]{1,128}")
@@ -51,7 +53,9 @@ class Edge:
         handlers: Mapping[str, Handler],
         instruments: Instruments,
         topology: TopologyView,
+        gate: Gate,
     ) -> None:
+        self._gate = gate
         self._limits = config.limits
         self._slow_s = config.log.slow_request_ms / 1000 or math.inf
         self._routes = Routes(handlers, instruments)
@@ -97,11 +101,11 @@ class Edge:
         self._listener.start()
         self._server.start_sweeping(limits.header_timeout_s)
 
-    def admit(self, sock: socket.socket) -> None:
-        """Serve a socket passed in by a child process of the node. It is trusted, so there is no TLS."""
+    def admit(self, sock: socket.socket, principal: Principal) -> None:
+        """Serve a socket passed in by a child process of the node: without TLS, and on behalf of a principal."""
         assert self._listener is not None
         sock.setblocking(False)
-        self._listener.serve(sock, None)
+        self._listener.serve(sock, None, principal)
 
     def renew_tls(self, tls: ssl.SSLContext) -> bool:
         """Use new certificates for future connections; return False if the port was opened without TLS."""
@@ -150,7 +154,7 @@ class Edge:
         given_id = headers.get("X-Request-Id")
         request_id = self._ids.next() if given_id is None or not _REQUEST_ID.fullmatch(given_id) else given_id
         path, _, query = request.target.partition("?")
-        metrics = None
+        metrics = admitted = None
         try:
             if path[:1] != "/":
                 path = self._absolute_form(request)
@@ -181,7 +185,11 @@ class Edge:
                     self._limits,
                     self._budget,
                     request_id,
+                    self._gate,
                 )
+                if not self._gate.passes(call):
+                    await self._gate.admit(call)
+                admitted = call
                 response = await route.handler(call)
                 size = len(response.body)
                 if size >= _LARGE_RESPONSE_BYTES and route.operation.idempotent:  # a write's result is never dropped
@@ -193,6 +201,8 @@ class Edge:
             response = self._internal(error, request, path, request_id)
         if self._topology.table_epoch > FIRST_EPOCH:
             response.head = with_table_epoch(response.head, self._topology.table_epoch)
+        if admitted is not None and admitted.operation.operation_id in ADMINISTRATION:
+            self._gate.conclude(admitted, response.status)
         response.head += f"X-Request-Id: {request_id}\r\nThemis-Topology-Epoch: {self._topology.epoch}\r\n"
         if self._cors.enabled:
             response.head += self._cors.head(request)

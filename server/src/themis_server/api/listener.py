@@ -17,6 +17,7 @@ from typing import Final
 
 from themis_server.api.connection import Server
 from themis_server.observability.log import get_logger
+from themis_server.security.rights import Principal
 
 _BACKLOG: Final = 1024
 _ACCEPTS_PER_ITERATION: Final = 32
@@ -91,15 +92,15 @@ class Listener:
                 return
             sock.setblocking(False)
             if self._has_room():
-                self.serve(sock, self.tls)
+                self.serve(sock, self.tls, None)
             else:
                 with suppress(OSError):
                     self._reject(sock)
                 sock.close()
 
-    def serve(self, sock: socket.socket, tls: ssl.SSLContext | None) -> None:
-        """Serve a non-blocking socket as a connection."""
-        task = self._loop.create_task(self._connect(sock, tls))
+    def serve(self, sock: socket.socket, tls: ssl.SSLContext | None, delegate: Principal | None) -> None:
+        """Serve a non-blocking socket as a connection; see `Origin.delegate`."""
+        task = self._loop.create_task(self._connect(sock, tls, delegate))
         self._connecting.add(task)
         task.add_done_callback(self._connecting.discard)
 
@@ -119,10 +120,14 @@ class Listener:
         self._evicted -= 1
         return True
 
-    async def _connect(self, sock: socket.socket, tls: ssl.SSLContext | None) -> None:
+    async def _connect(self, sock: socket.socket, tls: ssl.SSLContext | None, delegate: Principal | None) -> None:
+        protocol = self._server if delegate is None else lambda: self._server(delegate)
         try:
             await self._loop.connect_accepted_socket(
-                self._server, sock, ssl=tls, ssl_handshake_timeout=self._handshake_timeout_s if tls else None
+                protocol,
+                sock,
+                ssl=tls,
+                ssl_handshake_timeout=self._handshake_timeout_s if tls else None,
             )
         except OSError:  # it is gone already, or the handshake failed
             sock.close()

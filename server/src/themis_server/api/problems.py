@@ -76,6 +76,8 @@ def _head(error: ThemisServerError) -> str:
     retry_after_s = error.fields.get("retry_after_s")
     if retry_after_s is not None:
         head += f"Retry-After: {retry_after_s}\r\n"
+    if error.code in (ErrorCode.UNAUTHENTICATED, ErrorCode.LOGIN_FAILED):
+        head += "WWW-Authenticate: Bearer\r\n"
     if error.code == ErrorCode.METHOD_NOT_ALLOWED:
         allowed = error.fields.get("allowed")
         assert isinstance(allowed, list)

@@ -4,11 +4,14 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Callable
+from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from aiohttp.helpers import set_exception
 from aiohttp.http import HttpVersion11
 from aiohttp.streams import EMPTY_PAYLOAD
+
+from themis_server.security.rights import NOBODY, Principal
 
 if TYPE_CHECKING:
     from aiohttp import StreamReader
@@ -16,13 +19,38 @@ if TYPE_CHECKING:
     from multidict import CIMultiDictProxy
 
 
+@dataclass(slots=True)
+class Origin:
+    """What is known about the other end of a connection."""
+
+    address: str = ""
+    delegate: Principal | None = None
+    """For a child process of the node: on whose behalf it runs."""
+    certified: Principal = NOBODY
+    """The user of its client certificate, once a request has looked that up."""
+
+
 class Request:
     """One request on a connection. Its parts are those that aiohttp's parser made."""
 
-    __slots__ = ("content", "headers", "keep_alive", "method", "on_disconnect", "target", "transport", "version")
+    __slots__ = (
+        "content",
+        "headers",
+        "keep_alive",
+        "method",
+        "on_disconnect",
+        "origin",
+        "target",
+        "transport",
+        "version",
+    )
 
     def __init__(
-        self, message: RawRequestMessage, content: StreamReader, transport: asyncio.Transport | None = None
+        self,
+        message: RawRequestMessage,
+        content: StreamReader,
+        transport: asyncio.Transport | None = None,
+        origin: Origin | None = None,
     ) -> None:
         self.method: str = message.method
         self.target: str = message.path
@@ -34,6 +62,7 @@ class Request:
         """Whether the connection may stay open after this request."""
         self.content = content
         self.transport = transport
+        self.origin = origin or Origin()
         self.on_disconnect: Callable[[], object] | None = None
         """Called if the connection is lost before the response is sent."""
 

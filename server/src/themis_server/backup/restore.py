@@ -32,6 +32,7 @@ from themis_server.metadata import indexes
 from themis_server.metadata.catalog import Collection, TransactionExtras
 from themis_server.metadata.catalog_records import CollectionOptions, CollectionRecord, Uniqueness
 from themis_server.metadata.store import Delete, MetadataStore, Put, Value
+from themis_server.security.rights import SYSTEM
 
 _ROOT: Final = "/restores/"
 _NAME_MAX: Final = 63
@@ -195,4 +196,5 @@ class Restorer:
 
     async def _handle(self, number: int) -> CollectionHandle:
         collection = self._collection(number)
-        return await self._gateway.resolve(QualifiedName(collection.namespace, collection.name), Action.WRITE)
+        name = QualifiedName(collection.namespace, collection.name)
+        return await self._gateway.resolve(name, Action.WRITE, principal=SYSTEM)  # only the cluster's admin restores

@@ -20,6 +20,7 @@ import msgspec
 from themis_server import __version__
 from themis_server.coordinator import failures
 from themis_server.coordinator.fragments import FirstBatch
+from themis_server.coordinator.query_access import supervises, visible
 from themis_server.coordinator.query_info import QueryInfo
 from themis_server.coordinator.query_manager import Cursor, QueryManager, parse_cursor
 from themis_server.coordinator.request import QueryRequest
@@ -29,6 +30,7 @@ from themis_server.gateway.cluster_health import ClusterHealth
 from themis_server.gateway.node_calls import NodeCalls
 from themis_server.metadata.topology import Node
 from themis_server.peer.identity import Identity
+from themis_server.security.rights import NOBODY, SYSTEM, Principal
 from themis_server.shard.read_guard import Consistency, Level, SnapshotRef
 
 NEXT: Final = "query.next"
@@ -54,18 +56,22 @@ class NextRequest(msgspec.Struct, frozen=True):
     number: int
     after: int | None = None
     rows_max: int | None = None
+    principal: Principal = NOBODY
 
 
 class CursorRequest(msgspec.Struct, frozen=True):
     """The cursor to close or renew."""
 
     token: str
+    principal: Principal = NOBODY
 
 
 class StopRequest(msgspec.Struct, frozen=True):
-    """The id of the queries to stop."""
+    """The arguments of `QueryManager.stop`."""
 
     query_id: str
+    principal: Principal = NOBODY
+    of_others: bool = False
 
 
 class ListRequest(msgspec.Struct, frozen=True):
@@ -106,6 +112,7 @@ class FragmentRequest(msgspec.Struct, frozen=True):
     profile: bool = False
     snapshot: SnapshotRef | None = None
     table_epoch: int = 0
+    principal: Principal = NOBODY
 
 
 class FragmentResponse(msgspec.Struct, frozen=True):
@@ -149,12 +156,12 @@ class ClusterQueries:
         async def next_batch(_: Identity, payload: bytes) -> bytes:
             request = _decode(_next_request, payload)
             cursor = Cursor(self._node_id, request.token, request.number)
-            return (await manager.next(cursor, request.after, request.rows_max)).body
+            return (await manager.next(cursor, request.after, request.rows_max, request.principal)).body
 
         async def close(_: Identity, payload: bytes) -> bytes:
-            return _encode(
-                StopResponse(*manager.close_cursor(Cursor(self._node_id, _decode(_cursor_request, payload).token, 0)))
-            )
+            request = _decode(_cursor_request, payload)
+            cursor = Cursor(self._node_id, request.token, 0)
+            return _encode(StopResponse(*manager.close_cursor(cursor, request.principal)))
 
         async def renew(_: Identity, payload: bytes) -> bytes:
             manager.renew(_decode(_cursor_request, payload).token)
@@ -170,8 +177,8 @@ class ClusterQueries:
             return _encode(FragmentResponse(body, dict(versions)))
 
         async def stop(_: Identity, payload: bytes) -> bytes:
-            query_id = _decode(_stop_request, payload).query_id
-            return _encode(StopResponse(query_id, manager.stop(query_id)))
+            request = _decode(_stop_request, payload)
+            return _encode(StopResponse(request.query_id, self._stop_locally(request)))
 
         async def list_queries(_: Identity, payload: bytes) -> bytes:
             return _encode(manager.slow() if _decode(_list_request, payload).slow else manager.running())
@@ -180,12 +187,12 @@ class ClusterQueries:
 
     # Cursors
 
-    async def next(self, text: str, after: int | None, rows_max: int | None) -> bytes:
+    async def next(self, text: str, after: int | None, rows_max: int | None, principal: Principal) -> bytes:
         """Return the batch at a cursor, as a `QueryResult` in JSON; raises `ThemisServerError`."""
         cursor = parse_cursor(text)
         if cursor.node_id == self._node_id:
-            return (await self._manager.next(cursor, after, rows_max)).body
-        request = NextRequest(cursor.token, cursor.number, after, rows_max)
+            return (await self._manager.next(cursor, after, rows_max, principal)).body
+        request = NextRequest(cursor.token, cursor.number, after, rows_max, principal)
         try:
             return await self._calls.call(
                 self._node(cursor), NEXT, _encode(request), timeout_s=_NEXT_WAIT_S, lane="bulk"
@@ -195,13 +202,13 @@ class ClusterQueries:
                 raise ThemisServerError(ErrorCode.NODE_UNREACHABLE, error.detail, retry_after_s=1) from None
             raise
 
-    async def close(self, text: str) -> StopResponse:
+    async def close(self, text: str, principal: Principal) -> StopResponse:
         """Close a cursor; it is not an error if its query has already ended."""
         cursor = parse_cursor(text)
         if cursor.node_id == self._node_id:
-            return StopResponse(*self._manager.close_cursor(cursor))
+            return StopResponse(*self._manager.close_cursor(cursor, principal))
         return _stop_response.decode(
-            await self._calls.read(self._node(cursor), CLOSE, _encode(CursorRequest(cursor.token)))
+            await self._calls.read(self._node(cursor), CLOSE, _encode(CursorRequest(cursor.token, principal)))
         )
 
     def _node(self, cursor: Cursor) -> Node:
@@ -240,21 +247,29 @@ class ClusterQueries:
 
     async def end_fragment(self, text: str) -> None:
         """Close the cursor of a fragment."""
-        await self.close(text)
+        await self.close(text, SYSTEM)
 
     # Queries
 
-    async def stop(self, query_id: str) -> StopResponse:
-        """Stop a query on whichever node runs it.
+    async def stop(self, query_id: str, principal: Principal) -> StopResponse:
+        """Stop a query on whichever node runs it. Clients choose ids, so the caller's own hides those of other users.
 
         Raises:
             ThemisServerError: node_unreachable, if it was not found and a node that might run it did not respond.
         """
-        if self._manager.stop(query_id):
+        response = await self._stop(StopRequest(query_id, principal))
+        if not response.stopped and supervises(self._manager.access, principal):
+            response = await self._stop(StopRequest(query_id, principal, of_others=True))
+        return response
+
+    def _stop_locally(self, request: StopRequest) -> bool:
+        return self._manager.stop(request.query_id, request.principal, of_others=request.of_others)
+
+    async def _stop(self, request: StopRequest) -> StopResponse:
+        query_id = request.query_id
+        if self._stop_locally(request):
             return StopResponse(query_id, True)
-        responses = await self._calls.read_each(
-            self._peers(), STOP, _encode(StopRequest(query_id)), _stop_response.decode
-        )
+        responses = await self._calls.read_each(self._peers(), STOP, _encode(request), _stop_response.decode)
         if any(response is not None and response.stopped for response in responses.values()):
             return StopResponse(query_id, True)
         unresponsive = [
@@ -268,20 +283,21 @@ class ClusterQueries:
             )
         return StopResponse(query_id, False)
 
-    async def running(self) -> QueryListing:
+    async def running(self, principal: Principal) -> QueryListing:
         """Return the running queries, oldest first."""
-        listing = await self._list_all(self._manager.running(), ListRequest())
+        listing = await self._list_all(self._manager.running(), ListRequest(), principal)
         return QueryListing(sorted(listing.queries, key=lambda query: query.started_ms), listing.missing)
 
-    async def slow(self) -> QueryListing:
+    async def slow(self, principal: Principal) -> QueryListing:
         """Return the recent slow queries, newest first."""
-        listing = await self._list_all(self._manager.slow(), ListRequest(slow=True))
+        listing = await self._list_all(self._manager.slow(), ListRequest(slow=True), principal)
         return QueryListing(sorted(listing.queries, key=_ended_ms, reverse=True), listing.missing)
 
-    async def _list_all(self, local: list[QueryInfo], request: ListRequest) -> QueryListing:
+    async def _list_all(self, local: list[QueryInfo], request: ListRequest, principal: Principal) -> QueryListing:
         responses = await self._calls.read_each(self._peers(), LIST, _encode(request), _query_infos.decode)
         found = [query for response in responses.values() if response is not None for query in response]
-        return QueryListing([*local, *found], [node_id for node_id, response in responses.items() if response is None])
+        missing = [node_id for node_id, response in responses.items() if response is None]
+        return QueryListing(visible(self._manager.access, principal, [*local, *found]), missing)
 
     def _peers(self) -> list[Node]:
         return [node for node in self._standing.topology.nodes if node.node_id != self._node_id]
@@ -314,6 +330,7 @@ def _to_wire(request: QueryRequest) -> FragmentRequest:
         request.profile,
         snapshot,
         request.table_epoch,
+        request.principal,
     )
 
 
@@ -336,6 +353,7 @@ def _from_wire(fragment: FragmentRequest) -> QueryRequest:
         fragment_shards=fragment.shards,
         table_epoch=fragment.table_epoch,
         profile=fragment.profile,
+        principal=fragment.principal,
     )
 
 

@@ -75,6 +75,8 @@ _FRAGMENTS_SINCE: Final = "0.3"
 """The release from which nodes run fragments safely and serve index lookups."""
 _INDEX_ENTRIES_MAX: Final = 2000
 """This many index entries of a shard take the event loop about a millisecond."""
+_WRITES: Final = frozenset({WriteChanges, Commit, ApplySchema, Lock, LockDocuments})
+"""Requests that write or lock, which only a writer's query may make."""
 _ABSENT: Final = (ErrorCode.COLLECTION_NOT_FOUND, ErrorCode.NAMESPACE_NOT_FOUND)
 _log = get_logger(__name__).limited()
 
@@ -103,6 +105,9 @@ class QueryDataService:
     ) -> None:
         self._services = services
         self.reads = reads
+        self._namespace = request.namespace
+        self.readable = services.gateway.access.readable(request.principal)
+        """The namespaces that it could read when it began."""
         routing, placements = services.gateway.routing, reads.placements()
         self._is_fragment = bool(request.fragment_shards)
         self._may_build = request.is_index_build or self._is_fragment
@@ -197,6 +202,8 @@ class QueryDataService:
     async def serve(self, request: Request) -> Reply | ErrorReply:
         """Handle a request of the worker."""
         try:
+            if type(request) in _WRITES:
+                await self._services.gateway.access.require(self.reads.context.principal, "writer", self._namespace)
             return make_reply(request.number, await self._handlers[type(request)](request))
         except ThemisServerError as error:
             return ErrorReply(request.number, error.code, error.detail, error.fields)
@@ -232,9 +239,10 @@ class QueryDataService:
 
     async def _find_graph(self, request: FindGraph) -> Graph | None:
         try:
+            await self._services.gateway.access.require(self.reads.context.principal, "reader", request.namespace)
             found = await find_graph(self._services.gateway.catalog_sync, request.namespace, request.name)
         except ThemisServerError as error:
-            if error.code != ErrorCode.GRAPH_NOT_FOUND:
+            if error.code not in (ErrorCode.GRAPH_NOT_FOUND, ErrorCode.NAMESPACE_NOT_FOUND):
                 raise
             return None
         return Graph(found.name, found.record.edge_collections, found.record.vertex_collections)
@@ -363,6 +371,11 @@ class QueryDataService:
         self.reads.refresh()
 
     async def _swap_record(self, request: SwapRecord) -> bytes:
+        access, principal = self._services.gateway.access, self.reads.context.principal
+        if request.expected is not None:
+            await access.require(principal, "writer", self._namespace)
+        elif not access.allows(principal, "writer", self._namespace):
+            return b""  # only a writer may have the rows of an earlier write again
         return await self._services.gateway.records.swap(
             request.key, request.fingerprint, request.expected, request.wanted
         )

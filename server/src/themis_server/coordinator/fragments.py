@@ -21,6 +21,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.routing import Placement, Routing
 from themis_server.query.store import FragmentRows, StepProfile
+from themis_server.security.rights import Principal
 from themis_server.shard.read_guard import SnapshotRef
 
 _BATCH_ROWS: Final = 20_000
@@ -56,7 +57,7 @@ class FragmentRunner(Protocol):
         """Start a fragment on a node and return its first batch."""
         ...
 
-    async def next(self, text: str, after: int | None, rows_max: int | None) -> bytes:
+    async def next(self, text: str, after: int | None, rows_max: int | None, principal: Principal) -> bytes:
         """Return the batch at a cursor."""
         ...
 
@@ -181,7 +182,7 @@ class Fragments:
                 steps = () if extra.plan is None else extra.plan.steps
                 await self._enqueue(FragmentRows(bytes(result.results), warnings, count, node_id, steps), cursor)
                 if cursor is not None:
-                    body = await self._runner.next(cursor, None, None)
+                    body = await self._runner.next(cursor, None, None, self._request.principal)
             await self._ready.put(None)
         except asyncio.CancelledError:
             if cursor is not None:

@@ -11,6 +11,7 @@ from themis_server.config import Query as Settings
 from themis_server.coordinator.cluster_queries import ClusterQueries
 from themis_server.coordinator.query_manager import QueryManager
 from themis_server.coordinator.request import QueryRequest
+from themis_server.security.rights import Principal
 
 _BATCH_ROWS: Final = 100_000
 _IDLE_TTL_S: Final = 60
@@ -35,7 +36,7 @@ class GeneratedQueries:
         self._settings = settings
 
     async def rows(
-        self, text: str, params: Mapping[str, Any], namespace: str, *, prefer_inline: bool = False
+        self, principal: Principal, text: str, params: Mapping[str, Any], namespace: str, *, prefer_inline: bool = False
     ) -> list[Any]:
         """Return all rows of a query. User input belongs in `params` only. Raises `ThemisServerError`."""
         settings = self._settings
@@ -49,10 +50,11 @@ class GeneratedQueries:
             idle_ttl_s=_IDLE_TTL_S,
             use_cache=True,
             prefer_inline=prefer_inline,
+            principal=principal,
         )
         batch = _batch.decode((await self._manager.run(request)).body)
         rows = batch.results
         while batch.cursor is not None:
-            batch = _batch.decode(await self._cluster.next(batch.cursor, None, None))
+            batch = _batch.decode(await self._cluster.next(batch.cursor, None, None, principal))
             rows += batch.results
         return rows

@@ -13,6 +13,7 @@ from themis_server.coordinator.generated_queries import GeneratedQueries
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolve import Action, QualifiedName
+from themis_server.security.rights import Principal
 from themis_server.storage.references import canonical_reference, normalized_reference
 
 Direction = Literal["outbound", "inbound", "any"]
@@ -44,6 +45,7 @@ class GraphSearch:
 
     async def traverse(
         self,
+        principal: Principal,
         start: str,
         *,
         namespace: str,
@@ -62,7 +64,7 @@ class GraphSearch:
         rows_max = NODES_MAX + 1 if limit is None else limit
         params = {"start": start, "low": depth_min, "high": max(depth_min, depth_max), "limit": rows_max}
         text = _TRAVERSAL + ("v._id" if ids else "URN(v)")
-        rows = await self._rows(text, _namespace_of(start, "start", namespace), edges, direction, params)
+        rows = await self._rows(principal, text, _namespace_of(start, "start", namespace), edges, direction, params)
         if len(rows) > NODES_MAX:
             raise ThemisServerError(
                 ErrorCode.QUERY_LIMIT, f"more than {NODES_MAX:,} entities are reachable; set a limit", limit=NODES_MAX
@@ -71,6 +73,7 @@ class GraphSearch:
 
     async def shortest_paths(
         self,
+        principal: Principal,
         start: str,
         target: str,
         *,
@@ -83,24 +86,32 @@ class GraphSearch:
         """Return the shortest paths between two entities, in the form of the API."""
         _namespace_of(target, "target", namespace)
         params = {"start": start, "target": target, "limit": limit, "weight": weight or ""}
-        return await self._rows(_PATHS, _namespace_of(start, "start", namespace), edges, direction, params)
+        return await self._rows(principal, _PATHS, _namespace_of(start, "start", namespace), edges, direction, params)
 
     async def _rows(
-        self, text: str, namespace: str, edges: str | None, direction: Direction, params: Mapping[str, Any]
+        self,
+        principal: Principal,
+        text: str,
+        namespace: str,
+        edges: str | None,
+        direction: Direction,
+        params: Mapping[str, Any],
     ) -> list[Any]:
-        names = await self._edge_collections(namespace, edges)
+        names = await self._edge_collections(principal, namespace, edges)
         if not names:
             return []
         collections = {f"@e{at}": name for at, name in enumerate(names)}
         query = text.format(direction=direction.upper(), edges=", ".join([f"@{key}" for key in collections]))
-        return await self._queries.rows(query, {**params, **collections}, namespace)
+        return await self._queries.rows(principal, query, {**params, **collections}, namespace)
 
-    async def _edge_collections(self, namespace: str, name: str | None) -> list[str]:
+    async def _edge_collections(self, principal: Principal, namespace: str, name: str | None) -> list[str]:
         """Return the edge collections to follow: the named one, or all in the namespace."""
         if name is not None:
-            await self._gateway.resolve(QualifiedName(namespace, name), Action.READ)
+            await self._gateway.resolve(QualifiedName(namespace, name), Action.READ, principal=principal)
             return [name]
-        handles = await self._gateway.resolver.resolve_all(self._gateway.context(), namespace, Action.READ)
+        handles = await self._gateway.resolver.resolve_all(
+            self._gateway.context(principal=principal), namespace, Action.READ
+        )
         return [handle.collection.name for handle in handles if handle.collection.record.model == _EDGE_MODEL]
 
 

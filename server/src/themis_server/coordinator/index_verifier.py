@@ -18,6 +18,7 @@ from themis_server.gateway.cluster_health import ClusterHealth
 from themis_server.gateway.node_calls import NodeCalls
 from themis_server.metadata.topology import Node
 from themis_server.peer.identity import Identity
+from themis_server.security.rights import SYSTEM
 from themis_server.shard.read_guard import Consistency, Level
 from themis_server.worker.connection import WorkerLost
 from themis_server.worker.messages import IndexReport, RequestFailure, VerifyIndex
@@ -90,7 +91,9 @@ class IndexVerifier:
             idle_ttl_s=0,
             consistency=_ANY_REPLICA,
         )
-        data = QueryDataService(self._data, request, self._data.gateway.read_session(_ANY_REPLICA), None)
+        data = QueryDataService(
+            self._data, request, self._data.gateway.read_session(_ANY_REPLICA, principal=SYSTEM), None
+        )
         async with self._lock:
             worker = await self._workers.acquire()
             try:

@@ -7,6 +7,7 @@ from typing import Final
 import msgspec
 
 from themis_server.coordinator.running_query import RunningQuery, State
+from themis_server.security.rights import NOBODY, Principal
 
 TEXT_MAX: Final = 4096
 
@@ -22,6 +23,7 @@ class QueryInfo(msgspec.Struct, frozen=True):
     running_s: float
     state: State
     rows: int
+    principal: Principal = NOBODY
 
 
 def describe(query: RunningQuery, node_id: str, now_s: float) -> QueryInfo:
@@ -36,4 +38,5 @@ def describe(query: RunningQuery, node_id: str, now_s: float) -> QueryInfo:
         running_s,
         query.state,
         query.rows,
+        query.request.principal,
     )

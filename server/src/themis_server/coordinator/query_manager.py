@@ -17,6 +17,7 @@ from themis_server.coordinator.fragments import FragmentRunner
 from themis_server.coordinator.inline import InlineExecutor
 from themis_server.coordinator.inline_store import InlineSources
 from themis_server.coordinator.inline_vectors import InlineVectorSearch
+from themis_server.coordinator.query_access import may_stop, rights_revoked
 from themis_server.coordinator.query_info import QueryInfo, describe
 from themis_server.coordinator.query_metrics import QueryMetrics
 from themis_server.coordinator.request import QueryLimits, QueryRequest
@@ -33,6 +34,7 @@ from themis_server.ids import RequestIds
 from themis_server.lru import LruCache
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
+from themis_server.security.rights import Principal
 from themis_server.worker.connection import WorkerLost
 from themis_server.worker.messages import LanguageDescription, Rows
 from themis_server.worker.pool import WorkerPool
@@ -85,6 +87,7 @@ class QueryManager:
         self._node_id = me
         self._workers = workers
         self._data = data
+        self.access = data.gateway.access
         self._limits = limits
         self._clock = clock
         self._slow = SlowQueryLog(limits.slow_s)
@@ -133,7 +136,7 @@ class QueryManager:
         return self._complete_response(request, self._ids.next(), rows, reads)
 
     def _reads(self, request: QueryRequest) -> ReadSession:
-        return self._data.gateway.read_session(request.consistency, request.table_epoch)
+        return self._data.gateway.read_session(request.consistency, request.table_epoch, request.principal)
 
     async def run(self, request: QueryRequest) -> FirstResponse:
         """Run a query and return its first batch; raises `ThemisServerError`."""
@@ -200,11 +203,15 @@ class QueryManager:
     def _id_of(self, request: QueryRequest, token: str) -> str:
         return request.query_id or f"{self._node_id}-{token}"
 
-    async def next(self, cursor: Cursor, after: int | None, rows_max: int | None) -> ResultBatch:
-        """Return the batch at a cursor of this node; raises `ThemisServerError`."""
+    async def next(self, cursor: Cursor, after: int | None, rows_max: int | None, principal: Principal) -> ResultBatch:
+        """Return the batch at a cursor of this node; raises `ThemisServerError`. Another user's looks absent."""
         query = self._active.get(cursor.token) or self._finished.get(cursor.token)
-        if query is None:
+        if query is None or not self.access.owns(principal, query.request.principal):
             raise failures.cursor_not_found()
+        if not self.access.still_reads(principal, query.data.readable):
+            await self.access.catch_up()
+            if not self.access.still_reads(principal, query.data.readable):
+                raise rights_revoked()
         return await query.next(cursor.number, after, rows_max)
 
     def renew(self, token: str) -> None:
@@ -212,19 +219,30 @@ class QueryManager:
         if (query := self._active.get(token)) is not None:
             query.renew()
 
-    def close_cursor(self, cursor: Cursor) -> tuple[str, bool]:
+    def close_cursor(self, cursor: Cursor, principal: Principal) -> tuple[str, bool]:
         """Close a cursor of this node; return the query's id, and whether it was still active."""
-        query = self._active.get(cursor.token) or self._finished.remove(cursor.token)
-        if query is None:
+        query = self._active.get(cursor.token) or self._finished.get(cursor.token)
+        if query is None or not self.access.owns(principal, query.request.principal):
             return f"{self._node_id}-{cursor.token}", False
+        self._finished.remove(cursor.token)
         return query.query_id, query.stop(failures.cursor_not_found("it was closed"), "ended")
 
-    def stop(self, query_id: str) -> bool:
-        """Stop the local queries with an id; return False if there are none."""
-        return any([query.stop(failures.stopped()) for query in self._with_id(query_id)])
+    def stop(self, query_id: str, principal: Principal, *, of_others: bool) -> bool:
+        """Stop the local queries with an id that `may_stop` allows; return False if there are none."""
+        found = [
+            query
+            for query in self._active.values()
+            if query.query_id == query_id and may_stop(self.access, principal, query.request, of_others=of_others)
+        ]
+        return any([query.stop(failures.stopped()) for query in found])
 
-    def _with_id(self, query_id: str) -> list[RunningQuery]:
-        return [query for query in self._active.values() if query.query_id == query_id]
+    async def stop_revoked(self) -> None:
+        """Stop each query whose caller loses a namespace that it could read, until canceled."""
+        while True:
+            await asyncio.wait([self.access.records.next_change()])
+            for query in list(self._active.values()):
+                if not self.access.still_reads(query.request.principal, query.data.readable):
+                    query.stop(rights_revoked())
 
     async def language(self) -> bytes:
         """Return the description of AQL: a `QueryLanguage` as JSON."""

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 
 import msgspec
 
+from themis_server.security.rights import NOBODY, Principal
 from themis_server.shard.read_guard import STRONG, Consistency, Level
 
 
@@ -50,6 +51,7 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True):
     idempotency_key: str | None = None
     atomic: bool = False
     """Whether to fail rather than write in parts."""
+    principal: Principal = NOBODY
 
     @property
     def is_snapshot(self) -> bool:

@@ -55,6 +55,8 @@ class CacheLookup(NamedTuple):
     versions: Versions | None = None
     collections: tuple[int, ...] = ()
     """The collections that `versions` describes."""
+    access_revision: int | None = None
+    """The state of the grants before the query ran; None if it has no `versions`."""
 
 
 _extra: Final = msgspec.json.Decoder(_Extra).decode
@@ -66,6 +68,7 @@ class ResultCache:
 
     def __init__(self, gateway: Gateway, bytes_max: int) -> None:
         self._catalog = gateway.catalog_sync.catalog
+        self._access = gateway.access
         self._listing = gateway.scanner
         self._bytes_max = bytes_max
         self._candidates = LruCache[Key, tuple[int, ...]](_CANDIDATES_MAX)
@@ -75,7 +78,8 @@ class ResultCache:
         """Look a query up, and add the shard versions that were read to `provenance`."""
         if not self._is_cacheable(request) or not is_strong(request.consistency):
             return _MISS
-        key = _cache_key(request)
+        access_revision = self._access.records.revision
+        key = _cache_key(request, self._access.readable(request.principal))
         entry = self._entries.get(key)
         collections = self._candidates.peek(key) if entry is None else entry.collections
         if collections is None:
@@ -85,8 +89,8 @@ class ResultCache:
         if versions is None or not all(collection in self._catalog.by_id for collection in collections):
             self._entries.pop(key)
             return _MISS
-        if entry is None or versions != entry.versions:
-            return CacheLookup(versions=versions, collections=collections)
+        if entry is None or versions != entry.versions or access_revision != self._access.records.revision:
+            return CacheLookup(versions=versions, collections=collections, access_revision=access_revision)
         extra = (
             b'{"warnings":%b,"stats":{"writes_executed":0,"writes_ignored":0,"documents_scanned":0,'
             b'"documents_looked_up":0,"execution_time_s":0.0,"memory_bytes_max":0,"from_cache":true}}' % entry.warnings
@@ -97,10 +101,12 @@ class ResultCache:
         """Offer the result of a query; `rows` is None unless they fitted one batch."""
         if rows is None or rows.reads is None or execution_s < _RUNTIME_MIN_S or not self._is_cacheable(request):
             return
-        key = _cache_key(request)
+        key = _cache_key(request, self._access.readable(request.principal))
         self._candidates.put(key, rows.reads)
         if lookup.versions is None or lookup.collections != rows.reads:
             return
+        if lookup.access_revision != self._access.records.revision:
+            return  # the rows may have been read with other rights than those in the key
         entry = _Entry(rows.reads, lookup.versions, rows, bytes(_extra(rows.extra).warnings))
         if entry.size() <= self._bytes_max // 8:
             self._entries.put(key, entry)
@@ -109,9 +115,10 @@ class ResultCache:
         return bool(self._bytes_max) and request.use_cache and not request.fragment_shards
 
 
-def _cache_key(request: QueryRequest) -> Key:
-    """Return everything in a request that can affect its result."""
+def _cache_key(request: QueryRequest, readable: frozenset[str]) -> Key:
+    """Return everything that can affect a result: the request, and the namespaces that its caller may read."""
     return (
+        readable,
         request.text,
         hashlib.sha256(request.params).digest(),  # keys outlive their requests, and parameters may be megabytes
         request.namespace,

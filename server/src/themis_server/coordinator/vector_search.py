@@ -17,6 +17,7 @@ from themis_server.metadata.catalog import Collection
 from themis_server.query.errors import Number
 from themis_server.query.execution.vector_search import DEFAULT_RECALL
 from themis_server.query.store import VectorQuery
+from themis_server.security.rights import Principal
 
 __all__ = ["DEFAULT_RECALL", "Metric", "TextQuery", "VectorSearch"]
 
@@ -68,6 +69,7 @@ class VectorSearch:
 
     async def nearest(
         self,
+        principal: Principal,
         embedding: Sequence[float],
         *,
         k: int,
@@ -82,6 +84,7 @@ class VectorSearch:
         """Return the `k` nearest documents as objects with `urn`, `score` and `doc`, nearest first.
 
         Args:
+            principal: the caller.
             embedding: the query vector.
             k: the number of results.
             where: a filter on the documents; see `document_filters`.
@@ -105,79 +108,103 @@ class VectorSearch:
         near = VectorQuery(
             attribute, embedding, _METRICS[metric], k if words is None else max(k, _FUSION_CANDIDATES), recall
         )
-        collections = await self._collections(namespace, collection)
-        nearest = _top([await self._search_vectors(item, near, conditions) for item in collections], near.limit)
+        collections = await self._collections(principal, namespace, collection)
+        nearest = _top(
+            [await self._search_vectors(principal, item, near, conditions) for item in collections], near.limit
+        )
         if not nearest:
-            await self._require_vectors(collections, near)
+            await self._require_vectors(principal, collections, near)
         if words is None:
             return nearest
         text_matches = _top(
-            [await self._search_text(item, near, conditions, words) for item in collections], near.limit
+            [await self._search_text(principal, item, near, conditions, words) for item in collections], near.limit
         )
         if not text_matches and words.text.strip():
-            await self._require_texts(collections, words.attribute)
+            await self._require_texts(principal, collections, words.attribute)
         return _fuse(nearest, text_matches)[:k]
 
-    async def _require_vectors(self, collections: Sequence[Collection], near: VectorQuery) -> None:
+    async def _require_vectors(
+        self, principal: Principal, collections: Sequence[Collection], near: VectorQuery
+    ) -> None:
         """Raise invalid_body if there are documents, but none with a vector that the search could have found."""
         attribute, dimension = near.attribute, len(near.target)
-        if await self._first(collections, f"{_HAS_VECTOR} && LENGTH(d.@by) == @n", by=attribute, n=dimension):
+        if await self._first(
+            principal, collections, f"{_HAS_VECTOR} && LENGTH(d.@by) == @n", by=attribute, n=dimension
+        ):
             return
-        if other := await self._first(collections, _HAS_VECTOR, "LENGTH(d.@by)", by=attribute):
+        if other := await self._first(principal, collections, _HAS_VECTOR, "LENGTH(d.@by)", by=attribute):
             detail = (
                 f"the embedding has {dimension} dimensions, the vectors in {attribute!r} have {other}: "
                 "use the model that made them"
             )
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/embedding")
-        if await self._first(collections, "true"):
+        if await self._first(principal, collections, "true"):
             detail = (
                 f"no document of {_names(collections)} has a vector in the attribute {attribute!r}: "
                 "name a top-level attribute that has an array of numbers"
             )
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/attribute")
 
-    async def _require_texts(self, collections: Sequence[Collection], attribute: str) -> None:
+    async def _require_texts(self, principal: Principal, collections: Sequence[Collection], attribute: str) -> None:
         """Raise invalid_body if there are documents, but none with a text in an attribute."""
-        if not await self._first(collections, _HAS_TEXT, by=attribute) and await self._first(collections, "true"):
+        if not await self._first(principal, collections, _HAS_TEXT, by=attribute) and await self._first(
+            principal, collections, "true"
+        ):
             detail = f"no document of {_names(collections)} has a text in {attribute!r}: name another text_attribute"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/text_attribute")
 
     async def _first(
-        self, collections: Sequence[Collection], condition: str, result: str = "true", **params: Any
+        self,
+        principal: Principal,
+        collections: Sequence[Collection],
+        condition: str,
+        result: str = "true",
+        **params: Any,
     ) -> Any:
         """Evaluate `result` for the first document that satisfies a condition; None if there is none."""
         text = f"FOR d IN @@where FILTER {condition} LIMIT 1 RETURN {result}"
         for item in collections:
-            if rows := await self._queries.rows(text, {**params, "@where": item.name}, item.namespace):
+            if rows := await self._queries.rows(principal, text, {**params, "@where": item.name}, item.namespace):
                 return rows[0]
         return None
 
     async def _search_vectors(
-        self, collection: Collection, near: VectorQuery, conditions: Sequence[Condition]
+        self, principal: Principal, collection: Collection, near: VectorQuery, conditions: Sequence[Condition]
     ) -> list[Any]:
         filters, params = as_aql(conditions)
         measure, direction, score = _MEASURES[near.metric]
         text = _VECTOR_QUERY.format(filters=filters, measure=measure, direction=direction, score=score)
         params |= _common_params(collection, near) | {"embedding": near.target, "recall": near.recall}
         try:
-            return await self._queries.rows(text, params, collection.namespace, prefer_inline=True)
+            return await self._queries.rows(principal, text, params, collection.namespace, prefer_inline=True)
         except ThemisServerError as error:
             if error.fields.get("error_num") != Number.VECTOR_SEARCH_NOT_APPLIED:
                 raise
             return []  # another collection may have such vectors: `_require_vectors` checks them all
 
     async def _search_text(
-        self, collection: Collection, near: VectorQuery, conditions: Sequence[Condition], words: TextQuery
+        self,
+        principal: Principal,
+        collection: Collection,
+        near: VectorQuery,
+        conditions: Sequence[Condition],
+        words: TextQuery,
     ) -> list[Any]:
         filters, params = as_aql(conditions)
         text = _TEXT_QUERY.format(filters=filters, analyzer=words.analyzer)
         params |= _common_params(collection, near) | {"within": words.attribute, "text": words.text}
-        return await self._queries.rows(text, params, collection.namespace)
+        return await self._queries.rows(principal, text, params, collection.namespace)
 
-    async def _collections(self, namespace: str, name: str | None) -> list[Collection]:
+    async def _collections(self, principal: Principal, namespace: str, name: str | None) -> list[Collection]:
         if name is not None:
-            return [(await self._gateway.resolve(QualifiedName(namespace, name), Action.READ)).collection]
-        handles = await self._gateway.resolver.resolve_all(self._gateway.context(), namespace, Action.READ)
+            return [
+                (
+                    await self._gateway.resolve(QualifiedName(namespace, name), Action.READ, principal=principal)
+                ).collection
+            ]
+        handles = await self._gateway.resolver.resolve_all(
+            self._gateway.context(principal=principal), namespace, Action.READ
+        )
         found = [handle.collection for handle in handles if handle.collection.record.model == _VECTOR_MODEL]
         if not found:
             detail = f"the namespace {namespace!r} has no collection of model vector: name the collection to search"

@@ -1,7 +1,8 @@
 """Manages the child processes that read and write files: one per task, killed when no longer needed.
 
 A child that stores rows is a client of its node. It bypasses the HTTP port, which may require a certificate: it creates
-a socket pair and passes one end to the node over a private control socket.
+a socket pair and passes one end to the node over a private control socket. Its requests have the rights of the
+principal for whom it runs.
 """
 
 from __future__ import annotations
@@ -20,6 +21,7 @@ import msgspec
 
 from themis_server.files.messages import ChildTask
 from themis_server.files.spool import Spool
+from themis_server.security.rights import Principal
 from themis_server.worker.pool import child_environment
 
 _SDK: Final = Path(__file__).parent.parent / "_sdk"
@@ -42,13 +44,13 @@ class Child(NamedTuple):
 class ChildLauncher:
     """Starts child processes. `admit` serves a socket as a client connection."""
 
-    def __init__(self, spool: Spool, memory_bytes_max: int, admit: Callable[[socket.socket], None]) -> None:
+    def __init__(self, spool: Spool, memory_bytes_max: int, admit: Callable[[socket.socket, Principal], None]) -> None:
         self._spool = spool
         self._memory_bytes_max = memory_bytes_max
         self._admit = admit
 
     @asynccontextmanager
-    async def running(self, task: ChildTask) -> AsyncIterator[Child]:
+    async def running(self, task: ChildTask, principal: Principal) -> AsyncIterator[Child]:
         """Run a task in a process, which is killed on exit from the context. Raises `OSError`."""
         loop = asyncio.get_running_loop()
         async with AsyncExitStack() as stack:
@@ -58,7 +60,7 @@ class ChildLauncher:
                 process = self._spawn(child_stdio, child_control)
             stack.push_async_callback(asyncio.to_thread, process.wait)
             stack.callback(process.kill)
-            loop.add_reader(control, self._accept, control)
+            loop.add_reader(control, self._accept, control, principal)
             stack.callback(loop.remove_reader, control)
             # The loop closes the socket it is given, at a time of its choosing.
             reader, writer = await asyncio.open_unix_connection(sock=stdio.dup(), limit=_LINE_BYTES_MAX)
@@ -85,9 +87,9 @@ class ChildLauncher:
             process_group=0,  # only the node should handle Ctrl-C from its terminal
         )
 
-    def _accept(self, control: socket.socket) -> None:
+    def _accept(self, control: socket.socket, principal: Principal) -> None:
         data, descriptors, _, _ = socket.recv_fds(control, 1, 1)
         if not data:
             asyncio.get_running_loop().remove_reader(control)
         for descriptor in descriptors:
-            self._admit(socket.socket(fileno=descriptor))
+            self._admit(socket.socket(fileno=descriptor), principal)

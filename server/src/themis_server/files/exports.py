@@ -12,6 +12,7 @@ import msgspec
 
 from themis_server._generated import models
 from themis_server.config import Files
+from themis_server.coordinator.query_access import rights_revoked
 from themis_server.coordinator.query_manager import QueryManager, parse_cursor
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, too_many_requests
@@ -20,6 +21,7 @@ from themis_server.files.messages import ListRows, RowBlockHeader, WriteCsv
 from themis_server.files.spool import Spool
 from themis_server.metadata.catalog import Collection
 from themis_server.observability.log import get_logger
+from themis_server.security.rights import SYSTEM, Principal
 
 Send: TypeAlias = Callable[[bytes], Awaitable[None]]
 
@@ -59,6 +61,9 @@ class Export:
     target: ExportTarget
     source: _Page | ListRows
     expiry: asyncio.TimerHandle
+    creator: Principal
+    readable: frozenset[str]
+    """The namespaces that its rows may come from; the creator must be able to read them until the download ends."""
 
     @property
     def query_id(self) -> str:
@@ -86,6 +91,7 @@ class Exports:
 
     def __init__(self, queries: QueryManager, children: ChildLauncher, spool: Spool, settings: Files) -> None:
         self._queries = queries
+        self._access = queries.access
         self._children = children
         self._spool = spool
         self._settings = settings
@@ -96,17 +102,19 @@ class Exports:
     async def create(self, request: QueryRequest, target: ExportTarget) -> Export:
         """Start a query and hold it for download; raises `ThemisServerError`."""
         self._reserve()
+        readable = self._access.readable(request.principal)
         try:
             page = await self._begin(request)
         except BaseException:
             self._count -= 1
             raise
-        return self._register(target, page)
+        return self._register(target, page, request.principal, readable)
 
-    def create_for_collection(self, collection: Collection, target: ExportTarget) -> Export:
+    def create_for_collection(self, collection: Collection, target: ExportTarget, principal: Principal) -> Export:
         """Register a collection for download; raises `ThemisServerError`."""
         self._reserve()
-        return self._register(target, ListRows(collection.namespace, collection.name))
+        source = ListRows(collection.namespace, collection.name)
+        return self._register(target, source, principal, frozenset([collection.namespace]))
 
     def _reserve(self) -> None:
         if self._count >= self._settings.exports_max:
@@ -115,11 +123,13 @@ class Exports:
             )
         self._count += 1
 
-    def _register(self, target: ExportTarget, source: _Page | ListRows) -> Export:
+    def _register(
+        self, target: ExportTarget, source: _Page | ListRows, creator: Principal, readable: frozenset[str]
+    ) -> Export:
         ticket = secrets.token_hex(_TICKET_BYTES)
         loop = asyncio.get_running_loop()
-        expiry = loop.call_later(self._settings.export_wait_s, lambda: self._end(self.take(ticket)))
-        export = self._pending[ticket] = Export(ticket, target, source, expiry)
+        expiry = loop.call_later(self._settings.export_wait_s, lambda: self._end(self._pending.pop(ticket)))
+        export = self._pending[ticket] = Export(ticket, target, source, expiry, creator, readable)
         return export
 
     async def _begin(self, request: QueryRequest) -> _Page:
@@ -136,13 +146,18 @@ class Exports:
     def find(self, ticket: str) -> Export:
         """Return a pending export; raises export_not_found."""
         export = self._pending.get(ticket)
-        if export is None:
+        if export is None or not self._is_permitted(export):
             raise ThemisServerError(
                 ErrorCode.EXPORT_NOT_FOUND,
                 f"there is no such export: a download URL is valid once, for {self._settings.export_wait_s:g} s, on "
                 "the node that created it",
             )
         return export
+
+    def _is_permitted(self, export: Export) -> bool:
+        access = self._access
+        has_expired = access.is_enforced and not access.is_valid(export.creator)
+        return not has_expired and access.still_reads(export.creator, export.readable)
 
     def take(self, ticket: str) -> Export:
         """Redeem a ticket; the caller must then call `write`. Raises export_not_found."""
@@ -151,13 +166,19 @@ class Exports:
 
     async def write(self, export: Export, send: Send) -> bool:
         """Stream the file and release the export; return whether the file is complete. Failures are logged."""
+
+        async def send_if_permitted(piece: bytes) -> None:
+            if not self._is_permitted(export):
+                raise rights_revoked()
+            await send(piece)
+
         try:
             if export.target.format == "csv":
-                await self._as_table(export, send)
+                await self._as_table(export, send_if_permitted)
             elif export.target.format == "json":
-                await self._as_array(export, send)
+                await self._as_array(export, send_if_permitted)
             else:
-                await self._as_lines(export, send)
+                await self._as_lines(export, send_if_permitted)
         except (ThemisServerError, OSError, EOFError) as error:
             _log.warning("export.failed", query_id=export.query_id, why=str(error))
             return False
@@ -168,7 +189,7 @@ class Exports:
     def _end(self, export: Export) -> None:
         self._count -= 1
         if isinstance(export.source, _Page) and export.source.cursor is not None:
-            self._queries.close_cursor(parse_cursor(export.source.cursor))
+            self._queries.close_cursor(parse_cursor(export.source.cursor), SYSTEM)
 
     async def _as_lines(self, export: Export, send: Send) -> None:
         while isinstance(page := export.source, _Page):
@@ -179,12 +200,12 @@ class Exports:
                 await send(lines + b"\n")
             if page.cursor is None:
                 return
-            result = await self._queries.next(parse_cursor(page.cursor), None, None)
+            result = await self._queries.next(parse_cursor(page.cursor), None, None, export.creator)
             export.source = msgspec.json.decode(result.body, type=_Page)
-        await self._list(page, send)
+        await self._list(page, export.creator, send)
 
-    async def _list(self, task: ListRows, send: Send) -> None:
-        async with self._children.running(task) as child:
+    async def _list(self, task: ListRows, principal: Principal, send: Send) -> None:
+        async with self._children.running(task, principal) as child:
             while True:
                 async with asyncio.timeout(_PAGE_WAIT_S):
                     header = msgspec.json.decode(await child.reader.readuntil(), type=RowBlockHeader)
@@ -209,7 +230,7 @@ class Exports:
 
     async def _as_table(self, export: Export, send: Send) -> None:
         """Stream CSV. The child spools all rows to disk first, because the header needs every column."""
-        async with self._children.running(export.target.csv) as child:
+        async with self._children.running(export.target.csv, export.creator) as child:
 
             async def feed(lines: bytes) -> None:
                 if self._spool.available_bytes() < len(lines):

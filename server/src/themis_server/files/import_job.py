@@ -17,6 +17,7 @@ from themis_server.files.messages import ImportStatus, Read
 from themis_server.files.spool import Spool, remove
 from themis_server.files.upload import Upload
 from themis_server.observability.log import get_logger
+from themis_server.security.rights import Principal
 
 _log = get_logger(__name__)
 
@@ -34,8 +35,11 @@ class ImportResources(NamedTuple):
 class ImportJob:
     """The state of one import. Event loop only; methods raise `ThemisServerError`."""
 
-    def __init__(self, import_id: str, file_name: str, size: int, resources: ImportResources) -> None:
+    def __init__(
+        self, import_id: str, file_name: str, size: int, resources: ImportResources, creator: Principal
+    ) -> None:
         self.id = import_id
+        self.creator = creator
         self._file_name = file_name
         self._resources = resources
         self._folder = resources.spool.path / import_id
@@ -47,6 +51,11 @@ class ImportJob:
         self._lock = asyncio.Lock()
         self._is_deleted = False
         self.touch()
+
+    @property
+    def namespace(self) -> str | None:
+        """The namespace that its latest run loads into; None for a preview."""
+        return None if self._task is None or self._task.collection is None else self._task.namespace
 
     def touch(self) -> None:
         """Reset the idle timer."""
@@ -80,7 +89,9 @@ class ImportJob:
             if self.upload.is_complete and self.status.state == "receiving":
                 self.status = ImportStatus("received")
 
-    async def begin(self, options: models.ImportSettings, namespace: str, collection: str | None) -> None:
+    async def begin(
+        self, options: models.ImportSettings, namespace: str, collection: str | None, principal: Principal
+    ) -> None:
         """Start loading the file into a collection or, without one, previewing it."""
         task = Read(str(self.upload.path), self._file_name, str(self._rejects), options, namespace, collection)
         async with self._locked():
@@ -92,7 +103,7 @@ class ImportJob:
             await self._end_work()
             self._rejects.unlink(missing_ok=True)
             self._task, self.status = task, ImportStatus("reading" if collection is None else "loading")
-            self._work = asyncio.create_task(self._run(task), name="import")
+            self._work = asyncio.create_task(self._run(task, principal), name="import")
 
     async def cancel(self) -> None:
         """Cancel the current preview or load."""
@@ -123,10 +134,14 @@ class ImportJob:
             self._work.cancel()
             await asyncio.wait([self._work])
 
-    async def _run(self, task: Read) -> None:
+    async def _run(self, task: Read, principal: Principal) -> None:
         resources = self._resources
         try:
-            async with resources.slots, asyncio.timeout(resources.runtime_s), resources.children.running(task) as child:
+            async with (
+                resources.slots,
+                asyncio.timeout(resources.runtime_s),
+                resources.children.running(task, principal) as child,
+            ):
                 while self.status.is_busy:
                     line = await child.reader.readline()
                     if not line.endswith(b"\n"):

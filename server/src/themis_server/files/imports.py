@@ -18,10 +18,12 @@ from themis_server.config import Files
 from themis_server.errors import ErrorCode, ThemisServerError, shutting_down
 from themis_server.files.import_job import ImportJob, ImportResources, not_found
 from themis_server.files.upload import no_disk_space
+from themis_server.gateway.access import AccessControl
 from themis_server.gateway.node_calls import NodeCalls
 from themis_server.metadata.topology import TopologyView
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
+from themis_server.security.rights import NOBODY, Principal
 
 COMMAND_METHOD: Final = "import.ask"
 
@@ -71,14 +73,22 @@ Command: TypeAlias = GetStatus | UploadPart | StartImport | StopImport | ListRej
 class _CommandRequest(msgspec.Struct, frozen=True):
     import_id: str
     command: Command = msgspec.field(name="wish")
+    principal: Principal = NOBODY
 
 
 class Imports:
     """The imports of this node. Event loop only; methods raise `ThemisServerError`."""
 
     def __init__(
-        self, local_node_id: str, topology: TopologyView, calls: NodeCalls, resources: ImportResources, settings: Files
+        self,
+        local_node_id: str,
+        topology: TopologyView,
+        calls: NodeCalls,
+        resources: ImportResources,
+        settings: Files,
+        access: AccessControl,
     ) -> None:
+        self._access = access
         self._node_id = local_node_id
         self._topology = topology
         self._calls = calls
@@ -95,11 +105,11 @@ class Imports:
                 request = msgspec.json.decode(payload, type=_CommandRequest)
             except msgspec.MsgspecError as error:
                 raise ThemisServerError(ErrorCode.INVALID_BODY, f"the call cannot be read: {error}") from None
-            return await self._execute_locally(request.import_id, request.command)
+            return await self._execute_locally(request.import_id, request.command, request.principal)
 
         return {COMMAND_METHOD: handle}
 
-    async def create(self, file_name: str, size: int) -> models.FileImport:
+    async def create(self, file_name: str, size: int, principal: Principal) -> models.FileImport:
         """Create an import on this node."""
         size_max, count_max = self._settings.import_bytes_max, self._settings.imports_max
         if size > size_max:
@@ -118,19 +128,20 @@ class Imports:
             raise no_disk_space()
         if self._closing:
             raise shutting_down()
-        made = ImportJob(f"{self._node_id}-{secrets.token_hex(_TOKEN_BYTES)}", file_name, size, self._resources)
+        import_id = f"{self._node_id}-{secrets.token_hex(_TOKEN_BYTES)}"
+        made = ImportJob(import_id, file_name, size, self._resources, principal)
         self._jobs[made.id] = made
         return made.to_model()
 
-    async def execute(self, import_id: str, command: Command) -> bytes:
+    async def execute(self, import_id: str, command: Command, principal: Principal) -> bytes:
         """Run a command on the node that owns the import; return a `FileImport` or a `RejectList` as JSON."""
         node_id = import_id.rpartition("-")[0]
         if node_id == self._node_id:
-            return await self._execute_locally(import_id, command)
+            return await self._execute_locally(import_id, command, principal)
         node = self._topology.current.node(node_id)
         if node is None:
             raise not_found()
-        payload = _encode(_CommandRequest(import_id, command))
+        payload = _encode(_CommandRequest(import_id, command, principal))
         try:
             return await self._calls.call(node, COMMAND_METHOD, payload, timeout_s=_RPC_TIMEOUT_S, lane="bulk")
         except ThemisServerError as error:
@@ -138,10 +149,16 @@ class Imports:
                 raise ThemisServerError(ErrorCode.NODE_UNREACHABLE, error.detail, retry_after_s=1) from None
             raise
 
-    async def _execute_locally(self, import_id: str, command: Command) -> bytes:
+    async def _execute_locally(self, import_id: str, command: Command, principal: Principal) -> bytes:
         job = self._jobs.get(import_id)
-        if job is None:
+        if job is None or not self._access.owns(principal, job.creator):
             raise not_found()
+        if isinstance(command, StartImport) and command.collection is not None:
+            await self._access.require(principal, "writer", command.namespace)
+        if job.namespace is not None and not self._access.allows(principal, "writer", job.namespace):
+            await self._access.catch_up()
+            if not self._access.allows(principal, "writer", job.namespace):
+                raise not_found()
         job.touch()
         match command:
             case GetStatus():
@@ -149,7 +166,7 @@ class Imports:
             case UploadPart():
                 await job.upload_part(command.part)
             case StartImport():
-                await job.begin(command.options, command.namespace, command.collection)
+                await job.begin(command.options, command.namespace, command.collection, principal)
             case StopImport():
                 await (self._delete(job) if command.deletes else job.cancel())
             case ListRejects():

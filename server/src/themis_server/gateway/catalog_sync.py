@@ -8,8 +8,8 @@ number of requests for missing names costs the store almost nothing.
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable, Coroutine
-from typing import Any, Final, TypeVar
+from collections.abc import Callable
+from typing import Final, TypeVar
 
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
@@ -35,6 +35,7 @@ STALE_CATALOG_ERRORS: Final = frozenset(
 """Errors that a stale catalog can cause."""
 
 _EVERYTHING: Final = ("", "")
+_ACCESS: Final = ("", "access")
 
 
 class CatalogSync:
@@ -68,6 +69,11 @@ class CatalogSync:
         """Bring the whole catalog up to date as of this call."""
         if not self._is_current():
             await self._join(_EVERYTHING)
+
+    async def confirm_access(self) -> None:
+        """Bring the users, tokens and access mode up to date as of this call."""
+        if not self._is_current():
+            await self._join(_ACCESS)
 
     async def look_up(self, look_up: Callable[[], T], namespace: str, name: str = "") -> T:
         """Look up a name, and again after a confirmation if the failure may come from a stale catalog."""
@@ -104,11 +110,11 @@ class CatalogSync:
             self._rounds = None
 
     async def _confirm_one(self, key: tuple[str, str], waiting: asyncio.Future[None]) -> None:
-        confirming: Coroutine[Any, Any, None] = (
-            self.catalog.confirm_all() if key == _EVERYTHING else self.catalog.confirm(*key)
-        )
         try:
-            await confirming
+            if key == _ACCESS:
+                await self.catalog.confirm_access()
+            else:
+                await (self.catalog.confirm_all() if key == _EVERYTHING else self.catalog.confirm(*key))
         except Exception as error:  # any failure goes to the waiters; nothing awaits this task
             waiting.set_exception(error)
         else:

@@ -6,6 +6,7 @@ import math
 
 import msgspec
 
+from themis_server.security.rights import NOBODY, SYSTEM, Principal
 from themis_server.shard.read_guard import STRONG, Consistency
 
 
@@ -16,9 +17,9 @@ class RequestContext(msgspec.Struct, frozen=True, gc=False):
     """The consistency level of reads, and the session: the version of each shard that the client has seen."""
     deadline_s: float = math.inf
     """No write is retried after this reading of the monotonic clock."""
-    principal: str | None = None
-    """The authenticated caller; None is anonymous, as all requests are while the server has no users."""
+    principal: Principal = NOBODY
+    """The caller. A context that was given none is refused wherever access is enforced."""
 
 
-BACKGROUND = RequestContext()
-"""Strong reads and no deadline, for work that no client request bounds."""
+BACKGROUND = RequestContext(principal=SYSTEM)
+"""Strong reads, no deadline and every right, for work that no client asked for."""

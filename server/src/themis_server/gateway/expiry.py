@@ -14,6 +14,7 @@ from themis_server.gateway.write import EntityWrite, WriteOptions
 from themis_server.metadata.catalog import Collection
 from themis_server.observability.log import get_logger
 from themis_server.observability.metrics import Counter
+from themis_server.security.rights import SYSTEM
 from themis_server.statemachine.command import WriteOp
 
 _OVERSIZED_PAUSE_S: Final = 300.0
@@ -35,7 +36,8 @@ class ExpiryWriter:
     async def delete(self, collection: Collection, versions: Mapping[bytes, int]) -> int:
         """Delete documents, by uuid, that still have these versions. Return how many deletes were refused for good."""
         gateway = self._gateway
-        handle = gateway.resolver.resolve_cached(gateway.context(), collection.prefix.text, Action.WRITE)
+        context = gateway.context(principal=SYSTEM)
+        handle = gateway.resolver.resolve_cached(context, collection.prefix.text, Action.WRITE)
         if handle is None or handle.collection.id != collection.id:
             return 0
         now_s = self._now_s()

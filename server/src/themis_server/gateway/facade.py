@@ -5,6 +5,7 @@ from __future__ import annotations
 from themis_server.clock import Clock
 from themis_server.errors import not_ready
 from themis_server.gateway import session
+from themis_server.gateway.access import AccessControl
 from themis_server.gateway.batch import Batches
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.commands import CommandBuilder, WriteLimits
@@ -27,6 +28,7 @@ from themis_server.gateway.transactions.recovery import TransactionRecovery
 from themis_server.gateway.transactions.service import TransactionService
 from themis_server.gateway.unique.constraint import UniqueConstraint
 from themis_server.gateway.write import WritePath
+from themis_server.security.rights import NOBODY, Principal
 from themis_server.shard.read_guard import STRONG, Consistency
 
 
@@ -49,7 +51,8 @@ class Gateway:
         self.catalog_sync = catalog_sync
         self.routing = shards.routing
         self.router = router = Router(shards.routing.topology)
-        self.resolver = resolver = Resolver(catalog_sync, clock)
+        self.access = AccessControl(catalog_sync, clock)
+        self.resolver = resolver = Resolver(catalog_sync, self.access, clock)
         commands = CommandBuilder(clock, limits)
         self.transaction_service = service = TransactionService(resolver, router, shards, commands, clock)
         service.constraints.append(ForeignKeyConstraint(catalog_sync, shards, limits.document_bytes_max))
@@ -66,23 +69,25 @@ class Gateway:
         self.schemas = SchemaMonitor(shards)
         service.constraints.append(UniqueConstraint())  # last: it must see the changes that other constraints add
 
-    def context(self, consistency: Consistency = STRONG) -> RequestContext:
+    def context(self, consistency: Consistency = STRONG, principal: Principal = NOBODY) -> RequestContext:
         """Return the context of a request that begins now."""
         if consistency is not STRONG:
             consistency = session.for_table(consistency, self.router.table_epoch)
-        return RequestContext(consistency, self._now_s() + self._request_timeout_s)
+        return RequestContext(consistency, self._now_s() + self._request_timeout_s, principal)
 
     def deadline_in(self, seconds: float) -> float:
         """Return a `RequestContext.deadline_s` that is this far in the future."""
         return self._now_s() + seconds
 
     async def resolve(
-        self, name: CollectionName, action: Action, consistency: Consistency = STRONG
+        self, name: CollectionName, action: Action, consistency: Consistency = STRONG, principal: Principal = NOBODY
     ) -> CollectionHandle:
         """Resolve a collection for a request that begins now."""
-        return await self.resolver.resolve(self.context(consistency), name, action)
+        return await self.resolver.resolve(self.context(consistency, principal), name, action)
 
-    def read_session(self, consistency: Consistency, table_epoch: int = 0) -> ReadSession:
+    def read_session(
+        self, consistency: Consistency, table_epoch: int = 0, principal: Principal = NOBODY
+    ) -> ReadSession:
         """Return a read session for one query. Queries have a time limit of their own, so it has no deadline.
 
         Raises:
@@ -93,9 +98,8 @@ class Gateway:
         if shard_map is None:
             raise not_ready(f"this node does not have the token table of epoch {table_epoch}")
         consistency = session.for_table(consistency, shard_map.epoch)
-        return ReadSession(
-            RequestContext(consistency), self.resolver, self.router, self._shards, self.scanner, shard_map
-        )
+        context = RequestContext(consistency, principal=principal)
+        return ReadSession(context, self.resolver, self.router, self._shards, self.scanner, shard_map)
 
     def require(self, feature: Feature) -> None:
         """Raise not_ready unless every node's release has a feature."""

@@ -33,6 +33,7 @@ class Feature(Enum):
     TRANSACTIONS = "transactions", "0.4"
     UNIQUE_INDEXES = "unique indexes", "0.4"
     RESHARDING = "new shards and rebalancing", "0.4"
+    ACCESS = "users and access control", "0.4"
 
 
 def is_enabled(feature: Feature, topology: Topology) -> bool:

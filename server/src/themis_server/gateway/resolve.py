@@ -1,22 +1,27 @@
-"""Collection resolution: the one place where a name becomes a collection that may be read or written."""
+"""Collection resolution: the one place where a name becomes a collection that may be read or written.
+
+Every resolution checks the principal of its context, so all that takes a `CollectionHandle` is authorized.
+"""
 
 from __future__ import annotations
 
-from enum import Enum, auto
-from typing import NamedTuple
+from enum import StrEnum, auto
+from typing import Final, NamedTuple
 
 import msgspec
 
 from themis_server._generated.urn import parse_prefix
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
+from themis_server.gateway.access import AccessControl
 from themis_server.gateway.catalog_sync import STALE_CATALOG_ERRORS, CatalogSync
 from themis_server.gateway.context import RequestContext
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.foreign_keys import ForeignKeys
+from themis_server.security.rights import ALL, Principal, Role
 
 
-class Action(Enum):
+class Action(StrEnum):
     """What the caller is going to do with a collection."""
 
     READ = auto()
@@ -26,6 +31,15 @@ class Action(Enum):
     DESCRIBE = auto()
     """Reading the definition (schema, indexes), which must include every acknowledged change."""
     ALTER = auto()
+
+
+_ROLES: Final[dict[Action, Role]] = {
+    Action.READ: "reader",
+    Action.DESCRIBE: "reader",
+    Action.WRITE: "writer",
+    Action.CREATE_OR_WRITE: "writer",
+    Action.ALTER: "admin",
+}
 
 
 class QualifiedName(NamedTuple):
@@ -53,7 +67,8 @@ class CollectionHandle(msgspec.Struct, frozen=True, gc=False):
 class Resolver:
     """Resolves names in this node's catalog, which may lag, and checks with the metadata store before it fails."""
 
-    def __init__(self, catalog_sync: CatalogSync, clock: Clock) -> None:
+    def __init__(self, catalog_sync: CatalogSync, access: AccessControl, clock: Clock) -> None:
+        self._access = access
         self._catalog_sync = catalog_sync
         self._catalog = catalog_sync.catalog
         self._clock = clock
@@ -69,12 +84,12 @@ class Resolver:
         return self._catalog.foreign_keys
 
     def resolve_cached(self, context: RequestContext, name: CollectionName, action: Action) -> CollectionHandle | None:
-        """Resolve without waiting; None if this node's catalog does not have the name."""
+        """Resolve without waiting; None if this node's catalog does not have the name, or `resolve` may refuse."""
         if isinstance(name, str):
             collection = self._catalog.by_prefix.get(name)
         else:
             collection = self._catalog.collections.get(name.namespace, {}).get(name.collection)
-        if collection is None:
+        if collection is None or not self._access.admits(context.principal, _ROLES[action], collection.namespace):
             return None
         return CollectionHandle(context, name, action, collection, self._catalog.revision)
 
@@ -82,28 +97,37 @@ class Resolver:
         """Resolve a name.
 
         Raises:
-            ThemisServerError: namespace_not_found, collection_not_found, collection_model_mismatch; or the metadata
-                store is unavailable and this node does not know the name.
+            ThemisServerError: forbidden, namespace_not_found (also for another tenant's), collection_not_found,
+                collection_model_mismatch; or the metadata store is unavailable and this node does not know the name.
         """
         if action is Action.DESCRIBE:
             await self._catalog_sync.confirm_all()
         handle = self.resolve_cached(context, name, action)
         if handle is not None:
             return handle
+        parsed = parse_prefix(name) if isinstance(name, str) else name
+        await self._access.require(context.principal, _ROLES[action], parsed.namespace)
+        if action is Action.CREATE_OR_WRITE:
+            await self.require_namespace(context.principal, parsed.namespace)
         revision = self._catalog.revision
         try:
             collection = await self._look_up(name, action)
         except ThemisServerError as error:
             if error.code not in STALE_CATALOG_ERRORS or not self.may_be_stale:
                 raise
-            parsed = parse_prefix(name) if isinstance(name, str) else name
             await self._catalog_sync.confirm(parsed.namespace, parsed.collection)
             collection = await self._look_up(name, action)
         return CollectionHandle(context, name, action, collection, revision)
 
+    async def require_namespace(self, principal: Principal, namespace: str) -> None:
+        """Raise namespace_not_found if creating a collection would create its namespace, and the principal may not."""
+        if namespace not in self._catalog.namespaces and not self._access.admits(principal, "admin", ALL):
+            await self._catalog_sync.look_up(lambda: self._catalog.namespace(namespace), namespace)
+
     async def resolve_all(self, context: RequestContext, namespace: str, action: Action) -> list[CollectionHandle]:
-        """Resolve every collection of a namespace, sorted by name; raises namespace_not_found."""
+        """Resolve every collection of a namespace, sorted by name; raises as `resolve`."""
         await self._catalog_sync.confirm_all()
+        self._access.check(context.principal, _ROLES[action], namespace)
         self._catalog.namespace(namespace)
         names = [QualifiedName(namespace, name) for name in sorted(self._catalog.collections.get(namespace, {}))]
         return [await self.resolve(context, name, action) for name in names]

@@ -6,6 +6,7 @@
     /catalog/schemas/{id}                         the schema of the collection with that id (see metadata.schemas)
     /catalog/graphs/{namespace}/{name}            GraphRecord (see metadata.graphs)
     /catalog/queries/{namespace}/{name}           QueryRecord (see metadata.saved_queries)
+    /catalog/access/                              users, tokens and the access mode (see metadata.access)
     /catalog/dropping/{id}                        a dropped collection, or claims of an index, still being removed
     /catalog/next_id                              the id for the next collection, or for the claims of a unique index
 
@@ -23,8 +24,9 @@ from typing import NamedTuple
 import msgspec
 
 from themis_server._generated.urn import UrnPrefix
-from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.errors import ErrorCode, ThemisServerError, model_mismatch, namespace_not_found
 from themis_server.indexes.secondary.entries import Index
+from themis_server.metadata import access
 from themis_server.metadata.catalog_records import (
     CollectionOptions,
     CollectionRecord,
@@ -127,6 +129,7 @@ class Catalog:
         self.schemas: dict[int, Schema] = {}
         self.graphs = graph_registry()
         self.queries = query_registry()
+        self.access = access.AccessRecords()
         self._foreign_keys: ForeignKeys | None = None
 
     @property
@@ -152,6 +155,7 @@ class Catalog:
         self.namespaces, self.collections, self.by_prefix, self.by_id, self.indexes = {}, {}, {}, {}, {}
         self.schemas, self._foreign_keys = {}, None
         self.graphs, self.queries = graph_registry(), query_registry()
+        self.access.clear()
         for key, value in listing.values.items():
             self._apply(key, value.data, value.revision)
         self._advance(listing.revision)
@@ -217,6 +221,11 @@ class Catalog:
         stored: dict[str, int | None] = {key: value.revision for key, value in listing.values.items()}
         await self._wait_for_keys({**dict.fromkeys(known), **stored})
 
+    async def confirm_access(self) -> None:
+        """Read barrier: bring the cached users, tokens and access mode up to date; raises as `confirm`."""
+        if (changed := await self._store.get(access.CHANGED)) is not None:
+            await self._wait_for_keys({access.CHANGED: changed.revision})
+
     async def _wait_for_keys(self, values: Mapping[str, int | None]) -> None:
         """Wait until this node has seen each key at the given revision, or its deletion (None)."""
         deleted = {key: self._revision_of(key) for key, revision in values.items() if revision is None}
@@ -259,6 +268,8 @@ class Catalog:
             self._apply_indexes(int(key.removeprefix(_INDEXES)), data, revision)
         elif key.startswith(SCHEMAS):
             self._apply_schema(int(key.removeprefix(SCHEMAS)), data, revision)
+        elif key.startswith(access.ROOT):
+            self.access.apply(key, data, revision)
         for registry in (self.graphs, self.queries):
             if key.startswith(registry.root):
                 registry.apply(key, data, revision)
@@ -315,7 +326,7 @@ class Catalog:
         """Return a namespace, or raise namespace_not_found."""
         found = self.namespaces.get(name)
         if found is None:
-            raise ThemisServerError(ErrorCode.NAMESPACE_NOT_FOUND, f"there is no namespace {name!r}")
+            raise namespace_not_found(name)
         return found
 
     def collection(self, namespace: str, name: str) -> Collection:
@@ -332,7 +343,7 @@ class Catalog:
         """Return the collection that a URN names, or raise one of the not-found errors or collection_model_mismatch."""
         collection = self.collection(prefix.namespace, prefix.collection)
         if collection.record.model != prefix.model:
-            raise _model_mismatch(collection, prefix.model)
+            raise model_mismatch(prefix.namespace, prefix.collection, collection.record.model, prefix.model)
         return collection
 
     # DDL
@@ -437,7 +448,7 @@ class Catalog:
         if existing is None:
             return
         if existing.record.model != prefix.model:
-            raise _model_mismatch(existing, prefix.model)
+            raise model_mismatch(prefix.namespace, prefix.collection, existing.record.model, prefix.model)
         raise ThemisServerError(ErrorCode.COLLECTION_EXISTS, f"the collection {prefix.collection!r} already exists")
 
     async def alter_collection(
@@ -581,12 +592,3 @@ def indexes_key(collection: Collection) -> str:
 def schema_key(collection: Collection) -> str:
     """Return the key of a collection's schema."""
     return f"{SCHEMAS}{collection.id}"
-
-
-def _model_mismatch(collection: Collection, requested: str) -> ThemisServerError:
-    return ThemisServerError(
-        ErrorCode.COLLECTION_MODEL_MISMATCH,
-        f"collection {collection.name!r} of namespace {collection.namespace!r} is of model "
-        f"{collection.record.model}, not {requested}",
-        expected=collection.record.model,
-    )

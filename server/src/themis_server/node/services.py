@@ -78,6 +78,7 @@ from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.store import MetadataStore
 from themis_server.metadata.topology import TopologyView
 from themis_server.metadata.topology_manager import TopologyManager
+from themis_server.node.access import AccessServices, build_access
 from themis_server.node.moves import move_service
 from themis_server.node.resharding import build_resharding
 from themis_server.node.transaction_metrics import watch_transactions
@@ -88,6 +89,7 @@ from themis_server.peer import Handler
 from themis_server.replication.views import GroupStatus
 from themis_server.security.client_port import client_port
 from themis_server.security.pem import TlsFilesError
+from themis_server.security.rights import Principal
 from themis_server.shard.write_hold import WriteHold
 from themis_server.storage.engine import ReadView
 from themis_server.worker.pool import WorkerPool
@@ -142,6 +144,7 @@ class Services:
     jobs: Mapping[str, Callable[[], Awaitable[None]]]
     """Background jobs that run as long as the node, by name."""
     expiry: ExpiryWriter
+    access: AccessServices
 
     async def stop_work(self, grace_s: float) -> None:
         """Stop feeds and imports now and queries after `grace_s`; save the manifests of the derived files."""
@@ -223,14 +226,16 @@ def build_services(components: Components) -> Services:
     dropped = components.instruments.points_dropped
     appending = PointWriter(gateway, clock, dropped.labels("retention"))
 
-    def admit(sock: socket.socket) -> None:
-        edge.admit(sock)  # `edge` is created last, from all handlers
+    def admit(sock: socket.socket, principal: Principal) -> None:
+        edge.admit(sock, principal)  # `edge` is created last, from all handlers
 
     exports, imports = _build_file_services(components, queries, admit)
     feeds = ChangeHandlers(gateway.feeds)
     resharding = build_resharding(components, gateway, moves)
+    access = build_access(config, gateway, components.node_calls, clock)
     families = (
         resharding.handlers,
+        access.handlers,
         feeds,
         EntityHandlers(gateway, rules),
         BatchHandlers(gateway, rules, limits),
@@ -267,14 +272,16 @@ def build_services(components: Components) -> Services:
             strict_json=limits.strict_json,
         ),
         AgentHandlers(gateway, appending, reading, clock, dropped),
-        InfluxqlHandlers(components.freshness, clock, auto_create_collections=config.catalog.auto_create_collections),
+        InfluxqlHandlers(
+            components.freshness, gateway.access, clock, auto_create_collections=config.catalog.auto_create_collections
+        ),
         BackupHandlers(
             gateway, Restorer(gateway, changes, components.store, clock), components.store, config.backup, clock
         ),
         ClusterHandlers(me, config.node.cluster, operations, components.tokens, strict_json=limits.strict_json),
     )
     handlers = {operation: handler for family in families for operation, handler in family.handlers().items()}
-    edge = Edge(config, handlers, components.instruments, components.topology)
+    edge = Edge(config, handlers, components.instruments, components.topology, access.gate)
     methods = {
         **components.status.handlers(metrics=admin.local_metrics),
         **cluster_queries.handlers(),
@@ -282,11 +289,14 @@ def build_services(components: Components) -> Services:
         **admin.methods(),
         **imports.handlers(),
         **resharding.methods,
+        **access.refusals.handlers(),
     }
     jobs: dict[str, Callable[[], Awaitable[None]]] = {
         "foreign-key-validation": gateway.references.run,
         **resharding.jobs,
         "moves": moves.run,
+        "revoked-queries": queries.stop_revoked,
+        "token-sweep": partial(access.credentials.sweep, lambda: components.coordinator() == me),
         "import-sweep": imports.sweep,
         "unique-indexes": partial(unique.run, lambda: components.coordinator() == me),
         "intent-recovery": gateway.transaction_recovery.resolve_intents,
@@ -299,12 +309,23 @@ def build_services(components: Components) -> Services:
     derived_files = _recover_derived_files(components, data)
     expiry = ExpiryWriter(gateway, clock, components.instruments.ttl_refused)
     return Services(
-        edge, changes, operations, methods, queries, imports, feeds, derived_files, gateway.snapshots, jobs, expiry
+        edge,
+        changes,
+        operations,
+        methods,
+        queries,
+        imports,
+        feeds,
+        derived_files,
+        gateway.snapshots,
+        jobs,
+        expiry,
+        access,
     )
 
 
 def _build_file_services(
-    components: Components, queries: QueryManager, admit: Callable[[socket.socket], None]
+    components: Components, queries: QueryManager, admit: Callable[[socket.socket, Principal], None]
 ) -> tuple[Exports, Imports]:
     """Build the export and import services."""
     config, files = components.config, components.config.files
@@ -314,7 +335,7 @@ def _build_file_services(
     resources = ImportResources(
         spool, children, asyncio.Semaphore(files.imports_running_max), part_bytes, files.runtime_max_s
     )
-    imports = Imports(config.node.id, components.topology, components.node_calls, resources, files)
+    imports = Imports(config.node.id, components.topology, components.node_calls, resources, files, queries.access)
     return Exports(queries, children, spool, files), imports
 
 

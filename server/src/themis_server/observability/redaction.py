@@ -26,7 +26,8 @@ _HARMLESS_NAMES: Final = frozenset({"cursor_key", "raft_key", "routing_key", "st
 
 _SECRET_TEXT: Final = re.compile(
     r"""
-      (?P<scheme> \b (?:bearer|basic|digest) [ ] ) [A-Za-z0-9._~+/=-]{6,}
+      (?P<scheme> \b (?:bearer|basic|digest) [ ] | themis-(?:token|session|join)-(?=[A-Za-z0-9_-]{20}) )
+      [A-Za-z0-9._~+/=-]{6,}
     | (?P<user> :// [^/?\#\s:@"']{0,256} : ) [^/?\#\s@"']{1,256} (?=@)
     | (?P<name> \b (?:[a-z0-9_-]{0,32} (?:password|passwd|passphrase|secret|token|api_?key)) ["']? \s? [=:] \s? ["']? )
       [^\s&;,"'<>(){}\[\]]{1,1024}
@@ -35,7 +36,7 @@ _SECRET_TEXT: Final = re.compile(
     """,
     re.IGNORECASE | re.VERBOSE | re.DOTALL,
 )
-_QUICK: Final = re.compile(r"[:=]|-----|bearer |basic |digest ", re.IGNORECASE)
+_QUICK: Final = re.compile(r"[:=]|-----|bearer |basic |digest |themis-", re.IGNORECASE)
 # Longer strings are truncated, so that no request can fill the disk through the log.
 TEXT_LENGTH_MAX: Final = 8_192
 _ITEMS_MAX: Final = 256

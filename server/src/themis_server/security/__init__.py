@@ -11,5 +11,7 @@ was configured. Knows nothing about sockets, the topology or HTTP.
     tls           mutual TLS 1.3 between nodes
     client_port   TLS for clients, with alerts for rejected handshakes
     preflight     checks all configured TLS files before startup
-    tokens        generates, hashes and verifies join tokens
+    tokens        generates and hashes sessions, API tokens and join tokens
+    passwords     hashes and verifies passwords
+    rights        principals, roles, grants, and what they allow
 """

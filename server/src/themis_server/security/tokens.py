@@ -1,4 +1,4 @@
-"""Generates and verifies join tokens, which authorize a new machine to join the cluster.
+"""Generates the secrets of sessions, API tokens and join tokens, and verifies join tokens, which admit a new node.
 
 A token is 32 random bytes; the cluster stores its SHA-256 and its expiry. The hash needs no salt or stretching, because
 256 random bits cannot be guessed. This module reads no clock and stores nothing.
@@ -14,11 +14,24 @@ from typing import Final
 
 from msgspec import Struct
 
-__all__ = ["TOKEN_PREFIX", "JoinToken", "find_token", "make_token", "token_hash"]
+__all__ = [
+    "API_TOKEN_PREFIX",
+    "SESSION_PREFIX",
+    "TOKEN_PREFIX",
+    "JoinToken",
+    "find_token",
+    "id_of_hash",
+    "make_token",
+    "new_secret",
+    "token_hash",
+]
 
 TOKEN_PREFIX: Final = "themis-join-"
 """A fixed prefix, so that tokens leaked into files or logs can be searched for."""
+SESSION_PREFIX: Final = "themis-session-"
+API_TOKEN_PREFIX: Final = "themis-token-"
 
+_ID_DIGITS: Final = 16
 _TOKEN_BYTES: Final = 32
 _TOKEN_LENGTH_MAX: Final = 128
 
@@ -47,8 +60,18 @@ def make_token(*, now_ms: int, lifetime_s: float) -> tuple[str, JoinToken]:
     """
     if lifetime_s <= 0:
         raise ValueError(f"the token lifetime must be positive, not {lifetime_s} s")
-    token = TOKEN_PREFIX + secrets.token_urlsafe(_TOKEN_BYTES)
+    token = new_secret(TOKEN_PREFIX)
     return token, JoinToken(sha256=token_hash(token), expires_ms=now_ms + round(lifetime_s * 1000))
+
+
+def new_secret(prefix: str) -> str:
+    """Return a random token that begins with the prefix of its kind."""
+    return prefix + secrets.token_urlsafe(_TOKEN_BYTES)
+
+
+def id_of_hash(digest: str) -> str:
+    """Return the public id of the session or API token with a `token_hash`."""
+    return digest[:_ID_DIGITS]
 
 
 def token_hash(token: str) -> str:

@@ -4,6 +4,7 @@ import asyncio
 from dataclasses import replace
 from typing import Any
 from unittest import mock
+from unittest.mock import create_autospec
 from urllib.parse import quote
 
 import pytest
@@ -18,6 +19,7 @@ from server.tests.unit.inprocess import prefix, urn, uuid
 from server.tests.unit.request import request
 from themis_server._generated.operations import OPERATIONS, Operation, Param
 from themis_server.api.call import BodyBudget, Call, decode_percent
+from themis_server.api.gate import Gate
 from themis_server.config import Limits
 from themis_server.errors import ErrorCode, ThemisServerError
 
@@ -49,6 +51,8 @@ def call(
         query,
         limits or Limits(),
         budget or BodyBudget(1 << 20),
+        "request-1",
+        create_autospec(Gate, instance=True),
     )
 
 

@@ -25,7 +25,7 @@ class _EndlessFragment:
     async def begin_fragment(self, node_id: str, asked: QueryRequest) -> FirstBatch:
         return FirstBatch(_BODY, {})
 
-    async def next(self, text: str, after: int | None, rows_max: int | None) -> bytes:
+    async def next(self, text: str, after: int | None, rows_max: int | None, principal: object) -> bytes:
         return _BODY
 
     async def renew_fragment(self, text: str) -> None:

@@ -23,6 +23,7 @@ from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.catalog_records import CollectionOptions, NamespaceOptions
 from themis_server.metadata.local_cache import CachingStore, InMemoryCache
 from themis_server.metadata.store import Compacted, Put, WatchEvent
+from themis_server.security.rights import NOBODY
 from themis_server.statemachine import meta
 from themis_server.storage.engine import DiskFull
 
@@ -292,11 +293,11 @@ async def test_searches_in_all_collections_include_one_that_the_node_has_not_hea
 
     await leading.create_collection(UrnPrefix("graph", "app", "knows"), CollectionOptions(), 6)
     reached = await GraphSearch(gateway, queries).traverse(
-        "users/a", namespace="app", edges=None, direction="any", depth_min=1, depth_max=1, limit=None
+        NOBODY, "users/a", namespace="app", edges=None, direction="any", depth_min=1, depth_max=1, limit=None
     )
     await leading.create_collection(UrnPrefix("vector", "app", "songs"), CollectionOptions(), 7)
     nearest = await VectorSearch(gateway, queries).nearest(
-        [1.0], k=1, where={}, namespace="app", collection=None, attribute="v", metric="l2", recall=1
+        NOBODY, [1.0], k=1, where={}, namespace="app", collection=None, attribute="v", metric="l2", recall=1
     )
 
     assert (reached, nearest) == (["users/b"], [found])

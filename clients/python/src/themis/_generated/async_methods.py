@@ -6,9 +6,19 @@ Generated from its sync twin by `python -m tools.codegen`: do not edit.
 from __future__ import annotations
 
 from themis._generated.models import (
+    AccessMode,
+    AccessRefusalList,
+    AccessSetting,
+    AccessState,
+    AccessToken,
+    AccessTokenCreate,
+    AccessTokenCreated,
+    AccessTokenList,
+    AccessTokenRevoked,
     AdminHistory,
     AdminMetrics,
     AdminTopology,
+    Caller,
     ClusterNodeDetail,
     ClusterNodeList,
     ClusterShard,
@@ -31,6 +41,8 @@ from themis._generated.models import (
     FileExport,
     FileImport,
     ForeignKeyDefinition,
+    Grant,
+    GrantList,
     Graph,
     GraphCreate,
     GraphList,
@@ -66,6 +78,7 @@ from themis._generated.models import (
     NamespaceOptionsChange,
     NodeChanged,
     NodeRemoved,
+    PasswordChange,
     PointsAppended,
     PointsDownsampling,
     PointsFound,
@@ -85,6 +98,9 @@ from themis._generated.models import (
     SeriesFound,
     ShardChanged,
     TimeUnit,
+    User,
+    UserCreate,
+    UserList,
     VectorMatch,
     VectorMatches,
     VectorMetric,
@@ -1651,6 +1667,7 @@ class AsyncOperationMethods(AsyncMethods):
             records: The member of a JSON object that has the records.
 
         Raises:
+            NamespaceNotFound: There is no namespace of this name.
             NotFound: The import does not exist or has expired.
             Conflict: The import's state does not allow this operation.
         """
@@ -2016,6 +2033,286 @@ class AsyncOperationMethods(AsyncMethods):
         return await self._run(
             call_operation(self._core, "adminSetReplicas", ReplicasSet, timeout, body=ReplicasTarget(replicas=replicas))
         )
+
+    async def who_am_i(self, *, timeout: float | None = None) -> Caller:
+        """Describe the caller and its rights.
+
+        Unless the mode is `enforced`, it also answers without credentials, and every request is allowed whatever the
+        grants.
+        """
+        return await self._run(call_operation(self._core, "whoAmI", Caller, timeout))
+
+    async def list_users(self, *, timeout: float | None = None) -> list[User]:
+        """List the users.
+
+        Lists all users by name, with their grants.
+        """
+        answer = await self._run(call_operation(self._core, "listUsers", UserList, timeout))
+        return answer.items
+
+    async def create_user(self, name: str, *, password: str | None = None, timeout: float | None = None) -> User:
+        """Create a user.
+
+        A new user has no grants. One without a password uses API tokens or a client certificate.
+
+        Args:
+            name: Its name.
+            password: Its password, if it is to log in.
+
+        Raises:
+            Conflict: A user of this name exists already. The cluster has `limit` users, or the user has `limit` grants
+                or API tokens.
+        """
+        return await self._run(
+            call_operation(
+                self._core,
+                "createUser",
+                User,
+                timeout,
+                body=UserCreate(name=check_name(name, "name"), password=password),
+            )
+        )
+
+    async def remove_user(self, name: str, *, timeout: float | None = None) -> str:
+        """Remove a user.
+
+        Its sessions, tokens and running queries end. Repeating the request returns user_not_found.
+
+        Args:
+            name: The name of the user.
+
+        Raises:
+            NotFound: There is no user of this name.
+            Conflict: The change would leave an enforcing cluster without an admin of all namespaces who can get in.
+        """
+        answer = await self._run(
+            call_operation(self._core, "removeUser", Dropped, timeout, path={"user": check_name(name, "name")})
+        )
+        return answer.dropped
+
+    async def set_password(
+        self, user: str, password: str, *, current_password: str | None = None, timeout: float | None = None
+    ) -> User:
+        """Set the password of a user.
+
+        An admin of all namespaces sets any password; other users set their own, and give the current one. All sessions
+        of the user end. API tokens stay valid.
+
+        Args:
+            user: The name of the user.
+            password: The new password.
+            current_password: The current one; an admin of all namespaces may leave it out.
+
+        Raises:
+            NotFound: There is no user of this name.
+        """
+        return await self._run(
+            call_operation(
+                self._core,
+                "setPassword",
+                User,
+                timeout,
+                path={"user": check_name(user, "user")},
+                body=PasswordChange(password=password, current_password=current_password),
+            )
+        )
+
+    async def list_grants(self, *, timeout: float | None = None) -> list[Grant]:
+        """List the grants.
+
+        Lists the grants in the namespaces of which the caller is an admin, by user.
+        """
+        answer = await self._run(call_operation(self._core, "listGrants", GrantList, timeout))
+        return answer.items
+
+    async def grant_role(
+        self, user: str, role: str, *, namespace: str | None = None, timeout: float | None = None
+    ) -> list[Grant]:
+        """Give a user a role.
+
+        The caller must be an admin of the namespace; for `*` and for the role operator, of all. Grants add up. They
+        name a namespace that need not exist, and outlast its drop.
+
+        Args:
+            user: The name of the user.
+            role: The role, an `AccessRole`.
+            namespace: The namespace, or `*` for all. Required, except for the role operator.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            NotFound: There is no user of this name.
+            Conflict: The cluster has `limit` users, or the user has `limit` grants or API tokens.
+        """
+        answer = await self._run(
+            call_operation(
+                self._core,
+                "grantRole",
+                GrantList,
+                timeout,
+                path={
+                    "user": check_name(user, "user"),
+                    "role": check_text(role, "role", r"^(reader|writer|admin|operator)\Z"),
+                },
+                query={
+                    "namespace": None
+                    if namespace is None
+                    else check_text(namespace, "namespace", r"^(\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})\Z")
+                },
+            )
+        )
+        return answer.items
+
+    async def revoke_role(
+        self, user: str, role: str, *, namespace: str | None = None, timeout: float | None = None
+    ) -> list[Grant]:
+        """Take a role from a user.
+
+        Removes exactly this grant; the user's others stay. Repeating the request returns grant_not_found.
+
+        Args:
+            user: The name of the user.
+            role: The role, an `AccessRole`.
+            namespace: The namespace, or `*` for all. Required, except for the role operator.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            NotFound: There is no user of this name. The user has no grant of exactly this role in this namespace.
+            Conflict: The change would leave an enforcing cluster without an admin of all namespaces who can get in.
+        """
+        answer = await self._run(
+            call_operation(
+                self._core,
+                "revokeRole",
+                GrantList,
+                timeout,
+                path={
+                    "user": check_name(user, "user"),
+                    "role": check_text(role, "role", r"^(reader|writer|admin|operator)\Z"),
+                },
+                query={
+                    "namespace": None
+                    if namespace is None
+                    else check_text(namespace, "namespace", r"^(\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})\Z")
+                },
+            )
+        )
+        return answer.items
+
+    async def list_tokens(self, *, user: str | None = None, timeout: float | None = None) -> list[AccessToken]:
+        """List sessions and API tokens.
+
+        An admin of all namespaces sees everybody's; other users see their own.
+
+        Args:
+            user: Only the tokens of this user.
+
+        Raises:
+            NotFound: There is no user of this name.
+        """
+        answer = await self._run(
+            call_operation(
+                self._core,
+                "listTokens",
+                AccessTokenList,
+                timeout,
+                query={"user": None if user is None else check_name(user, "user")},
+            )
+        )
+        return answer.items
+
+    async def create_token(
+        self,
+        *,
+        user: str | None = None,
+        ttl_s: int | None = None,
+        namespaces: list[str] | Array | None = None,
+        read_only: bool | None = None,
+        description: str | None = None,
+        timeout: float | None = None,
+    ) -> AccessTokenCreated:
+        """Create an API token.
+
+        An admin of all namespaces creates tokens for anybody. Other users create their own, but not with a token that
+        has a scope or expires sooner. The secret is returned only once. Repeating the request creates another token.
+
+        Args:
+            user: Its user. Default: the caller.
+            ttl_s: Its lifetime in seconds. Default: 90 days.
+            namespaces: Limits it to these namespaces, without any right to the cluster.
+            read_only: Limits it to reading.
+            description: What it is for.
+
+        Raises:
+            NotFound: There is no user of this name.
+            Conflict: The cluster has `limit` users, or the user has `limit` grants or API tokens.
+        """
+        return await self._run(
+            call_operation(
+                self._core,
+                "createToken",
+                AccessTokenCreated,
+                timeout,
+                body=AccessTokenCreate(
+                    user=None if user is None else check_name(user, "user"),
+                    ttl_s=ttl_s,
+                    namespaces=None if namespaces is None else as_builtin(namespaces),
+                    read_only=read_only,
+                    description=description,
+                ),
+            )
+        )
+
+    async def revoke_token(self, token_id: str, *, timeout: float | None = None) -> str:
+        """Revoke a session or an API token.
+
+        An admin of all namespaces revokes any; other users revoke their own. Repeating the request returns
+        token_not_found.
+
+        Args:
+            token_id: The id of the token, as listed; not the token itself, which is a secret.
+
+        Raises:
+            NotFound: The caller manages no valid session or API token with this id.
+        """
+        answer = await self._run(
+            call_operation(
+                self._core,
+                "revokeToken",
+                AccessTokenRevoked,
+                timeout,
+                path={"token_id": check_text(token_id, "token_id", r"^[0-9a-f]{16}\Z")},
+            )
+        )
+        return answer.revoked
+
+    async def set_access_mode(self, mode: AccessMode, *, timeout: float | None = None) -> str:
+        """Set the access mode of the cluster.
+
+        `enforced` is refused unless an admin of all namespaces has a password, a token or a client certificate.
+
+        Args:
+            mode: The mode.
+
+        Raises:
+            Conflict: The change would leave an enforcing cluster without an admin of all namespaces who can get in.
+        """
+        answer = await self._run(
+            call_operation(
+                self._core,
+                "setAccessMode",
+                AccessState,
+                timeout,
+                body=AccessSetting(mode=check_choice(mode, "mode", ("open", "observe", "enforced"))),
+            )
+        )
+        return answer.mode
+
+    async def list_refusals(self, *, timeout: float | None = None) -> AccessRefusalList:
+        """List what was refused, or would have been.
+
+        In the mode `observe` this shows whom `enforced` would lock out. Each node counts in memory, since its start.
+        """
+        return await self._run(call_operation(self._core, "listRefusals", AccessRefusalList, timeout))
 
     async def admin_join_tokens(self, *, timeout: float | None = None) -> list[JoinToken]:
         """List the join tokens.

@@ -654,6 +654,7 @@ class HandleOperations(HandleMethods):
             records: The member of a JSON object that has the records.
 
         Raises:
+            NamespaceNotFound: There is no namespace of this name.
             NotFound: The import does not exist or has expired.
             Conflict: The import's state does not allow this operation.
         """

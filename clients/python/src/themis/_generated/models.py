@@ -11,6 +11,17 @@ from typing import Annotated, Any, Literal, TypeAlias
 import msgspec
 
 __all__ = [
+    "AccessMode",
+    "AccessRefusal",
+    "AccessRefusalList",
+    "AccessRole",
+    "AccessSetting",
+    "AccessState",
+    "AccessToken",
+    "AccessTokenCreate",
+    "AccessTokenCreated",
+    "AccessTokenList",
+    "AccessTokenRevoked",
     "AdminHistory",
     "AdminMetrics",
     "AdminShard",
@@ -21,6 +32,7 @@ __all__ = [
     "BatchItem",
     "BatchPutRequest",
     "BatchResponse",
+    "Caller",
     "ChangeBatch",
     "ChangeRecord",
     "ChangeType",
@@ -57,6 +69,8 @@ __all__ = [
     "FileImport",
     "ForeignKey",
     "ForeignKeyDefinition",
+    "Grant",
+    "GrantList",
     "Graph",
     "GraphCreate",
     "GraphEdges",
@@ -101,6 +115,7 @@ __all__ = [
     "LeaderTransfer",
     "LeaderTransferred",
     "ListedEntity",
+    "Login",
     "MergePatch",
     "MetadataStatus",
     "Model",
@@ -120,6 +135,7 @@ __all__ = [
     "OpenapiDocument",
     "OperationFigures",
     "PackedTokenTable",
+    "PasswordChange",
     "PlacedShard",
     "Point",
     "PointsAppended",
@@ -192,6 +208,9 @@ __all__ = [
     "TransactionResponse",
     "TransactionResult",
     "UnreachableNode",
+    "User",
+    "UserCreate",
+    "UserList",
     "VectorMatch",
     "VectorMatches",
     "VectorMetric",
@@ -277,6 +296,15 @@ RebalanceMeasure: TypeAlias = Literal["size", "load"]
 """`size` is the bytes of entities; `load` is the keys requested in the last five minutes, or since the last
 move.
 """
+
+AccessRole: TypeAlias = Literal["reader", "writer", "admin", "operator"]
+"""A reader reads and queries, a writer also writes, and an admin also manages collections and grants. An
+operator manages nodes and reads no documents. An admin of all namespaces also manages users, namespaces and
+backups, and is an operator.
+"""
+
+AccessMode: TypeAlias = Literal["open", "observe", "enforced"]
+"""`open` allows everything; `observe` too, but lists what `enforced` would refuse."""
 
 
 class WriteResult(msgspec.Struct, kw_only=True, frozen=True, gc=False):
@@ -2091,7 +2119,7 @@ class QueryInfo(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """Its namespace."""
 
     query: str
-    """Its text, cut after 4,096 characters. Values of parameters are never shown."""
+    """Its text, cut after 4,096 characters; empty for an operator. Values of parameters are never shown."""
 
     started_at: datetime.datetime
     """When it began (RFC 3339)."""
@@ -3057,6 +3085,254 @@ class ReplicasSet(msgspec.Struct, kw_only=True, frozen=True, gc=False):
 
     epoch: int
     """The epoch of the topology that names this owner."""
+
+
+class Login(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):
+    """The credentials of a user."""
+
+    user: str
+    """The name."""
+
+    password: str
+    """The password."""
+
+    def __repr__(self) -> str:
+        """Describe it without its secret."""
+        return f"Login(user={self.user!r}, password=...)"
+
+
+class Grant(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """A role of a user."""
+
+    user: str
+    """The user."""
+
+    role: str
+    """The role."""
+
+    namespace: str
+    """Where it is held."""
+
+
+class AccessToken(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """A session or an API token, without its secret."""
+
+    token_id: str
+    """Its id."""
+
+    user: str
+    """Its user."""
+
+    kind: str
+    """Whether a login created it."""
+
+    description: str
+    """What it is for; may be empty."""
+
+    namespaces: list[str] | None = None
+    """The namespaces to which it is limited, if any."""
+
+    read_only: bool
+    """Whether it is limited to reading."""
+
+    created_at: datetime.datetime
+    """When it was created (RFC 3339)."""
+
+    expires_at: datetime.datetime
+    """When it expires (RFC 3339)."""
+
+
+class Caller(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """Who made a request, and what it may do."""
+
+    mode: str
+    """The mode of the cluster."""
+
+    user: str | None = None
+    """The user; absent without valid credentials."""
+
+    grants: list[Grant]
+    """The grants of the user, narrowed to the scope of the token."""
+
+    credential: AccessToken | None = None
+    """The token of the request; absent for a client certificate."""
+
+
+class GrantList(msgspec.Struct, kw_only=True, frozen=True):
+    """Grants."""
+
+    items: list[Grant]
+    """The grants, by user and namespace."""
+
+
+class User(msgspec.Struct, kw_only=True, frozen=True):
+    """A user."""
+
+    name: str
+    """Its name."""
+
+    has_password: bool
+    """Whether it can log in."""
+
+    grants: list[Grant]
+    """Its grants."""
+
+    created_at: datetime.datetime
+    """When it was created (RFC 3339)."""
+
+
+class UserList(msgspec.Struct, kw_only=True, frozen=True):
+    """The users."""
+
+    items: list[User]
+    """The users, by name."""
+
+
+class UserCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False):
+    """A user to create."""
+
+    name: str
+    """Its name."""
+
+    password: str | None = None
+    """Its password, if it is to log in."""
+
+    def __repr__(self) -> str:
+        """Describe it without its secret."""
+        return f"UserCreate(name={self.name!r}, password=...)"
+
+
+class PasswordChange(
+    msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False
+):
+    """A new password."""
+
+    password: str
+    """The new password."""
+
+    current_password: str | None = None
+    """The current one; an admin of all namespaces may leave it out."""
+
+    def __repr__(self) -> str:
+        """Describe it without its secret."""
+        return f"PasswordChange(password=..., current_password=...)"
+
+
+class AccessTokenCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """An API token to create. It never has more rights than its user has at the time of a request."""
+
+    user: str | None = None
+    """Its user. Default: the caller."""
+
+    ttl_s: int | None = None
+    """Its lifetime in seconds. Default: 90 days."""
+
+    namespaces: list[str] | None = None
+    """Limits it to these namespaces, without any right to the cluster."""
+
+    read_only: bool | None = None
+    """Limits it to reading."""
+
+    description: str | None = None
+    """What it is for."""
+
+
+class AccessTokenCreated(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """A new session or API token, with its secret."""
+
+    token: str
+    """The token itself. A secret; it is not shown again."""
+
+    token_id: str
+    """Its id."""
+
+    user: str
+    """Its user."""
+
+    kind: str
+    """Whether a login created it."""
+
+    description: str
+    """What it is for; may be empty."""
+
+    namespaces: list[str] | None = None
+    """The namespaces to which it is limited, if any."""
+
+    read_only: bool
+    """Whether it is limited to reading."""
+
+    created_at: datetime.datetime
+    """When it was created (RFC 3339)."""
+
+    expires_at: datetime.datetime
+    """When it expires (RFC 3339)."""
+
+    def __repr__(self) -> str:
+        """Describe it without its secret."""
+        return f"AccessTokenCreated(token=..., token_id={self.token_id!r}, user={self.user!r}, kind={self.kind!r}, description={self.description!r}, namespaces={self.namespaces!r}, read_only={self.read_only!r}, created_at={self.created_at!r}, expires_at={self.expires_at!r})"
+
+
+class AccessTokenList(msgspec.Struct, kw_only=True, frozen=True):
+    """Valid sessions and API tokens."""
+
+    items: list[AccessToken]
+    """The tokens, in creation order."""
+
+
+class AccessTokenRevoked(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """A token that was revoked."""
+
+    revoked: str
+    """Its id."""
+
+
+class AccessSetting(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):
+    """The access mode to set."""
+
+    mode: AccessMode
+    """The mode."""
+
+
+class AccessState(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """The access mode of the cluster."""
+
+    mode: str
+    """The mode."""
+
+
+class AccessRefusal(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
+    """Something that a caller lacked."""
+
+    user: str | None = None
+    """The user; absent without valid credentials."""
+
+    role: str | None = None
+    """The missing role; absent without valid credentials."""
+
+    namespace: str | None = None
+    """Where it was missing; absent if the user holds it nowhere."""
+
+    operation: str | None = None
+    """The operation; absent if the refusal came later, for a name in the request."""
+
+    address: str | None = None
+    """The address of the client; absent like the operation."""
+
+    count: int
+    """How many checks failed; a request may have several."""
+
+    last_at: datetime.datetime
+    """When the last one failed (RFC 3339)."""
+
+
+class AccessRefusalList(msgspec.Struct, kw_only=True, frozen=True):
+    """The refusals of the cluster."""
+
+    items: list[AccessRefusal]
+    """The refusals, the latest first."""
+
+    missing: list[str]
+    """The nodes that did not respond."""
 
 
 class JoinTokenCreate(

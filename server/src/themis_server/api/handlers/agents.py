@@ -19,6 +19,7 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import MODEL, BeyondRetention, PointWriter, SeriesInput
 from themis_server.observability.metrics import Counter, Family
+from themis_server.security.rights import Principal
 from themis_server.timeseries import line_protocol, prometheus
 from themis_server.timeseries.incoming import IncomingSeries
 from themis_server.timeseries.line_protocol import Precision
@@ -107,7 +108,7 @@ class AgentHandlers:
         else:
             parsed = line_protocol.parse(body, self._now_ns(), unit)
         try:
-            failures = await self._append_all(namespace, parsed.series)
+            failures = await self._append_all(call.principal, namespace, parsed.series)
         except ThemisServerError as error:
             raise for_influxdb(error) from None
         dropped = parsed.rejected + sum([count for _, count in failures])
@@ -118,7 +119,7 @@ class AgentHandlers:
         raise for_influxdb(_unreadable(f"partial write: {summary} dropped={dropped}"))
 
     async def _append_all(
-        self, namespace: str, measurements: Mapping[str, Sequence[IncomingSeries]]
+        self, principal: Principal, namespace: str, measurements: Mapping[str, Sequence[IncomingSeries]]
     ) -> list[tuple[str, int]]:
         """Append each measurement to its collection; return (reason, count) for the points that were dropped."""
         failures: list[tuple[str, int]] = []
@@ -128,7 +129,7 @@ class AgentHandlers:
             try:
                 parse_prefix(f"urn:themis:{MODEL}:{namespace}:{measurement}:")
                 async with slots:
-                    await self._append(namespace, measurement, series)
+                    await self._append(principal, namespace, measurement, series)
             except InvalidUrn:
                 reason = f"{measurement[:80]}: a measurement is the name of a collection, {_NAME_RULE}"
                 failures.append((reason, _count_points(series)))
@@ -145,9 +146,11 @@ class AgentHandlers:
                 raise error
         return failures
 
-    async def _append(self, namespace: str, collection: str, series: Sequence[IncomingSeries]) -> None:
+    async def _append(
+        self, principal: Principal, namespace: str, collection: str, series: Sequence[IncomingSeries]
+    ) -> None:
         await self._appending.append_input(
-            self._context(), namespace, collection, [SeriesInput(*item) for item in series]
+            self._context(principal=principal), namespace, collection, [SeriesInput(*item) for item in series]
         )
 
     async def prometheus_write(self, call: Call) -> Response:
@@ -165,7 +168,7 @@ class AgentHandlers:
         written, reasons = _count_points(sent.series), []
         try:
             if sent.series:
-                await self._append(str(query["namespace"]), str(query["collection"]), sent.series)
+                await self._append(call.principal, str(query["namespace"]), str(query["collection"]), sent.series)
         except BeyondRetention as error:
             written = error.written
             reasons.append(error.detail)
@@ -191,18 +194,18 @@ class AgentHandlers:
             raise _unreadable(f"the body is not a valid ReadRequest: {error}") from None
         results = []
         for read_query in read_queries:
-            found = self._find(str(query["namespace"]), str(query["collection"]), read_query)
+            found = self._find(call.principal, str(query["namespace"]), str(query["collection"]), read_query)
             results.append(await call.cancel_on_disconnect(found))
         encoded = await asyncio.to_thread(prometheus.encode_read_response, results)
         return Response(200, encoded, "Content-Encoding: snappy\r\n", "application/x-protobuf")
 
-    async def _find(self, namespace: str, collection: str, read_query: ReadQuery) -> list[Series]:
+    async def _find(self, principal: Principal, namespace: str, collection: str, read_query: ReadQuery) -> list[Series]:
         # A matcher for the empty string selects series without the tag.
         tags = {item.tag: item.value for item in read_query.matchers if item.operator == "=" and item.value}
         try:
             matches = compile_matchers(read_query.matchers)
             found, _ = await self._reading.read(
-                self._context(), namespace, collection, tags, read_query.start, read_query.end + 1
+                self._context(principal=principal), namespace, collection, tags, read_query.start, read_query.end + 1
             )
             return await asyncio.to_thread(_filter_series, found, matches)
         except InvalidMatcher as error:

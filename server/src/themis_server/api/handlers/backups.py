@@ -76,14 +76,15 @@ class BackupHandlers:
             raise ThemisServerError(ErrorCode.BAD_REQUEST, "a backup needs HTTP/1.1, also through proxies")
         self._gateway.require(Feature.SNAPSHOTS)
         response = Response(200, media_type="application/octet-stream")
-        response.stream = partial(self._stream, basis)
+        response.stream = partial(self._stream, call, basis)
         return response
 
-    async def _stream(self, basis: Basis | None, send: Callable[[bytes], Awaitable[None]]) -> bool:
+    async def _stream(self, call: Call, basis: Basis | None, send: Callable[[bytes], Awaitable[None]]) -> bool:
         try:
             try:
                 async with aclosing(capture(self._gateway, self._clock, basis)) as frames:
                     async for frame in frames:
+                        await call.recheck()
                         await send(encode_frame(frame))
             except (ThemisServerError, BackupError) as error:
                 await send(encode_frame(Failure(str(error))))

@@ -19,6 +19,7 @@ from themis_server.config import Limits
 from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit, too_many_items
 from themis_server.gateway.batch import SLICE, ItemResult, WriteItem
 from themis_server.gateway.facade import Gateway
+from themis_server.security.rights import Principal
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 
@@ -50,7 +51,7 @@ class BatchHandlers:
         request = decode_body(_get_decoder, await call.body(), strict=self._rules.strict)
         self._check_count(request.urns)
         async with self._snapshots.for_reads(consistency) as consistency:
-            results, sources = await self._batches.read(self._context(consistency), request.urns)
+            results, sources = await self._batches.read(self._context(consistency, call.principal), request.urns)
         parts: list[bytes] = []
         size = 0
         for urn, stored, error in results:
@@ -81,7 +82,7 @@ class BatchHandlers:
         for start in range(0, len(request.items), SLICE):
             writes += [self._put_item(item) for item in request.items[start : start + SLICE]]
             await asyncio.sleep(0)
-        return await self._write(WriteOp.PUT, writes, key)
+        return await self._write(call.principal, WriteOp.PUT, writes, key)
 
     async def delete(self, call: Call) -> Response:
         """Delete many entities."""
@@ -99,7 +100,7 @@ class BatchHandlers:
             assert not isinstance(items, msgspec.UnsetType)
             writes = [WriteItem(item.urn, b"", _expected_versions(item.if_match)) for item in items]
         self._check_count(writes)
-        return await self._write(WriteOp.DELETE, writes, key)
+        return await self._write(call.principal, WriteOp.DELETE, writes, key)
 
     def _check_count(self, items: Sequence[object]) -> None:
         if len(items) > self._items_max:
@@ -117,8 +118,8 @@ class BatchHandlers:
             return WriteItem(item.urn, error=error)
         return WriteItem(item.urn, document, _expected_versions(item.if_match), name=name)
 
-    async def _write(self, op: WriteOp, items: list[WriteItem], key: str | None) -> Response:
-        results, replayed, sources = await self._batches.write(self._context(), op, items, key)
+    async def _write(self, principal: Principal, op: WriteOp, items: list[WriteItem], key: str | None) -> Response:
+        results, replayed, sources = await self._batches.write(self._context(principal=principal), op, items, key)
         with_key = key is not None
         body = b",".join([self._encode_result(result, with_key) for result in results])
         head = multi_shard_headers(sources, read=False)

@@ -78,9 +78,11 @@ class CatalogHandlers:
     # Namespaces
 
     async def list_namespaces(self, call: Call) -> Response:
-        """List namespaces by name."""
+        """List the namespaces that the caller may read, by name."""
         await self._freshness.confirm_all()
-        return page_by_name(call, "namespaces", self._catalog.namespaces, _namespace)
+        allows = self._gateway.access.allows
+        found = {name: one for name, one in self._catalog.namespaces.items() if allows(call.principal, "reader", name)}
+        return page_by_name(call, "namespaces", found, _namespace)
 
     async def create_namespace(self, call: Call) -> Response:
         """Create a namespace."""
@@ -156,6 +158,7 @@ class CatalogHandlers:
             return 201, _encode(_collection_model(namespace, body.name, record))
 
         async def create(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
+            await self._gateway.resolver.require_namespace(call.principal, namespace)
             prefix = UrnPrefix(body.model, namespace, body.name)
             collection = await self._catalog.create_collection(
                 prefix, options, self._clock.unix_ms(), lambda record: record_outcome(outcome_of(record))
@@ -177,7 +180,9 @@ class CatalogHandlers:
         body = decode_body(_alter_collection, raw, strict=self._strict_json)
 
         async def alter(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
-            old = (await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)).collection
+            old = (
+                await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER, principal=call.principal)
+            ).collection
             options = _merge_options(old.record.options, body.options)
             changed = old._replace(record=msgspec.structs.replace(old.record, options=options))
             outcome = (200, _encode(self._describe(changed)))
@@ -248,7 +253,9 @@ class CatalogHandlers:
         return msgspec.structs.replace(model, referenced_by=referrers or None)
 
     async def _resolve(self, call: Call, consistency: Consistency = STRONG) -> CollectionHandle:
-        return await self._gateway.resolve(QualifiedName(*call.path_values()), Action.READ, consistency)
+        return await self._gateway.resolve(
+            QualifiedName(*call.path_values()), Action.READ, consistency, principal=call.principal
+        )
 
 
 def _listed_entity(urn: str, stored: bytes, include: str) -> models.ListedEntity:

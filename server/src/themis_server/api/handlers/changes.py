@@ -60,13 +60,19 @@ class ChangeHandlers:
         query = call.query()
         name, wanted = QualifiedName(*call.path_values()), _change_filter(query)
         batch = await call.cancel_on_disconnect(
-            self._feeds.read(name, str(query["since"]), wanted, int(query["limit"]), int(query["wait_ms"]) / 1000)
+            self._read(call, name, str(query["since"]), wanted, int(query["limit"]), int(query["wait_ms"]) / 1000)
         )
         changes = [_model(change) for change in batch.changes]
         body = models.ChangeBatch(changes=changes, position=batch.position, caught_up=batch.caught_up)
         response = Response(200, _encode(body))
         response.waited_s = batch.waited_s
         return response
+
+    async def _read(
+        self, call: Call, name: QualifiedName, since: str, wanted: ChangeFilter, limit: int, wait_s: float
+    ) -> Batch:
+        await call.recheck()  # may identify a caller who arrived in the mode open
+        return await call.while_permitted(self._feeds.read(name, since, wanted, limit, wait_s, call.principal))
 
     async def stream(self, call: Call) -> Response:
         """Send changes until the client disconnects. The first batch is read here, so that its error has a status."""
@@ -75,7 +81,7 @@ class ChangeHandlers:
         if call.request.version < HttpVersion11:
             detail = "a stream of changes needs HTTP/1.1, also through proxies; or use the long poll"
             raise ThemisServerError(ErrorCode.BAD_REQUEST, detail)
-        read = partial(self._feeds.read, name, wanted=wanted, limit=_STREAM_BATCH_CHANGES)
+        read = partial(self._read, call, name, wanted=wanted, limit=_STREAM_BATCH_CHANGES)
         first = await read(call.headers.get("Last-Event-ID") or str(query["since"]), wait_s=0)
         if len(self._streams) >= STREAMS_MAX:
             detail = f"too many streams of changes on this node (limit {STREAMS_MAX}); use another, or the long poll"

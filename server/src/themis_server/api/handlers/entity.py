@@ -19,6 +19,7 @@ from themis_server.gateway.commands import ABSENT, PRESENT
 from themis_server.gateway.entities import Written
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolve import Action, QualifiedName
+from themis_server.security.rights import Principal
 from themis_server.shard.read_guard import STRONG, Level
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
@@ -73,7 +74,7 @@ class EntityHandlers:
         consistency = consistency_of(call, call.query())
         if consistency is not STRONG and consistency.level == Level.SNAPSHOT:
             consistency = STRONG  # one entity is always one state
-        context = self._context(consistency)
+        context = self._context(consistency, call.principal)
         found = self._entities.read_local(context, prefix, uuid) if consistency is STRONG else None
         if found is None:
             found = await self._entities.read(context, prefix, uuid)
@@ -115,7 +116,14 @@ class EntityHandlers:
         check_document(document, self._rules)
         key = call.idempotency_key()
         written = await self._entities.write(
-            self._context(), WriteOp.PUT, prefix, uuid, document, _expected_versions(call), key, name
+            self._context(principal=call.principal),
+            WriteOp.PUT,
+            prefix,
+            uuid,
+            document,
+            _expected_versions(call),
+            key,
+            name,
         )
         return _write_response(
             written, prefix + uuid, 201 if written.created else 200, f'ETag: "{written.version}"\r\n'
@@ -136,7 +144,13 @@ class EntityHandlers:
         check_document(document, self._rules, patch=True)
         key = call.idempotency_key()
         written = await self._entities.write(
-            self._context(), WriteOp.PATCH, prefix, uuid, document, _expected_versions(call), key
+            self._context(principal=call.principal),
+            WriteOp.PATCH,
+            prefix,
+            uuid,
+            document,
+            _expected_versions(call),
+            key,
         )
         return _write_response(written, prefix + uuid, 200, f'ETag: "{written.version}"\r\n')
 
@@ -153,7 +167,7 @@ class EntityHandlers:
     async def _delete(self, call: Call, prefix: str, uuid: str) -> Response:
         key = call.idempotency_key()
         written = await self._entities.write(
-            self._context(), WriteOp.DELETE, prefix, uuid, b"", _expected_versions(call), key
+            self._context(principal=call.principal), WriteOp.DELETE, prefix, uuid, b"", _expected_versions(call), key
         )
         return _write_response(written, prefix + uuid, 200)
 
@@ -165,9 +179,9 @@ class EntityHandlers:
         check_document(document, self._rules)
         key = call.idempotency_key()
         uuid = str(uuid4()) if key is None else uuid_of_idempotency_key(key)
-        prefix = await self._prefix(namespace, collection, str(query["model"]))
+        prefix = await self._prefix(call.principal, namespace, collection, str(query["model"]))
         written = await self._entities.write(
-            self._context(), WriteOp.PUT, prefix, uuid, document, ABSENT, key, is_new=True
+            self._context(principal=call.principal), WriteOp.PUT, prefix, uuid, document, ABSENT, key, is_new=True
         )
         return _write_response(written, prefix + written.uuid, 201, f'ETag: "{written.version}"\r\n')
 
@@ -179,13 +193,15 @@ class EntityHandlers:
             key = key_of(text)
         except InvalidName as error:
             raise ThemisServerError(ErrorCode.INVALID_NAME, str(error)) from None
-        prefix = await self._prefix(namespace, collection, str(query["model"]) if creates else None)
+        prefix = await self._prefix(call.principal, namespace, collection, str(query["model"]) if creates else None)
         return _Address(prefix, key.uuid, key.name)
 
-    async def _prefix(self, namespace: str, collection: str, model: str | None) -> str:
+    async def _prefix(self, principal: Principal, namespace: str, collection: str, model: str | None) -> str:
         """Return a collection's URN prefix; for a missing collection, that of `model` if one is given."""
         try:
-            found = await self._resolver.resolve(self._context(), QualifiedName(namespace, collection), Action.READ)
+            found = await self._resolver.resolve(
+                self._context(principal=principal), QualifiedName(namespace, collection), Action.READ
+            )
         except ThemisServerError as error:
             if model is None or error.code not in (ErrorCode.COLLECTION_NOT_FOUND, ErrorCode.NAMESPACE_NOT_FOUND):
                 raise

@@ -65,9 +65,8 @@ class ExportHandlers:
             query=request.query, params=request.params, namespace=request.namespace, options=options
         )
         target = _export_target(request, "export")
-        export = await call.cancel_on_disconnect(
-            self._exports.create(self._parser.from_model(query, raw, None), target)
-        )
+        parsed = msgspec.structs.replace(self._parser.from_model(query, raw, None), principal=call.principal)
+        export = await call.cancel_on_disconnect(self._exports.create(parsed, target))
         location = models.FileExport(query_id=export.query_id, **self._address(export))
         return Response(201, msgspec.json.encode(location))
 
@@ -76,8 +75,10 @@ class ExportHandlers:
         call.query()
         namespace, name = call.path_values()
         target = _export_target(decode_body(_collection_request, await call.body(), strict=self._strict_json), name)
-        collection = (await self._gateway.resolve(QualifiedName(namespace, name), Action.READ)).collection
-        export = self._exports.create_for_collection(collection, target)
+        collection = (
+            await self._gateway.resolve(QualifiedName(namespace, name), Action.READ, principal=call.principal)
+        ).collection
+        export = self._exports.create_for_collection(collection, target, call.principal)
         location = models.CollectionExport(notes=losses_of(collection, target), **self._address(export))
         return Response(201, msgspec.json.encode(location))
 

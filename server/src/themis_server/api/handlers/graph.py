@@ -83,6 +83,7 @@ class GraphHandlers:
             self._gateway.require(Feature.FOREIGN_KEYS)
 
         async def create(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
+            await self._gateway.resolver.require_namespace(call.principal, namespace)
             record = GraphRecord(tuple(edges), orphans, self._clock.unix_ms(), integrity)
             outcome = (201, _encode(_graph_model(Graph(namespace, body.name, record, 0))))
             await self._graphs.create(namespace, body.name, record, record_outcome(outcome))
@@ -127,6 +128,7 @@ class GraphHandlers:
         call.query()
         body = decode_body(_traversal, await call.body(), strict=self._strict_json)
         nodes = self._graph_search.traverse(
+            call.principal,
             body.start,
             namespace=_NAMESPACE if body.namespace is msgspec.UNSET else body.namespace,
             edges=None if body.edge_type is msgspec.UNSET else body.edge_type,
@@ -143,6 +145,7 @@ class GraphHandlers:
         call.query()
         body = decode_body(_search, await call.body(), strict=self._strict_json)
         paths = self._graph_search.shortest_paths(
+            call.principal,
             body.start,
             body.target,
             namespace=_NAMESPACE if body.namespace is msgspec.UNSET else body.namespace,

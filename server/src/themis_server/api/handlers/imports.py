@@ -51,12 +51,14 @@ class ImportHandlers:
         request = await self._body(call, _to_create)
         if not request.size:
             raise ThemisServerError(ErrorCode.INVALID_BODY, f"{request.file_name} is empty", pointer="/size")
-        return Response(201, msgspec.json.encode(await self._imports.create(request.file_name, request.size)))
+        return Response(
+            201, msgspec.json.encode(await self._imports.create(request.file_name, request.size, call.principal))
+        )
 
     async def get(self, call: Call) -> Response:
         """Return an import's status, optionally long-polling."""
         wait_s, began_s = int(call.query()["max_wait_ms"]) / 1000, perf_counter()
-        response = await self._execute(call, GetStatus(wait_s))
+        response = await call.while_permitted(self._execute(call, GetStatus(wait_s)))
         response.waited_s = min(perf_counter() - began_s, wait_s)
         return response
 
@@ -98,7 +100,7 @@ class ImportHandlers:
 
     async def _execute(self, call: Call, command: Command, status: int = 200) -> Response:
         (import_id,) = call.path_values()
-        return Response(status, await self._imports.execute(import_id, command))
+        return Response(status, await self._imports.execute(import_id, command, call.principal))
 
 
 def _validate_options(sent: models.ImportSettings | msgspec.UnsetType) -> models.ImportSettings:

@@ -79,7 +79,9 @@ class IndexHandlers:
     async def list_indexes(self, call: Call) -> Response:
         """List the indexes of a collection."""
         call.query()
-        handle = await self._gateway.resolve(QualifiedName(*call.path_values()), Action.DESCRIBE)
+        handle = await self._gateway.resolve(
+            QualifiedName(*call.path_values()), Action.DESCRIBE, principal=call.principal
+        )
         found = await self._describe(handle, indexes.indexes_of(self._catalog, handle.collection))
         return Response(200, _encode(models.IndexList(items=found)))
 
@@ -117,7 +119,7 @@ class IndexHandlers:
         self._gateway.require(Feature.UNIQUE_INDEXES if is_unique else Feature.INDEXES)
 
         async def create(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
-            handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)
+            handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER, principal=call.principal)
             collection = handle.collection
             if is_unique and collection.record.model == SERIES_MODEL:
                 detail = "a time series collection cannot have a unique index: it generates its own documents"
@@ -150,7 +152,7 @@ class IndexHandlers:
         """Describe an index."""
         call.query()
         namespace, name, index = call.path_values()
-        handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.DESCRIBE)
+        handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.DESCRIBE, principal=call.principal)
         collection = handle.collection
         found = indexes.get_index(self._catalog, collection, index)
         return Response(200, _encode(*await self._describe(handle, [found])))
@@ -162,7 +164,7 @@ class IndexHandlers:
 
         async def drop(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             outcome = (200, _encode(models.Dropped(dropped=index)))
-            handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)
+            handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER, principal=call.principal)
             collection = handle.collection
             unused = check_index_drop(self._catalog, collection, indexes.get_index(self._catalog, collection, index))
             await self._changes.remove_dropped(
@@ -176,7 +178,7 @@ class IndexHandlers:
         """Compare an index with the documents on all nodes."""
         call.query()
         namespace, name, text = call.path_values()
-        handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.DESCRIBE)
+        handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.DESCRIBE, principal=call.principal)
         collection = handle.collection
         index = indexes.get_index(self._catalog, collection, text)
         reports = await call.cancel_on_disconnect(self._verifier.verify(collection.id, index.number))

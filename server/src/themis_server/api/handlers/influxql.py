@@ -15,6 +15,7 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.access import AccessControl
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.metadata.catalog_records import NamespaceOptions
 
@@ -25,8 +26,11 @@ _CREATE: Final = re.compile(r'CREATE\s+DATABASE\s+(?:"([^"]*)"|(\w+))', re.IGNOR
 class InfluxqlHandlers:
     """Serves InfluxDB's `/query`, where a database is a namespace."""
 
-    def __init__(self, freshness: CatalogSync, clock: Clock, *, auto_create_collections: bool) -> None:
+    def __init__(
+        self, freshness: CatalogSync, access: AccessControl, clock: Clock, *, auto_create_collections: bool
+    ) -> None:
         self._freshness = freshness
+        self._access = access
         self._clock = clock
         self._options = NamespaceOptions(auto_create_collections)
 
@@ -36,7 +40,7 @@ class InfluxqlHandlers:
 
     async def show(self, call: Call) -> Response:
         """Run a read-only statement."""
-        return await self._show(_trimmed(str(call.query().get("q", ""))))
+        return await self._show(call, _trimmed(str(call.query().get("q", ""))))
 
     async def run(self, call: Call) -> Response:
         """Run the statement in the form or in the URL."""
@@ -45,7 +49,7 @@ class InfluxqlHandlers:
         statement = _trimmed(form.get("q") or str(query.get("q", "")))
         create = _CREATE.fullmatch(statement)
         if create is None:
-            return await self._show(statement)
+            return await self._show(call, statement)
         name = create[2] or create[1]
         check_database(name, "q")
         await self._freshness.confirm(name)
@@ -57,7 +61,7 @@ class InfluxqlHandlers:
                 raise
         return Response(200, b'{"results":[{"statement_id":0}]}')
 
-    async def _show(self, statement: str) -> Response:
+    async def _show(self, call: Call, statement: str) -> Response:
         if not _SHOW.fullmatch(statement):
             detail = (
                 f"{statement[:80]!r} is not supported: the only InfluxQL statements are SHOW DATABASES and, by POST "
@@ -66,7 +70,11 @@ class InfluxqlHandlers:
             )
             raise for_influxdb(ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="q"))
         await self._freshness.confirm_all()
-        names = [[name] for name in sorted(self._freshness.catalog.namespaces)]
+        names = [
+            [name]
+            for name in sorted(self._freshness.catalog.namespaces)
+            if self._access.allows(call.principal, "reader", name)
+        ]
         series = {"name": "databases", "columns": ["name"], "values": names}
         return Response(200, orjson.dumps({"results": [{"statement_id": 0, "series": [series]}]}))
 

@@ -55,7 +55,7 @@ class QueryHandlers:
         call.query()
         raw, token = await call.body(), call.header_list(session.HEADER)
         key = call.idempotency_key()
-        request, first = self._parser.parse(raw, token), None
+        request, first = msgspec.structs.replace(self._parser.parse(raw, token), principal=call.principal), None
         if key is None:
             first = self._local.try_inline(request)
         else:
@@ -75,13 +75,15 @@ class QueryHandlers:
         raw = await call.body()
         body = decode_body(_next_request, raw, strict=self._strict_json) if raw else models.QueryNext()
         after, rows_max = _or(body.after, None), _or(body.batch_size, None)
-        return Response(200, await call.cancel_on_disconnect(self._cluster.next(cursor, after, rows_max)))
+        return Response(
+            200, await call.cancel_on_disconnect(self._cluster.next(cursor, after, rows_max, call.principal))
+        )
 
     async def close(self, call: Call) -> Response:
         """Close a cursor and end its query."""
         call.query()
         (cursor,) = call.path_values()
-        closed = await self._cluster.close(cursor)
+        closed = await self._cluster.close(cursor, call.principal)
         return Response(200, _encode(models.QueryStopped(query_id=closed.query_id, stopped=closed.stopped)))
 
     async def explain(self, call: Call) -> Response:
@@ -89,6 +91,7 @@ class QueryHandlers:
         call.query()
         raw = await call.body()
         request = self._parser.parse_uncached(raw, call.header_list(session.HEADER), explain=True)
+        request = msgspec.structs.replace(request, principal=call.principal)
         with call.reserve_body(raw):
             return Response(200, (await call.cancel_on_disconnect(self._local.run(request))).body)
 
@@ -97,18 +100,18 @@ class QueryHandlers:
     async def running(self, call: Call) -> Response:
         """List the running queries."""
         call.query()
-        return _list_response(await self._cluster.running())
+        return _list_response(await self._cluster.running(call.principal))
 
     async def slow(self, call: Call) -> Response:
         """List recent slow queries."""
         call.query()
-        return _list_response(await self._cluster.slow())
+        return _list_response(await self._cluster.slow(call.principal))
 
     async def stop(self, call: Call) -> Response:
         """Stop a query."""
         call.query()
         (query_id,) = call.path_values()
-        stopped = await self._cluster.stop(query_id)
+        stopped = await self._cluster.stop(query_id, call.principal)
         return Response(200, _encode(models.QueryStopped(query_id=query_id, stopped=stopped.stopped)))
 
     async def language(self, call: Call) -> Response:

@@ -65,7 +65,9 @@ class SchemaHandlers:
     async def get(self, call: Call) -> Response:
         """Describe the schema of a collection."""
         call.query()
-        handle = await self._gateway.resolve(QualifiedName(*call.path_values()), Action.DESCRIBE)
+        handle = await self._gateway.resolve(
+            QualifiedName(*call.path_values()), Action.DESCRIBE, principal=call.principal
+        )
         collection = handle.collection
         schema = schemas.require_schema(collection.name, collection.schema)
         status, references = await self._gateway.schemas.status(collection), ReferenceStatus()
@@ -87,7 +89,7 @@ class SchemaHandlers:
             await self._gateway.catalog_sync.confirm_all()  # the parents' primary keys may be new
 
         async def change(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
-            handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)
+            handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER, principal=call.principal)
             collection = handle.collection
             if collection.record.model == SERIES_MODEL:
                 raise ThemisServerError(
@@ -103,7 +105,7 @@ class SchemaHandlers:
         response = await run_idempotent(self._changes, call, raw, change)
         # Outside the idempotent part: a retry must also wait for the shards.
         await self._fence(namespace, name)
-        altered = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)
+        altered = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER, principal=call.principal)
         await self._gateway.schemas.wait_until_active(altered.collection)
         return response
 
@@ -114,7 +116,7 @@ class SchemaHandlers:
 
         async def change(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             outcome = 200, _encode(models.Dropped(dropped=name))
-            handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)
+            handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER, principal=call.principal)
             collection = handle.collection
             schemas.require_schema(name, collection.schema)
             planned, extras = plan_schema(self._catalog, collection, SchemaRecord())

@@ -83,7 +83,7 @@ class SystemHandlers:
         held = None if asked is None else asked[1]
         if isinstance(after_epoch, int):
             began_s = perf_counter()
-            if await self._topology.wait_newer(after_epoch, wait_ms / 1000):
+            if await call.while_permitted(self._topology.wait_newer(after_epoch, wait_ms / 1000)):
                 response = self._changed_topology(call, held)
             else:
                 response = Response(304, head=_cache_headers(self._etag(held), held))

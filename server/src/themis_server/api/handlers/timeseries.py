@@ -73,7 +73,7 @@ class TimeSeriesHandlers:
         try:
             found = await self._read_all(raw) if samples is None else SamplesInput(*samples)
             appended, sources = await self._appending.append_input(
-                self._context(), body.namespace, body.collection, found
+                self._context(principal=call.principal), body.namespace, body.collection, found
             )
         except msgspec.DecodeError:
             decode_body(_append_typed, raw, strict=False)  # raises with the location of the invalid tags
@@ -112,7 +112,9 @@ class TimeSeriesHandlers:
             by=None if body.by is msgspec.UNSET else tuple(body.by),
             zone=body.zone,
         )
-        found, sources = await call.cancel_on_disconnect(self._asking.run(self._context(), query))
+        found, sources = await call.cancel_on_disconnect(
+            self._asking.run(self._context(principal=call.principal), query)
+        )
         return Response(200, await asyncio.to_thread(as_json, found, body.unit), multi_shard_headers(sources))
 
     async def downsample(self, call: Call) -> Response:
@@ -130,7 +132,10 @@ class TimeSeriesHandlers:
             by=None if body.by is msgspec.UNSET else body.by,
             zone=body.zone,
         )
-        return Response(200, b'{"points":%d}' % await self._downsampling.run(self._context(), query, body.into))
+        return Response(
+            200,
+            b'{"points":%d}' % await self._downsampling.run(self._context(principal=call.principal), query, body.into),
+        )
 
     def _time(self, value: Any, name: str, unit: Unit, default: int) -> int:
         if value is msgspec.UNSET:

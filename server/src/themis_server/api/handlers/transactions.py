@@ -55,7 +55,9 @@ class TransactionHandlers:
                 items.append(self._item(operation))
             if index % SLICE == SLICE - 1:
                 await asyncio.sleep(0)
-        results, replayed, sources = await self._transactions.execute(self._context(), items, key)
+        results, replayed, sources = await self._transactions.execute(
+            self._context(principal=call.principal), items, key
+        )
         body = b",".join([b'{"urn":"%b","version":%d}' % (result.urn.encode(), result.version) for result in results])
         head = multi_shard_headers(sources, read=False)
         if replayed:

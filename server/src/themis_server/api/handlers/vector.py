@@ -53,6 +53,7 @@ class VectorHandlers:
         check_integers(raw)
         check_count(body.embedding, "/embedding", _DIMENSION_MAX)
         found = self._vector_search.nearest(
+            call.principal,
             body.embedding,
             k=_NEAREST if body.k is msgspec.UNSET else body.k,
             where=where,

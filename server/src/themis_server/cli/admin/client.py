@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import http.client
 import json
+import re
 import ssl
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
@@ -60,14 +61,18 @@ class TlsFiles:
 class Client:
     """Sends requests to a cluster."""
 
-    def __init__(self, endpoints: Sequence[str], tls: TlsFiles, timeout_s: float) -> None:
+    def __init__(self, endpoints: Sequence[str], tls: TlsFiles, timeout_s: float, token: str = "") -> None:
         """Raise `AdminError` for an invalid endpoint or unusable TLS files.
 
         Args:
             endpoints: node URLs, tried in this order.
             tls: used for https endpoints.
             timeout_s: timeout of one request.
+            token: a session or an API token; empty for none.
         """
+        if not re.fullmatch(r"[!-~]*", token):  # http.client would put it into its error message
+            raise AdminError("THEMIS_TOKEN must be a single token, without spaces or line breaks")
+        self._headers = {"Authorization": f"Bearer {token}"} if token else {}
         self._endpoints = [_parse_endpoint(endpoint) for endpoint in endpoints]
         self._timeout_s = timeout_s
         self._has_certificate = tls.certificate is not None
@@ -109,11 +114,11 @@ class Client:
         endpoint, connection = self._connect(timeout_s)
         try:
             if body is None:
-                connection.request(method, path)
+                connection.request(method, path, headers=self._headers)
             elif isinstance(body, bytes):
-                connection.request(method, path, body, {"Content-Type": "application/octet-stream"})
+                connection.request(method, path, body, self._headers | {"Content-Type": "application/octet-stream"})
             else:
-                connection.request(method, path, json.dumps(body), {"Content-Type": "application/json"})
+                connection.request(method, path, json.dumps(body), self._headers | {"Content-Type": "application/json"})
             yield endpoint, connection.getresponse()
         except (OSError, http.client.HTTPException) as error:
             raise UnreachableError(

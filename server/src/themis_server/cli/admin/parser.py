@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Final, TypeAlias
 
 from themis_server.backup.errors import BackupError
-from themis_server.cli.admin import backup, certs, cluster, resharding
+from themis_server.cli.admin import access, backup, certs, cluster, resharding
 from themis_server.cli.admin.client import AdminError, Client, TlsFiles
 from themis_server.config.values import strip_quotes
 from themis_server.security.certificates import CA_DAYS, NODE_DAYS, CertificateError
@@ -38,7 +38,8 @@ def main(argv: Sequence[str] | None = None) -> int:
         if offline is not None:
             return offline(options)
         endpoints = options.endpoint or _endpoints(getattr(options, "node_address", None))
-        client = Client(endpoints, TlsFiles(options.ca, options.cert, options.key), options.request_timeout)
+        tls = TlsFiles(options.ca, options.cert, options.key)
+        client = Client(endpoints, tls, options.request_timeout, _from_environment("THEMIS_TOKEN").strip())
         verb: _Handler = options.verb
         return verb(client, options)
     except (AdminError, BackupError, CertificateError, InvalidName) as error:
@@ -52,7 +53,7 @@ def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(
         prog="themis-admin",
         description="Administer a ThemisDB cluster.",
-        epilog=f"Connects to --endpoint, else THEMIS_ENDPOINT, else {_DEFAULT_ENDPOINT}.",
+        epilog=f"Connects to --endpoint, else THEMIS_ENDPOINT, else {_DEFAULT_ENDPOINT}, with THEMIS_TOKEN if set.",
         allow_abbrev=False,
     )
     commands = parser.add_subparsers(title="commands", metavar="COMMAND", required=True)
@@ -110,6 +111,7 @@ def _parser() -> argparse.ArgumentParser:
 
     _add_resharding(commands)
     _add_backups(commands)
+    access.add_commands(commands, _add_api_command)
     _add_tokens(commands)
     _add_certs(commands)
     return parser

@@ -25,7 +25,7 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, shutting_down
 from themis_server.gateway import rerouting
-from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.context import RequestContext
 from themis_server.gateway.features import Feature
 from themis_server.gateway.feed import position as positions
 from themis_server.gateway.feed.batch import BATCH_BYTES_MAX, Batch, BatchBuilder, ChangeFilter
@@ -37,6 +37,7 @@ from themis_server.gateway.routing import Placement
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.topology import shard_id
+from themis_server.security.rights import NOBODY, Principal
 from themis_server.shard.read_guard import STRONG
 from themis_server.shard.wire import FeedCursor, FeedGap, FeedItem, FeedPart, FeedResult
 from themis_server.storage import values
@@ -69,7 +70,15 @@ class FeedReader:
         """Let the waiting reads return, and refuse new ones."""
         self._watcher.close()
 
-    async def read(self, name: QualifiedName, since: str, wanted: ChangeFilter, limit: int, wait_s: float) -> Batch:
+    async def read(
+        self,
+        name: QualifiedName,
+        since: str,
+        wanted: ChangeFilter,
+        limit: int,
+        wait_s: float,
+        principal: Principal = NOBODY,
+    ) -> Batch:
         """Return up to `limit` changes after `since`, waiting up to `wait_s` for the first.
 
         "now" and "start" are answered at once, with a position only. A consumer that repeated "now" would miss changes,
@@ -83,9 +92,10 @@ class FeedReader:
             raise shutting_down()
         self._router.require(Feature.CHANGE_FEED)
         position = None if since in (START, NOW) else positions.decode(since, *name)
-        handle = await self._resolver.resolve(BACKGROUND, name, Action.READ)
+        context = RequestContext(principal=principal)
+        handle = await self._resolver.resolve(context, name, Action.READ)
         if _why_unreadable(handle.collection, position) is not None:  # this node's catalog may be stale
-            handle = await self._resolver.resolve(BACKGROUND, name, Action.DESCRIBE)
+            handle = await self._resolver.resolve(context, name, Action.DESCRIBE)
         while True:
             collection = handle.collection
             if (error := _why_unreadable(collection, position)) is not None:

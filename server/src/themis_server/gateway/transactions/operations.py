@@ -91,16 +91,18 @@ class Transactions:
             for (prefix, _), operation in parsed.items()
             if operation.op == WriteOp.PATCH or operation.expect not in (None, (0,))
         }
+        written = {prefix for (prefix, _), operation in parsed.items() if operation.op != WriteOp.CHECK}
         prefixes = {prefix for prefix, _ in parsed}
         handles: dict[str, CollectionHandle] = {}
         # Existing collections first, so that a transaction which needs a missing one creates none.
         for prefix in sorted(prefixes - created):
             try:
-                handles[prefix] = await self._resolver.resolve(context, prefix, Action.WRITE)
+                action = Action.WRITE if prefix in written else Action.READ
+                handles[prefix] = await self._resolver.resolve(context, prefix, action)
             except ThemisServerError as error:
                 if error.code not in _MISSING or prefix in required:
                     raise
-        if created or any([prefix in handles and item.op != WriteOp.CHECK for (prefix, _), item in parsed.items()]):
+        if created or written & handles.keys():
             for prefix in sorted(prefixes - handles.keys()):
                 handles[prefix] = await self._resolver.resolve(context, prefix, Action.CREATE_OR_WRITE)
         return handles

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** What else a client can do by one operation. */
-abstract class AsyncOperationCalls extends AsyncSeriesCalls {
+abstract class AsyncOperationCalls extends AsyncAccessCalls {
 
   AsyncOperationCalls() {}
 

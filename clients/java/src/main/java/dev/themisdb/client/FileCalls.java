@@ -353,8 +353,8 @@ abstract class FileCalls extends CollectionCalls {
    * {@code failed}. It is not a transaction. Repeating the request has no effect while it is {@code
    * loading} or {@code done}; after a failure it stores the missing rows.
    *
-   * <p>Fails with {@link ErrorCode#IMPORT_NOT_FOUND}, {@link ErrorCode#IMPORT_CONFLICT}, or what
-   * any call fails with.
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#IMPORT_NOT_FOUND}, {@link
+   * ErrorCode#IMPORT_CONFLICT}, or what any call fails with.
    *
    * @param importId the id of the import, as received
    * @param collection the target collection; it is created if missing

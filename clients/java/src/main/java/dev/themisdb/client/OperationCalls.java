@@ -17,7 +17,7 @@ import dev.themisdb.client.generated.VersionInfo;
 import java.util.List;
 
 /** What else a client can do by one operation. */
-abstract class OperationCalls extends SeriesCalls {
+abstract class OperationCalls extends AccessCalls {
 
   OperationCalls() {}
 

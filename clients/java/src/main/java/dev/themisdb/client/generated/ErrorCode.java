@@ -166,6 +166,29 @@ public enum ErrorCode {
   QUERY_LIMIT("query_limit", 400, "Query limit exceeded", Retryable.NO, false),
 
   /**
+   * 401: The cluster enforces access control, and the request has no valid credentials.
+   *
+   * <p>What to do: Set THEMIS_TOKEN, or send the token in the Authorization header. Log in again if
+   * a session has ended.
+   */
+  UNAUTHENTICATED("unauthenticated", 401, "Not authenticated", Retryable.NO, false),
+
+  /**
+   * 401: The user name or the password is wrong.
+   *
+   * <p>What to do: Try again, or have an admin set the password with {@code themis-admin user
+   * passwd}.
+   */
+  LOGIN_FAILED("login_failed", 401, "Login failed", Retryable.NO, false),
+
+  /**
+   * 403: The caller lacks the role that the request needs.
+   *
+   * <p>What to do: Ask an admin for the role; {@code themis-admin whoami} shows what you have.
+   */
+  FORBIDDEN("forbidden", 403, "Forbidden", Retryable.NO, false),
+
+  /**
    * 404: No operation has this path.
    *
    * <p>What to do: Compare the path with /openapi.json of this server.
@@ -227,6 +250,28 @@ public enum ErrorCode {
    * <p>What to do: None, if it was to be revoked; adminJoinTokens lists the valid tokens.
    */
   JOIN_TOKEN_NOT_FOUND("join_token_not_found", 404, "Join token not found", Retryable.NO, false),
+
+  /**
+   * 404: There is no user of this name.
+   *
+   * <p>What to do: List the users with {@code themis-admin user list}.
+   */
+  USER_NOT_FOUND("user_not_found", 404, "User not found", Retryable.NO, false),
+
+  /**
+   * 404: The user has no grant of exactly this role in this namespace.
+   *
+   * <p>What to do: List the grants with {@code themis-admin grants}, and revoke the one that is
+   * there.
+   */
+  GRANT_NOT_FOUND("grant_not_found", 404, "Grant not found", Retryable.NO, false),
+
+  /**
+   * 404: The caller manages no valid session or API token with this id.
+   *
+   * <p>What to do: List the tokens with {@code themis-admin token list}.
+   */
+  TOKEN_NOT_FOUND("token_not_found", 404, "Token not found", Retryable.NO, false),
 
   /**
    * 404: There is no graph of this name in the namespace.
@@ -298,6 +343,29 @@ public enum ErrorCode {
    * <p>What to do: Use it as it is, or change its options with alterCollection.
    */
   COLLECTION_EXISTS("collection_exists", 409, "Collection exists", Retryable.NO, false),
+
+  /**
+   * 409: A user of this name exists already.
+   *
+   * <p>What to do: Choose another name, or set the password of the existing user.
+   */
+  USER_EXISTS("user_exists", 409, "User exists", Retryable.NO, false),
+
+  /**
+   * 409: The cluster has {@code limit} users, or the user has {@code limit} grants or API tokens.
+   *
+   * <p>What to do: Remove some.
+   */
+  ACCESS_LIMIT("access_limit", 409, "Too many users, grants or tokens", Retryable.NO, false),
+
+  /**
+   * 409: The change would leave an enforcing cluster without an admin of all namespaces who can get
+   * in.
+   *
+   * <p>What to do: First run {@code themis-admin grant USER admin --namespace '*'} for a user with
+   * a password or a token.
+   */
+  ADMIN_REQUIRED("admin_required", 409, "An admin is required", Retryable.NO, false),
 
   /**
    * 409: A restore cannot go on with the cluster as it is.

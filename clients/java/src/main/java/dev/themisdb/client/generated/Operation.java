@@ -1618,6 +1618,216 @@ public enum Operation {
       Routing.ALL,
       true),
 
+  /** Log in with a password. */
+  LOG_IN(
+      "logIn",
+      "POST",
+      "/access/login",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(201),
+      Routing.LEADER,
+      true),
+
+  /** End the session of this request. */
+  LOG_OUT(
+      "logOut",
+      "POST",
+      "/access/logout",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      true),
+
+  /** Describe the caller and its rights. */
+  WHO_AM_I(
+      "whoAmI",
+      "GET",
+      "/access/caller",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** List the users. */
+  LIST_USERS(
+      "listUsers",
+      "GET",
+      "/access/users",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Create a user. */
+  CREATE_USER(
+      "createUser",
+      "POST",
+      "/access/users",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(201),
+      Routing.LEADER,
+      true),
+
+  /** Remove a user. */
+  REMOVE_USER(
+      "removeUser",
+      "DELETE",
+      "/access/users/{user}",
+      List.of("user"),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      true),
+
+  /** Set the password of a user. */
+  SET_PASSWORD(
+      "setPassword",
+      "PUT",
+      "/access/users/{user}/password",
+      List.of("user"),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      true),
+
+  /** List the grants. */
+  LIST_GRANTS(
+      "listGrants",
+      "GET",
+      "/access/grants",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Give a user a role. */
+  GRANT_ROLE(
+      "grantRole",
+      "PUT",
+      "/access/users/{user}/grants/{role}",
+      List.of("user", "role"),
+      List.of("namespace"),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      true),
+
+  /** Take a role from a user. */
+  REVOKE_ROLE(
+      "revokeRole",
+      "DELETE",
+      "/access/users/{user}/grants/{role}",
+      List.of("user", "role"),
+      List.of("namespace"),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      true),
+
+  /** List sessions and API tokens. */
+  LIST_TOKENS(
+      "listTokens",
+      "GET",
+      "/access/tokens",
+      List.of(),
+      List.of("user"),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Create an API token. */
+  CREATE_TOKEN(
+      "createToken",
+      "POST",
+      "/access/tokens",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(201),
+      Routing.LEADER,
+      true),
+
+  /** Revoke a session or an API token. */
+  REVOKE_TOKEN(
+      "revokeToken",
+      "DELETE",
+      "/access/tokens/{token_id}",
+      List.of("token_id"),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      true),
+
+  /** Set the access mode of the cluster. */
+  SET_ACCESS_MODE(
+      "setAccessMode",
+      "PUT",
+      "/access/mode",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      true),
+
+  /** List what was refused, or would have been. */
+  LIST_REFUSALS(
+      "listRefusals",
+      "GET",
+      "/access/refusals",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
   /** List the join tokens. */
   ADMIN_JOIN_TOKENS(
       "adminJoinTokens",

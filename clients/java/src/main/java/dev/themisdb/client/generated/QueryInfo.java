@@ -16,7 +16,8 @@ import java.util.Objects;
  * @param queryId its id
  * @param nodeId the node that runs it
  * @param namespace its namespace
- * @param query its text, cut after 4,096 characters. Values of parameters are never shown
+ * @param query its text, cut after 4,096 characters; empty for an operator. Values of parameters
+ *     are never shown
  * @param startedAt when it began (RFC 3339)
  * @param runningS how many seconds ago that was, or how long it took
  * @param state its state; an idle query waits for its rows to be fetched
@@ -41,7 +42,8 @@ public record QueryInfo(
    * @param queryId its id
    * @param nodeId the node that runs it
    * @param namespace its namespace
-   * @param query its text, cut after 4,096 characters. Values of parameters are never shown
+   * @param query its text, cut after 4,096 characters; empty for an operator. Values of parameters
+   *     are never shown
    * @param startedAt when it began (RFC 3339)
    * @param runningS how many seconds ago that was, or how long it took
    * @param state its state; an idle query waits for its rows to be fetched

@@ -1,0 +1,539 @@
+// Generated from spec/ by `python -m tools.codegen`: do not edit.
+
+package dev.themisdb.client;
+
+import dev.themisdb.client.core.RequestBuilder;
+import dev.themisdb.client.generated.AccessMode;
+import dev.themisdb.client.generated.AccessRefusalList;
+import dev.themisdb.client.generated.AccessState;
+import dev.themisdb.client.generated.AccessToken;
+import dev.themisdb.client.generated.AccessTokenCreated;
+import dev.themisdb.client.generated.AccessTokenList;
+import dev.themisdb.client.generated.AccessTokenRevoked;
+import dev.themisdb.client.generated.Caller;
+import dev.themisdb.client.generated.Dropped;
+import dev.themisdb.client.generated.ErrorCode;
+import dev.themisdb.client.generated.Grant;
+import dev.themisdb.client.generated.GrantList;
+import dev.themisdb.client.generated.Operation;
+import dev.themisdb.client.generated.User;
+import dev.themisdb.client.generated.UserList;
+import java.util.List;
+
+/** What a client can do with users, grants and tokens. */
+abstract class AccessCalls extends SeriesCalls {
+
+  AccessCalls() {}
+
+  /**
+   * Describes the caller and its rights.
+   *
+   * @return who made a request, and what it may do
+   */
+  public Caller whoAmI() {
+    return whoAmI(CallOptions.DEFAULT);
+  }
+
+  /**
+   * Describes the caller and its rights.
+   *
+   * <p>Unless the mode is {@code enforced}, it also answers without credentials, and every request
+   * is allowed whatever the grants.
+   *
+   * @param options the options of this call
+   * @return who made a request, and what it may do
+   */
+  public Caller whoAmI(CallOptions options) {
+    var ask = new RequestBuilder(Operation.WHO_AM_I, options);
+    return run(() -> ask.answer(core(), Caller.class));
+  }
+
+  /**
+   * Lists the users.
+   *
+   * @return the users, by name
+   */
+  public List<User> listUsers() {
+    return listUsers(CallOptions.DEFAULT);
+  }
+
+  /**
+   * Lists the users.
+   *
+   * <p>Lists all users by name, with their grants.
+   *
+   * @param options the options of this call
+   * @return the users, by name
+   */
+  public List<User> listUsers(CallOptions options) {
+    var ask = new RequestBuilder(Operation.LIST_USERS, options);
+    return run(() -> ask.answer(core(), UserList.class, UserList::items));
+  }
+
+  /**
+   * Creates a user.
+   *
+   * @param name its name
+   * @return a user
+   */
+  public User createUser(String name) {
+    return createUser(name, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Creates a user.
+   *
+   * @param name its name
+   * @param options the options of this call
+   * @return a user
+   */
+  public User createUser(String name, CallOptions options) {
+    return createUser(name, CreateUserOptions.DEFAULT, options);
+  }
+
+  /**
+   * Creates a user.
+   *
+   * @param name its name
+   * @param more what may be given beside that
+   * @return a user
+   */
+  public User createUser(String name, CreateUserOptions more) {
+    return createUser(name, more, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Creates a user.
+   *
+   * <p>A new user has no grants. One without a password uses API tokens or a client certificate.
+   *
+   * <p>Fails with {@link ErrorCode#USER_EXISTS}, {@link ErrorCode#ACCESS_LIMIT}, or what any call
+   * fails with.
+   *
+   * @param name its name
+   * @param more what may be given beside that
+   * @param options the options of this call
+   * @return a user
+   */
+  public User createUser(String name, CreateUserOptions more, CallOptions options) {
+    var ask = new RequestBuilder(Operation.CREATE_USER, options);
+    ask.member("name", name, RequestBuilder.NAME);
+    ask.member("password", more.password(), null);
+    return run(() -> ask.answer(core(), User.class));
+  }
+
+  /**
+   * Removes a user.
+   *
+   * @param user the name of the user
+   * @return the name
+   */
+  public String removeUser(String user) {
+    return removeUser(user, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Removes a user.
+   *
+   * <p>Its sessions, tokens and running queries end. Repeating the request returns user_not_found.
+   *
+   * <p>Fails with {@link ErrorCode#USER_NOT_FOUND}, {@link ErrorCode#ADMIN_REQUIRED}, or what any
+   * call fails with.
+   *
+   * @param user the name of the user
+   * @param options the options of this call
+   * @return the name
+   */
+  public String removeUser(String user, CallOptions options) {
+    var ask = new RequestBuilder(Operation.REMOVE_USER, options);
+    ask.path("user", user, RequestBuilder.NAME);
+    return run(() -> ask.answer(core(), Dropped.class, Dropped::dropped));
+  }
+
+  /**
+   * Sets the password of a user.
+   *
+   * @param user the name of the user
+   * @param password the new password
+   * @return a user
+   */
+  public User setPassword(String user, String password) {
+    return setPassword(user, password, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Sets the password of a user.
+   *
+   * @param user the name of the user
+   * @param password the new password
+   * @param options the options of this call
+   * @return a user
+   */
+  public User setPassword(String user, String password, CallOptions options) {
+    return setPassword(user, password, SetPasswordOptions.DEFAULT, options);
+  }
+
+  /**
+   * Sets the password of a user.
+   *
+   * @param user the name of the user
+   * @param password the new password
+   * @param more what may be given beside that
+   * @return a user
+   */
+  public User setPassword(String user, String password, SetPasswordOptions more) {
+    return setPassword(user, password, more, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Sets the password of a user.
+   *
+   * <p>An admin of all namespaces sets any password; other users set their own, and give the
+   * current one. All sessions of the user end. API tokens stay valid.
+   *
+   * <p>Fails with {@link ErrorCode#USER_NOT_FOUND}, or what any call fails with.
+   *
+   * @param user the name of the user
+   * @param password the new password
+   * @param more what may be given beside that
+   * @param options the options of this call
+   * @return a user
+   */
+  public User setPassword(
+      String user, String password, SetPasswordOptions more, CallOptions options) {
+    var ask = new RequestBuilder(Operation.SET_PASSWORD, options);
+    ask.path("user", user, RequestBuilder.NAME);
+    ask.member("password", password, null);
+    ask.member("current_password", more.currentPassword(), null);
+    return run(() -> ask.answer(core(), User.class));
+  }
+
+  /**
+   * Lists the grants.
+   *
+   * @return the grants, by user and namespace
+   */
+  public List<Grant> listGrants() {
+    return listGrants(CallOptions.DEFAULT);
+  }
+
+  /**
+   * Lists the grants.
+   *
+   * <p>Lists the grants in the namespaces of which the caller is an admin, by user.
+   *
+   * @param options the options of this call
+   * @return the grants, by user and namespace
+   */
+  public List<Grant> listGrants(CallOptions options) {
+    var ask = new RequestBuilder(Operation.LIST_GRANTS, options);
+    return run(() -> ask.answer(core(), GrantList.class, GrantList::items));
+  }
+
+  /**
+   * Gives a user a role.
+   *
+   * @param user the name of the user
+   * @param role the role, an {@code AccessRole}
+   * @return the grants, by user and namespace
+   */
+  public List<Grant> grantRole(String user, String role) {
+    return grantRole(user, role, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Gives a user a role.
+   *
+   * @param user the name of the user
+   * @param role the role, an {@code AccessRole}
+   * @param options the options of this call
+   * @return the grants, by user and namespace
+   */
+  public List<Grant> grantRole(String user, String role, CallOptions options) {
+    return grantRole(user, role, GrantRoleOptions.DEFAULT, options);
+  }
+
+  /**
+   * Gives a user a role.
+   *
+   * @param user the name of the user
+   * @param role the role, an {@code AccessRole}
+   * @param more what may be given beside that
+   * @return the grants, by user and namespace
+   */
+  public List<Grant> grantRole(String user, String role, GrantRoleOptions more) {
+    return grantRole(user, role, more, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Gives a user a role.
+   *
+   * <p>The caller must be an admin of the namespace; for {@code *} and for the role operator, of
+   * all. Grants add up. They name a namespace that need not exist, and outlast its drop.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#USER_NOT_FOUND}, {@link
+   * ErrorCode#ACCESS_LIMIT}, or what any call fails with.
+   *
+   * @param user the name of the user
+   * @param role the role, an {@code AccessRole}
+   * @param more what may be given beside that
+   * @param options the options of this call
+   * @return the grants, by user and namespace
+   */
+  public List<Grant> grantRole(
+      String user, String role, GrantRoleOptions more, CallOptions options) {
+    var ask = new RequestBuilder(Operation.GRANT_ROLE, options);
+    ask.path("user", user, RequestBuilder.NAME);
+    var roleForm =
+        RequestBuilder.form("(reader|writer|admin|operator)", "reader, writer, admin or operator");
+    ask.path("role", role, roleForm);
+    var namespaceForm =
+        RequestBuilder.form(
+            "(\\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})", "the name of a namespace, or * for all");
+    ask.query("namespace", more.namespace(), namespaceForm);
+    return run(() -> ask.answer(core(), GrantList.class, GrantList::items));
+  }
+
+  /**
+   * Takes a role from a user.
+   *
+   * @param user the name of the user
+   * @param role the role, an {@code AccessRole}
+   * @return the grants, by user and namespace
+   */
+  public List<Grant> revokeRole(String user, String role) {
+    return revokeRole(user, role, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Takes a role from a user.
+   *
+   * @param user the name of the user
+   * @param role the role, an {@code AccessRole}
+   * @param options the options of this call
+   * @return the grants, by user and namespace
+   */
+  public List<Grant> revokeRole(String user, String role, CallOptions options) {
+    return revokeRole(user, role, RevokeRoleOptions.DEFAULT, options);
+  }
+
+  /**
+   * Takes a role from a user.
+   *
+   * @param user the name of the user
+   * @param role the role, an {@code AccessRole}
+   * @param more what may be given beside that
+   * @return the grants, by user and namespace
+   */
+  public List<Grant> revokeRole(String user, String role, RevokeRoleOptions more) {
+    return revokeRole(user, role, more, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Takes a role from a user.
+   *
+   * <p>Removes exactly this grant; the user's others stay. Repeating the request returns
+   * grant_not_found.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#USER_NOT_FOUND}, {@link
+   * ErrorCode#GRANT_NOT_FOUND}, {@link ErrorCode#ADMIN_REQUIRED}, or what any call fails with.
+   *
+   * @param user the name of the user
+   * @param role the role, an {@code AccessRole}
+   * @param more what may be given beside that
+   * @param options the options of this call
+   * @return the grants, by user and namespace
+   */
+  public List<Grant> revokeRole(
+      String user, String role, RevokeRoleOptions more, CallOptions options) {
+    var ask = new RequestBuilder(Operation.REVOKE_ROLE, options);
+    ask.path("user", user, RequestBuilder.NAME);
+    var roleForm =
+        RequestBuilder.form("(reader|writer|admin|operator)", "reader, writer, admin or operator");
+    ask.path("role", role, roleForm);
+    var namespaceForm =
+        RequestBuilder.form(
+            "(\\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})", "the name of a namespace, or * for all");
+    ask.query("namespace", more.namespace(), namespaceForm);
+    return run(() -> ask.answer(core(), GrantList.class, GrantList::items));
+  }
+
+  /**
+   * Lists sessions and API tokens.
+   *
+   * @return the tokens, in creation order
+   */
+  public List<AccessToken> listTokens() {
+    return listTokens(CallOptions.DEFAULT);
+  }
+
+  /**
+   * Lists sessions and API tokens.
+   *
+   * @param options the options of this call
+   * @return the tokens, in creation order
+   */
+  public List<AccessToken> listTokens(CallOptions options) {
+    return listTokens(ListTokensOptions.DEFAULT, options);
+  }
+
+  /**
+   * Lists sessions and API tokens.
+   *
+   * @param more what may be given beside that
+   * @return the tokens, in creation order
+   */
+  public List<AccessToken> listTokens(ListTokensOptions more) {
+    return listTokens(more, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Lists sessions and API tokens.
+   *
+   * <p>An admin of all namespaces sees everybody's; other users see their own.
+   *
+   * <p>Fails with {@link ErrorCode#USER_NOT_FOUND}, or what any call fails with.
+   *
+   * @param more what may be given beside that
+   * @param options the options of this call
+   * @return the tokens, in creation order
+   */
+  public List<AccessToken> listTokens(ListTokensOptions more, CallOptions options) {
+    var ask = new RequestBuilder(Operation.LIST_TOKENS, options);
+    ask.query("user", more.user(), RequestBuilder.NAME);
+    return run(() -> ask.answer(core(), AccessTokenList.class, AccessTokenList::items));
+  }
+
+  /**
+   * Creates an API token.
+   *
+   * @return a new session or API token, with its secret
+   */
+  public AccessTokenCreated createToken() {
+    return createToken(CallOptions.DEFAULT);
+  }
+
+  /**
+   * Creates an API token.
+   *
+   * @param options the options of this call
+   * @return a new session or API token, with its secret
+   */
+  public AccessTokenCreated createToken(CallOptions options) {
+    return createToken(CreateTokenOptions.DEFAULT, options);
+  }
+
+  /**
+   * Creates an API token.
+   *
+   * @param more what may be given beside that
+   * @return a new session or API token, with its secret
+   */
+  public AccessTokenCreated createToken(CreateTokenOptions more) {
+    return createToken(more, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Creates an API token.
+   *
+   * <p>An admin of all namespaces creates tokens for anybody. Other users create their own, but not
+   * with a token that has a scope or expires sooner. The secret is returned only once. Repeating
+   * the request creates another token.
+   *
+   * <p>Fails with {@link ErrorCode#USER_NOT_FOUND}, {@link ErrorCode#ACCESS_LIMIT}, or what any
+   * call fails with.
+   *
+   * @param more what may be given beside that
+   * @param options the options of this call
+   * @return a new session or API token, with its secret
+   */
+  public AccessTokenCreated createToken(CreateTokenOptions more, CallOptions options) {
+    var ask = new RequestBuilder(Operation.CREATE_TOKEN, options);
+    ask.member("user", more.user(), RequestBuilder.NAME);
+    ask.member("ttl_s", RequestBuilder.seconds(more.ttl()), null);
+    ask.member("namespaces", more.namespaces(), null);
+    ask.member("read_only", more.readOnly(), null);
+    ask.member("description", more.description(), null);
+    return run(() -> ask.answer(core(), AccessTokenCreated.class));
+  }
+
+  /**
+   * Revokes a session or an API token.
+   *
+   * @param tokenId the id of the token, as listed; not the token itself, which is a secret
+   * @return its id
+   */
+  public String revokeToken(String tokenId) {
+    return revokeToken(tokenId, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Revokes a session or an API token.
+   *
+   * <p>An admin of all namespaces revokes any; other users revoke their own. Repeating the request
+   * returns token_not_found.
+   *
+   * <p>Fails with {@link ErrorCode#TOKEN_NOT_FOUND}, or what any call fails with.
+   *
+   * @param tokenId the id of the token, as listed; not the token itself, which is a secret
+   * @param options the options of this call
+   * @return its id
+   */
+  public String revokeToken(String tokenId, CallOptions options) {
+    var ask = new RequestBuilder(Operation.REVOKE_TOKEN, options);
+    var tokenIdForm = RequestBuilder.form("[0-9a-f]{16}", "16 hexadecimal digits in lower case");
+    ask.path("token_id", tokenId, tokenIdForm);
+    return run(() -> ask.answer(core(), AccessTokenRevoked.class, AccessTokenRevoked::revoked));
+  }
+
+  /**
+   * Sets the access mode of the cluster.
+   *
+   * @param mode the mode
+   * @return the mode
+   */
+  public String setAccessMode(AccessMode mode) {
+    return setAccessMode(mode, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Sets the access mode of the cluster.
+   *
+   * <p>{@code enforced} is refused unless an admin of all namespaces has a password, a token or a
+   * client certificate.
+   *
+   * <p>Fails with {@link ErrorCode#ADMIN_REQUIRED}, or what any call fails with.
+   *
+   * @param mode the mode
+   * @param options the options of this call
+   * @return the mode
+   */
+  public String setAccessMode(AccessMode mode, CallOptions options) {
+    var ask = new RequestBuilder(Operation.SET_ACCESS_MODE, options);
+    ask.member("mode", mode, null);
+    return run(() -> ask.answer(core(), AccessState.class, AccessState::mode));
+  }
+
+  /**
+   * Lists what was refused, or would have been.
+   *
+   * @return the refusals of the cluster
+   */
+  public AccessRefusalList listRefusals() {
+    return listRefusals(CallOptions.DEFAULT);
+  }
+
+  /**
+   * Lists what was refused, or would have been.
+   *
+   * <p>In the mode {@code observe} this shows whom {@code enforced} would lock out. Each node
+   * counts in memory, since its start.
+   *
+   * @param options the options of this call
+   * @return the refusals of the cluster
+   */
+  public AccessRefusalList listRefusals(CallOptions options) {
+    var ask = new RequestBuilder(Operation.LIST_REFUSALS, options);
+    return run(() -> ask.answer(core(), AccessRefusalList.class));
+  }
+}

@@ -1,0 +1,54 @@
+// Generated from spec/ by `python -m tools.codegen`: do not edit.
+
+package dev.themisdb.client.generated;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
+
+/**
+ * {@code open} allows everything; {@code observe} too, but lists what {@code enforced} would
+ * refuse.
+ */
+public enum AccessMode {
+  /** {@code open}. */
+  OPEN("open"),
+
+  /** {@code observe}. */
+  OBSERVE("observe"),
+
+  /** {@code enforced}. */
+  ENFORCED("enforced");
+
+  private final String wire;
+
+  AccessMode(String wire) {
+    this.wire = wire;
+  }
+
+  /**
+   * Returns the name that the API has for it.
+   *
+   * @return the name, in lower case
+   */
+  @JsonValue
+  public String wire() {
+    return wire;
+  }
+
+  /**
+   * Finds the constant of a name of the API.
+   *
+   * @param wire the name, in lower case
+   * @return the constant
+   * @throws IllegalArgumentException if there is none
+   */
+  @JsonCreator
+  public static AccessMode of(String wire) {
+    for (AccessMode each : values()) {
+      if (each.wire.equals(wire)) {
+        return each;
+      }
+    }
+    throw new IllegalArgumentException("there is no AccessMode " + wire);
+  }
+}

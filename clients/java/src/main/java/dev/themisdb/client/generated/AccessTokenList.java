@@ -1,0 +1,25 @@
+// Generated from spec/ by `python -m tools.codegen`: do not edit.
+
+package dev.themisdb.client.generated;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.List;
+
+/**
+ * Valid sessions and API tokens.
+ *
+ * @param items the tokens, in creation order
+ */
+@JsonIgnoreProperties(ignoreUnknown = true)
+public record AccessTokenList(
+    @JsonProperty(value = "items", required = true) List<AccessToken> items) {
+  /**
+   * Checks what must be there, and copies the lists.
+   *
+   * @param items the tokens, in creation order
+   */
+  public AccessTokenList {
+    items = List.copyOf(items);
+  }
+}

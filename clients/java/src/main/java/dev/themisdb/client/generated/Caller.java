@@ -1,0 +1,39 @@
+// Generated from spec/ by `python -m tools.codegen`: do not edit.
+
+package dev.themisdb.client.generated;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who made a request, and what it may do.
+ *
+ * @param mode the mode of the cluster
+ * @param user the user; absent without valid credentials; null if absent
+ * @param grants the grants of the user, narrowed to the scope of the token
+ * @param credential the token of the request; absent for a client certificate; null if absent
+ */
+@JsonIgnoreProperties(ignoreUnknown = true)
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record Caller(
+    @JsonProperty(value = "mode", required = true) String mode,
+    @Nullable String user,
+    @JsonProperty(value = "grants", required = true) List<Grant> grants,
+    @Nullable AccessToken credential) {
+  /**
+   * Checks what must be there, and copies the lists.
+   *
+   * @param mode the mode of the cluster
+   * @param user the user; absent without valid credentials; null if absent
+   * @param grants the grants of the user, narrowed to the scope of the token
+   * @param credential the token of the request; absent for a client certificate; null if absent
+   */
+  public Caller {
+    Objects.requireNonNull(mode, "mode");
+    grants = List.copyOf(grants);
+  }
+}

@@ -1,0 +1,178 @@
+"""Issues, lists and revokes sessions and API tokens. The cluster stores only their hashes."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable, Sequence
+from typing import Final, NamedTuple
+
+import msgspec
+
+from themis_server.admin.passwords import PasswordHasher
+from themis_server.admin.users import Users, failed_login, over_limit
+from themis_server.clock import Clock
+from themis_server.errors import ErrorCode, ThemisServerError, forbidden
+from themis_server.gateway.access import AccessEvent
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.features import Feature
+from themis_server.metadata.access import CHANGED, TOKENS, TokenRecord, UserRecord
+from themis_server.metadata.catalog import NO_EXTRAS
+from themis_server.metadata.store import Delete, Put
+from themis_server.observability.log import get_logger
+from themis_server.security.rights import ALL, Principal, Scope
+from themis_server.security.tokens import API_TOKEN_PREFIX, SESSION_PREFIX, id_of_hash, new_secret, token_hash
+
+SESSION_S: Final = 12 * 3600
+TOKEN_DEFAULT_S: Final = 90 * 86_400
+TOKENS_MAX: Final = 100
+"""API tokens per user."""
+SESSIONS_MAX: Final = 256
+"""Per user; one more ends the oldest."""
+_KEPT_MS: Final = 86_400_000
+"""How long an expired token is kept. Deleting it stops the queries that it began."""
+_SWEEP_S: Final = 60.0
+_DELETES_MAX: Final = 100
+"""Per transaction; etcd takes 128 operations."""
+
+_log = get_logger(__name__).limited()
+
+
+class Issued(NamedTuple):
+    """A new session or API token, with the secret that is shown once."""
+
+    token_id: str
+    secret: str
+    record: TokenRecord
+
+
+class Credentials:
+    """The sessions and API tokens of the cluster. Methods raise `ThemisServerError`. Event loop only."""
+
+    def __init__(self, gateway: Gateway, users: Users, hasher: PasswordHasher, clock: Clock) -> None:
+        self._gateway = gateway
+        self._access = gateway.access
+        self._records = gateway.access.records
+        self._confirm = gateway.catalog_sync.confirm_access
+        self._users = users
+        self._hasher = hasher
+        self._now_ms = clock.unix_ms
+        self._issuing = asyncio.Lock()
+
+    async def log_in(self, name: str, password: str, address: str) -> Issued:
+        """Exchange a password for a session."""
+        await self._confirm()
+        user = self._records.users.get(name)
+        stored = None if user is None else user.password
+        if not await self._hasher.verify(password, stored, name, address) or user is None or stored is None:
+            self._access.report(failed_login(self._records, name, address))
+            raise ThemisServerError(ErrorCode.LOGIN_FAILED, "the user name or the password is wrong")
+        async with self._issuing:
+            sessions = [token_id for token_id, token in self._valid(name).items() if token.is_session]
+            surplus = sessions[: max(len(sessions) + 1 - SESSIONS_MAX, 0)][:_DELETES_MAX]
+            issued = self._new(SESSION_PREFIX, name, user, self._now_ms() + SESSION_S * 1000)
+            issued = issued._replace(record=msgspec.structs.replace(issued.record, password_salt=stored.salt))
+            await self._commit([_put(issued), *[Delete(TOKENS + token_id) for token_id in surplus]])
+        self._access.report(AccessEvent("login", name, issued.token_id, address=address))
+        return issued
+
+    async def log_out(self, caller: Principal) -> None:
+        """End the caller's session."""
+        token = self._records.tokens.get(caller.token_id)
+        if token is None or not token.is_session:
+            detail = "the request has no session to end; an API token is revoked by its id"
+            raise ThemisServerError(ErrorCode.TOKEN_NOT_FOUND, detail)
+        await self._commit([Delete(TOKENS + caller.token_id)])
+
+    async def create(self, caller: Principal, name: str, ttl_s: int | None, scope: Scope, description: str) -> Issued:
+        """Create an API token for a user: the caller, or any if the caller is the cluster's admin."""
+        async with self._issuing:
+            await self._confirm()
+            self._check_manages(caller, name)
+            user = self._users.get(name)
+            if sum([not token.is_session for token in self._valid(name).values()]) >= TOKENS_MAX:
+                raise over_limit(f"user {name!r} has too many API tokens", TOKENS_MAX)
+            issued = self._new(API_TOKEN_PREFIX, name, user, self._expiry_ms(caller, ttl_s))
+            issued = issued._replace(
+                record=msgspec.structs.replace(issued.record, scope=scope, description=description)
+            )
+            await self._commit([_put(issued)])
+        return issued
+
+    def _expiry_ms(self, caller: Principal, ttl_s: int | None) -> int:
+        """Return when a new token expires. An API token must not prolong itself through another."""
+        wanted_ms = self._now_ms() + (ttl_s or TOKEN_DEFAULT_S) * 1000
+        own = self._records.tokens.get(caller.token_id)
+        if own is None or own.is_session or wanted_ms <= own.expires_ms or self._access.allows(caller, "admin", ALL):
+            return wanted_ms
+        if ttl_s is not None:
+            raise forbidden("a token cannot create one that outlives it; choose a shorter ttl_s, or log in")
+        return own.expires_ms
+
+    async def listing(self, caller: Principal, name: str | None) -> dict[str, TokenRecord]:
+        """Return the valid tokens of a user by id, oldest first. Without a name: all that the caller manages."""
+        await self._confirm()
+        if name is None and not self._access.allows(caller, "admin", ALL):
+            name = caller.user
+        if name is not None:
+            self._check_manages(caller, name)
+            self._users.get(name)
+        return self._valid(name)
+
+    async def revoke(self, caller: Principal, token_id: str) -> None:
+        """Revoke a session or an API token; one that the caller does not manage looks absent."""
+        await self._confirm()
+        token = self._valid(None).get(token_id)
+        if token is None or not (
+            token_id == caller.token_id
+            or self._users.is_self(caller, token.user)
+            or self._access.admits(caller, "admin", ALL)
+        ):
+            raise ThemisServerError(ErrorCode.TOKEN_NOT_FOUND, f"there is no token with the id {token_id}")
+        await self._commit([Delete(TOKENS + token_id)])
+
+    async def sweep(self, is_controller: Callable[[], bool]) -> None:
+        """Periodically delete the records of tokens that have ended, until canceled."""
+        while True:
+            await asyncio.sleep(_SWEEP_S)
+            if is_controller():
+                try:
+                    await self.delete_ended()
+                except ThemisServerError as error:
+                    _log.warning("access.sweep.failed", why=str(error))
+
+    async def delete_ended(self) -> None:
+        """Delete the records of tokens that have long expired, or ended with their user or password."""
+        records, kept_ms = self._records, self._now_ms() - _KEPT_MS
+        ended = [
+            Delete(TOKENS + token_id)
+            for token_id, token in records.tokens.items()
+            if token.expires_ms <= kept_ms or records.holder(token) is None
+        ]
+        for start in range(0, len(ended), _DELETES_MAX):
+            await self._commit(ended[start : start + _DELETES_MAX])
+
+    def _check_manages(self, caller: Principal, name: str) -> None:
+        if not self._users.is_self(caller, name):
+            self._access.check(caller, "admin", ALL)
+
+    def _valid(self, name: str | None) -> dict[str, TokenRecord]:
+        records, now_ms = self._records, self._now_ms()
+        found = [
+            (token_id, token)
+            for token_id, token in records.tokens.items()
+            if name in (None, token.user) and now_ms < token.expires_ms and records.holder(token) is not None
+        ]
+        return dict(sorted(found, key=lambda pair: pair[1].created_ms))
+
+    def _new(self, prefix: str, name: str, user: UserRecord, expires_ms: int) -> Issued:
+        secret = new_secret(prefix)
+        digest = token_hash(secret)
+        return Issued(id_of_hash(digest), secret, TokenRecord(digest, name, user.id, self._now_ms(), expires_ms))
+
+    async def _commit(self, ops: Sequence[Put | Delete]) -> None:
+        self._gateway.require(Feature.ACCESS)
+        await self._gateway.catalog_sync.catalog.commit({}, [*ops, Put(CHANGED, b"{}")], NO_EXTRAS)
+
+
+def _put(issued: Issued) -> Put:
+    return Put(TOKENS + issued.token_id, msgspec.json.encode(issued.record))

@@ -1,0 +1,187 @@
+"""Changes users, grants and the access mode. Each change checks its caller against the state that it replaces."""
+
+from __future__ import annotations
+
+import asyncio
+import secrets
+from collections.abc import Callable, Sequence
+from typing import Final
+
+import msgspec
+
+from themis_server.admin.passwords import PasswordHasher
+from themis_server.clock import Clock
+from themis_server.errors import ErrorCode, ThemisServerError, forbidden
+from themis_server.gateway.access import AccessEvent
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.features import Feature
+from themis_server.metadata.access import CHANGED, MODE, USERS, AccessRecords, Mode, UserRecord
+from themis_server.metadata.catalog import NO_EXTRAS
+from themis_server.metadata.store import Delete, Put
+from themis_server.security.rights import ALL, CLUSTER_ADMIN, UNSCOPED, Grant, Principal
+
+USERS_MAX: Final = 1000
+GRANTS_MAX: Final = 256
+"""Per user."""
+_ID_BYTES: Final = 8
+_ATTEMPTS_MAX: Final = 8
+
+_encode: Final = msgspec.json.Encoder().encode
+
+
+class Users:
+    """The users of the cluster. Methods raise `ThemisServerError`. Event loop only."""
+
+    def __init__(self, gateway: Gateway, hasher: PasswordHasher, clock: Clock, *, has_certificates: bool) -> None:
+        """`has_certificates`: whether clients present certificates, so that a user needs no password or token."""
+        self._gateway = gateway
+        self._access = gateway.access
+        self._records = gateway.access.records
+        self._hasher = hasher
+        self._clock = clock
+        self._has_certificates = has_certificates
+        self._changing = asyncio.Lock()
+
+    def get(self, name: str) -> UserRecord:
+        """Return a user, or raise user_not_found."""
+        user = self._records.users.get(name)
+        if user is None:
+            raise ThemisServerError(ErrorCode.USER_NOT_FOUND, f"there is no user {name!r}")
+        return user
+
+    def is_self(self, caller: Principal, name: str) -> bool:
+        """Whether the caller is this user, with credentials that are not narrowed and so may manage others."""
+        return caller.user == name and self._access.is_valid(caller) and self._records.rights(caller).scope == UNSCOPED
+
+    async def create(self, caller: Principal, name: str, password: str | None) -> UserRecord:
+        """Create a user without grants."""
+        hashed = None if password is None else await self._hasher.hash(password)
+        user = UserRecord(secrets.token_hex(_ID_BYTES), self._clock.unix_ms(), hashed)
+
+        def plan() -> list[Put | Delete]:
+            self._access.check(caller, "admin", ALL)
+            if name in self._records.users:
+                raise ThemisServerError(ErrorCode.USER_EXISTS, f"the user {name!r} already exists")
+            if len(self._records.users) >= USERS_MAX:
+                raise over_limit("the cluster has too many users", USERS_MAX)
+            return [Put(USERS + name, _encode(user))]
+
+        await self._change(plan)
+        return user
+
+    async def remove(self, caller: Principal, name: str) -> None:
+        """Remove a user, which ends its sessions and tokens."""
+
+        def plan() -> list[Put | Delete]:
+            self._access.check(caller, "admin", ALL)
+            if CLUSTER_ADMIN in self.get(name).grants and self._access.is_enforced:
+                self._require_admin(besides=name)
+            return [Delete(USERS + name)]
+
+        await self._change(plan)
+
+    async def set_password(
+        self, caller: Principal, name: str, password: str, current: str | None, address: str
+    ) -> None:
+        """Set a password, which ends the user's sessions. Users who set their own must give the `current` one."""
+        is_own = current is not None and self.is_self(caller, name)
+        if not is_own:
+            if self.is_self(caller, name) and not self._access.allows(caller, "admin", ALL):
+                raise forbidden("give current_password to change your own password")
+            await self._access.require(caller, "admin", ALL)
+        await self._gateway.catalog_sync.confirm_access()
+        before = self.get(name).password
+        if current is not None and not await self._hasher.verify(current, before, name, address):
+            self._access.report(failed_login(self._records, name, address))
+            raise forbidden("current_password is wrong")
+        hashed = await self._hasher.hash(password)
+
+        def plan() -> list[Put | Delete]:
+            if not (is_own and self.is_self(caller, name) and self.get(name).password == before):
+                self._access.check(caller, "admin", ALL)
+            return [Put(USERS + name, _encode(msgspec.structs.replace(self.get(name), password=hashed)))]
+
+        await self._change(plan)
+
+    async def grant(self, caller: Principal, name: str, grant: Grant) -> None:
+        """Add a grant, unless the user has it. Its namespace need not exist yet."""
+
+        def plan() -> list[Put | Delete]:
+            self._access.check(caller, "admin", grant.namespace)
+            grants = {*self.get(name).grants, grant}
+            if len(grants) > GRANTS_MAX:
+                raise over_limit(f"user {name!r} has too many grants", GRANTS_MAX)
+            return [self._with_grants(name, grants)]
+
+        await self._change(plan)
+
+    async def revoke(self, caller: Principal, name: str, grant: Grant) -> None:
+        """Remove a grant."""
+
+        def plan() -> list[Put | Delete]:
+            self._access.check(caller, "admin", grant.namespace)
+            grants = set(self.get(name).grants)
+            if grant not in grants:
+                detail = f"user {name!r} has no grant of the role {grant.role} in {grant.namespace!r}"
+                raise ThemisServerError(ErrorCode.GRANT_NOT_FOUND, detail)
+            if grant == CLUSTER_ADMIN and self._access.is_enforced:
+                self._require_admin(besides=name)
+            return [self._with_grants(name, grants - {grant})]
+
+        await self._change(plan)
+
+    def _with_grants(self, name: str, grants: set[Grant]) -> Put:
+        return Put(USERS + name, _encode(msgspec.structs.replace(self.get(name), grants=tuple(sorted(grants)))))
+
+    async def set_mode(self, caller: Principal, mode: Mode) -> None:
+        """Set the access mode of the cluster."""
+
+        def plan() -> list[Put | Delete]:
+            self._access.check(caller, "admin", ALL)
+            if mode == "enforced":
+                self._require_admin()
+            return []
+
+        await self._change(plan, mode)
+
+    def _require_admin(self, besides: str = "") -> None:
+        """Raise admin_required unless an admin of all namespaces can get in."""
+        records, now_ms = self._records, self._clock.unix_ms()
+        with_token = {
+            token.user
+            for token in records.tokens.values()
+            if token.scope == UNSCOPED and now_ms < token.expires_ms and records.holder(token) is not None
+        }
+        for name, user in records.users.items():
+            can_enter = self._has_certificates or user.password is not None or name in with_token
+            if name != besides and CLUSTER_ADMIN in user.grants and can_enter:
+                return
+        raise ThemisServerError(
+            ErrorCode.ADMIN_REQUIRED,
+            "nobody could manage the cluster: first give a user who has a password or a token the role admin in '*'",
+        )
+
+    async def _change(self, plan: Callable[[], Sequence[Put | Delete]], mode: Mode | None = None) -> None:
+        """Commit what `plan` returns, provided that no user, grant or mode has changed since it was called."""
+        self._gateway.require(Feature.ACCESS)
+        catalog_sync, records = self._gateway.catalog_sync, self._records
+        async with self._changing:
+            for attempt in range(1, _ATTEMPTS_MAX + 1):
+                await catalog_sync.confirm_access()
+                ops = [*plan(), Put(MODE, _encode(mode or records.mode)), Put(CHANGED, b"{}")]
+                try:
+                    await catalog_sync.catalog.commit({MODE: records.revision}, ops, NO_EXTRAS)
+                    return
+                except ThemisServerError as error:
+                    if error.code != ErrorCode.METADATA_CONFLICT or attempt == _ATTEMPTS_MAX:
+                        raise
+
+
+def over_limit(problem: str, limit: int) -> ThemisServerError:
+    """Return the error for too many users, grants or tokens."""
+    return ThemisServerError(ErrorCode.ACCESS_LIMIT, f"{problem} (limit {limit:,}); remove some", limit=limit)
+
+
+def failed_login(records: AccessRecords, name: str, address: str) -> AccessEvent:
+    """Return the event for a wrong password. An unknown name is left out: it may be a password in the wrong field."""
+    return AccessEvent("login_failed", name if name in records.users else "", address=address)

@@ -1,0 +1,101 @@
+"""Authentication: finds the principal of a request.
+
+The first of these that a request has decides: the principal on whose behalf a child process of the node connected, the
+Authorization header, the client certificate.
+"""
+
+from __future__ import annotations
+
+import base64
+import hmac
+from collections.abc import Awaitable, Callable
+from typing import Final, TypeAlias
+
+from themis_server.api.request import Request
+from themis_server.gateway.access import AccessControl
+from themis_server.security.names import InvalidName, certificate_name
+from themis_server.security.rights import NOBODY, Principal
+from themis_server.security.tokens import API_TOKEN_PREFIX, SESSION_PREFIX, id_of_hash, token_hash
+
+TokenVerifier: TypeAlias = Callable[[str], Awaitable[Principal | None]]
+"""Returns the principal of a token; None if the token is not valid, or not of its kind."""
+
+_CACHED_MAX: Final = 4096
+
+
+class Authenticator:
+    """Identifies callers. Whether a principal is still valid is for `AccessControl` to say. Event loop only."""
+
+    def __init__(self, access: AccessControl, cluster: str) -> None:
+        """`cluster` is the name that client certificates must have."""
+        self._access = access
+        self._records = access.records
+        self._cluster = cluster
+        self._by_header: dict[str, Principal] = {}
+        self.verifiers: list[TokenVerifier] = [self._verify_stored]
+
+    def known(self, request: Request) -> Principal:
+        """Return the principal that these credentials had before; `NOBODY` if `identify` has to find out."""
+        origin = request.origin
+        if origin.delegate is not None:
+            return origin.delegate
+        header = request.headers.get("Authorization")
+        return origin.certified if header is None else self._by_header.get(header, NOBODY)
+
+    async def identify(self, request: Request) -> Principal:
+        """Return the principal of a request; `NOBODY` without valid credentials."""
+        principal = self.known(request)
+        if request.origin.delegate is None and not self._access.is_valid(principal):
+            header = request.headers.get("Authorization")
+            principal = await (self._from_certificate(request) if header is None else self._from_header(header))
+        return principal if self._access.is_valid(principal) else NOBODY
+
+    async def _from_header(self, header: str) -> Principal:
+        token = _token_in(header)
+        for verify in self.verifiers:
+            if (principal := await verify(token)) is not None:
+                if len(self._by_header) >= _CACHED_MAX:
+                    self._by_header.clear()
+                self._by_header[header] = principal
+                return principal
+        return NOBODY
+
+    async def _verify_stored(self, token: str) -> Principal | None:
+        if not token.startswith((API_TOKEN_PREFIX, SESSION_PREFIX)):
+            return None
+        digest = token_hash(token)
+        token_id = id_of_hash(digest)
+        if token_id not in self._records.tokens:
+            await self._access.catch_up()
+        record = self._records.tokens.get(token_id)
+        if record is None or not hmac.compare_digest(record.sha256, digest):
+            return None
+        return Principal(record.user, record.user_id, token_id)
+
+    async def _from_certificate(self, request: Request) -> Principal:
+        certificate = None if request.transport is None else request.transport.get_extra_info("peercert")
+        try:
+            holder = certificate_name(certificate or {})
+        except InvalidName:
+            return NOBODY
+        if holder.kind != "client" or holder.cluster != self._cluster:
+            return NOBODY
+        if holder.name not in self._records.users:
+            await self._access.catch_up()
+        user = self._records.users.get(holder.name)
+        request.origin.certified = NOBODY if user is None else Principal(holder.name, user.id)
+        return request.origin.certified
+
+
+def _token_in(header: str) -> str:
+    """Return the token in an Authorization header, or "". InfluxDB's clients use `Token`, or a Basic password."""
+    scheme, _, value = header.partition(" ")
+    scheme, value = scheme.lower(), value.strip()
+    if scheme == "basic":
+        try:
+            value = base64.b64decode(value, validate=True).decode()
+        except ValueError:
+            return ""
+    elif scheme not in ("bearer", "token"):
+        return ""
+    return value if scheme == "bearer" else value.rpartition(":")[2]  # InfluxDB 1.8 has `Token user:password`

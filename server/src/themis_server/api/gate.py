@@ -1,0 +1,177 @@
+"""Admits a request to its operation, by the operation's `x-themis-access`, before the body is read.
+
+It checks the exact namespace only if the path has one. Otherwise the role must be held somewhere, and `gateway.resolve`
+checks each name.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import math
+from collections.abc import Coroutine
+from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeVar, cast
+
+from themis_server._generated.operations import OPERATIONS, Operation
+from themis_server.api.authentication import Authenticator
+from themis_server.clock import Clock
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.access import AccessControl, AccessEvent
+from themis_server.security.rights import ALL, Rights, Role
+
+if TYPE_CHECKING:
+    from themis_server.api.call import Call
+
+T = TypeVar("T")
+
+_ALSO_FOR_OPERATORS: Final = frozenset({"queryRunning", "querySlow", "queryStop"})
+
+
+class _Rule(NamedTuple):
+    is_public: bool
+    role: Role | None
+    """None if any user may."""
+    is_cluster_wide: bool
+    has_namespace: bool
+    """Whether its first path parameter is the namespace."""
+    admits_operators: bool
+    changes: bool
+    identifies: bool
+    """Whether its handler needs the caller even in the mode open."""
+    is_administration: bool
+
+    @classmethod
+    def of(cls, operation: Operation) -> _Rule:
+        role, scope = operation.access
+        changes = operation.method not in ("GET", "HEAD")
+        identifies = operation.path.startswith("/access/") and role != "public"
+        return cls(
+            is_public=role == "public",
+            role=None if scope is None else cast(Role, role),
+            is_cluster_wide=scope == "cluster",
+            has_namespace=operation.path.startswith("/namespaces/{namespace}"),
+            admits_operators=role == "operator" or operation.operation_id in _ALSO_FOR_OPERATORS,
+            changes=changes,
+            identifies=identifies,
+            is_administration=changes and (identifies or role in ("admin", "operator")),
+        )
+
+    def missing_in(self, rights: Rights, namespace: str) -> str | None:
+        """Return where a user lacks the role ("": everywhere); None if the user has it."""
+        role = self.role
+        if role is None or (self.admits_operators and rights.operates(changes=self.changes)):
+            return None
+        if self.is_cluster_wide:
+            return None if role != "operator" and rights.has(role, ALL) else ALL
+        if not rights.namespaces[role]:
+            return ""
+        return namespace if self.has_namespace and not rights.has(role, namespace) else None
+
+
+_RULES: Final = {operation.operation_id: _Rule.of(operation) for operation in OPERATIONS}
+ADMINISTRATION: Final = frozenset([name for name, rule in _RULES.items() if rule.is_administration])
+"""The operations that `Gate.conclude` reports."""
+
+
+class Gate:
+    """Sets `Call.principal`, and refuses callers. Event loop only."""
+
+    def __init__(self, access: AccessControl, authenticator: Authenticator, clock: Clock) -> None:
+        self._access = access
+        self._records = access.records
+        self._authenticator = authenticator
+        self._now_ms = clock.unix_ms
+
+    def passes(self, call: Call) -> bool:
+        """Admit a call if that needs no waiting; False: call `admit`."""
+        rule = _RULES[call.operation.operation_id]
+        if self._records.mode == "open" or rule.is_public:
+            return not rule.identifies
+        principal = self._authenticator.known(call.request)
+        rights = self._records.rights(principal)
+        # An undecoded namespace can match a grant only if it has no escapes.
+        namespace = call.raw_path_values[0] if rule.has_namespace else ""
+        if self._now_ms() >= rights.expires_ms or rule.missing_in(rights, namespace) is not None:
+            return False
+        call.principal = principal
+        return True
+
+    async def admit(self, call: Call) -> None:
+        """Admit a call that `passes` did not.
+
+        Raises:
+            ThemisServerError: unauthenticated, forbidden, or namespace_not_found for another tenant's namespace.
+        """
+        call.principal = await self._authenticator.identify(call.request)
+        if call.principal.user and self._access.is_enforced and self._missing_in(call) is not None:
+            await self._access.catch_up()
+        self._check(call)
+
+    async def recheck(self, call: Call) -> None:
+        """Raise as `admit` if a call that has waited would not be admitted now."""
+        if not self.passes(call):
+            if not call.principal.user:  # it may have arrived in the mode open
+                call.principal = await self._authenticator.identify(call.request)
+            self._check(call)
+
+    async def guard(self, call: Call, work: Coroutine[Any, Any, T]) -> T:
+        """Await a read, and cancel it as soon as its call would no longer be admitted; raises as `admit`."""
+        task = asyncio.ensure_future(work)
+        try:
+            while True:
+                await self.recheck(call)
+                if task.done():
+                    return task.result()
+                left_s = (self._records.rights(call.principal).expires_ms - self._now_ms()) / 1000
+                timeout_s = left_s if self._access.is_enforced and math.isfinite(left_s) else None
+                either: list[asyncio.Future[Any]] = [task, self._records.next_change()]
+                await asyncio.wait(either, timeout=timeout_s, return_when=asyncio.FIRST_COMPLETED)
+        finally:
+            if not task.cancel() and not task.cancelled():
+                task.exception()  # a refusal takes its place
+
+    def conclude(self, call: Call, status: int) -> None:
+        """Report the outcome of an operation in `ADMINISTRATION`."""
+        self._access.report(self._event(call)._replace(status=status))
+
+    def _missing_in(self, call: Call) -> str | None:
+        rule = _RULES[call.operation.operation_id]
+        return rule.missing_in(
+            self._records.rights(call.principal), call.path_values()[0] if rule.has_namespace else ""
+        )
+
+    def _check(self, call: Call) -> None:
+        if self._records.mode == "open":
+            return
+        role, namespace = _RULES[call.operation.operation_id].role, ""
+        if not self._access.is_valid(call.principal):
+            role, error = None, _unauthenticated(call)
+        elif role is not None and (missing := self._missing_in(call)) is not None:
+            namespace, error = missing, self._access.refusal(call.principal, role, missing)
+        else:
+            return
+        event = self._event(call)._replace(role=role or "", namespace=namespace)
+        if not self._access.is_enforced:
+            self._access.report(event._replace(kind="would_refuse"))
+            return
+        self._access.report(event._replace(kind="refused"))
+        raise error
+
+    @staticmethod
+    def _event(call: Call) -> AccessEvent:
+        return AccessEvent(
+            "administration",
+            call.principal.user,
+            call.principal.token_id,
+            operation=call.operation.operation_id,
+            target=call.redacted_target(),
+            address=call.request.origin.address,
+            request_id=call.request_id,
+        )
+
+
+def _unauthenticated(call: Call) -> ThemisServerError:
+    if "Authorization" in call.headers or call.request.origin.delegate is not None:
+        detail = "the token is unknown, expired or revoked; log in again, or ask an admin for a new one"
+    else:
+        detail = "this cluster requires a token (THEMIS_TOKEN, or Authorization: Bearer) or the certificate of a user"
+    return ThemisServerError(ErrorCode.UNAUTHENTICATED, detail)

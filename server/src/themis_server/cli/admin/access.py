@@ -1,0 +1,311 @@
+"""The subcommands for users, grants, tokens and the access mode. No secret is ever an argument."""
+
+from __future__ import annotations
+
+import argparse
+import getpass
+import re
+import sys
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any, Final, TypeAlias
+from urllib.parse import quote, urlencode
+
+from themis_server.cli.admin.client import AdminError, Client
+from themis_server.cli.admin.output import Column, render, table
+from themis_server.cli.output import print_text
+
+_Actions: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
+_Verb: TypeAlias = Callable[[Client, argparse.Namespace], int]
+_AddCommand: TypeAlias = "Callable[[_Actions, str, str, _Verb], argparse.ArgumentParser]"
+
+_UNITS_S: Final = {"": 1, "s": 1, "m": 60, "h": 3600, "d": 86_400}
+
+
+def _field(header: str, name: str, *, wide: bool = False) -> Column:
+    return Column(header, lambda row: row.get(name), wide)
+
+
+def _roles(holder: Mapping[str, Any]) -> list[str]:
+    return [f"{grant['role']} in {grant['namespace']}" for grant in holder["grants"]]
+
+
+_USERS: Final = (
+    _field("USER", "name"),
+    _field("PASSWORD", "has_password"),
+    Column("GRANTS", _roles),
+    _field("CREATED", "created_at", wide=True),
+)
+_GRANTS: Final = (_field("USER", "user"), _field("ROLE", "role"), _field("NAMESPACE", "namespace"))
+_TOKENS: Final = (
+    _field("ID", "token_id"),
+    _field("USER", "user"),
+    _field("KIND", "kind"),
+    _field("NAMESPACES", "namespaces"),
+    _field("READ-ONLY", "read_only"),
+    _field("CREATED", "created_at", wide=True),
+    _field("EXPIRES", "expires_at"),
+    Column("DESCRIPTION", lambda token: "".join([c if c.isprintable() else "?" for c in token["description"]])),
+)
+_REFUSALS: Final = (
+    _field("USER", "user"),
+    Column("LACKS", lambda refusal: refusal.get("role", "credentials")),
+    _field("NAMESPACE", "namespace"),
+    _field("OPERATION", "operation"),
+    _field("ADDRESS", "address"),
+    _field("COUNT", "count"),
+    _field("LAST", "last_at"),
+)
+
+
+def add_commands(commands: _Actions, add: _AddCommand) -> None:
+    """Declare the subcommands; `add` creates one that connects to a cluster."""
+
+    def group(name: str, summary: str) -> _Actions:
+        parser = commands.add_parser(name, help=summary, allow_abbrev=False)
+        return parser.add_subparsers(title="commands", metavar="COMMAND", required=True)
+
+    def for_user(actions: _Actions, name: str, summary: str, verb: _Verb) -> argparse.ArgumentParser:
+        command = add(actions, name, summary, verb)
+        command.add_argument("user", metavar="USER", help="user name")
+        return command
+
+    _password_flag(for_user(commands, "login", "log in with a password and print a session token", log_in))
+    add(commands, "logout", "end the session in THEMIS_TOKEN", log_out)
+    add(commands, "whoami", "show the caller and its grants", who_am_i)
+
+    users = group("user", "add, list and remove users, and set passwords")
+    command = for_user(users, "add", "add a user; in a terminal it asks for the password", add_user)
+    command.add_argument("--no-password", action="store_true", help="for a user with tokens or a certificate only")
+    _password_flag(command)
+    add(users, "list", "list the users", list_users)
+    _yes_flag(for_user(users, "remove", "remove a user with its grants and tokens", remove_user))
+    command = _password_flag(for_user(users, "passwd", "set a password, which ends the user's sessions", set_password))
+    command.add_argument(
+        "--current", action="store_true", help="read the current password first, as users who change their own must"
+    )
+
+    _grant_arguments(for_user(commands, "grant", "give a user a role", grant))
+    _yes_flag(_grant_arguments(for_user(commands, "revoke", "take a role from a user", revoke)))
+    add(commands, "grants", "list the grants that the caller manages", list_grants)
+
+    tokens = group("token", "create, list and revoke API tokens")
+    command = add(tokens, "create", "create an API token and print it once", create_token)
+    command.add_argument("--user", metavar="USER", help="its user (default: the caller)")
+    command.add_argument(
+        "--ttl", metavar="TIME", type=_seconds, help="lifetime, such as 3600, 12h or 7d (default: 90d)"
+    )
+    command.add_argument("--namespace", metavar="NAME", action="append", help="limit it to a namespace; repeatable")
+    command.add_argument("--read-only", action="store_true", help="limit it to reading")
+    command.add_argument("--description", metavar="TEXT", help="note on the token's purpose")
+    command = add(tokens, "list", "list the valid sessions and API tokens", list_tokens)
+    command.add_argument("--user", metavar="USER", help="only those of this user")
+    command = _yes_flag(add(tokens, "revoke", "revoke a session or an API token", revoke_token))
+    command.add_argument("token_id", metavar="ID", help="token id, as shown by `list`")
+
+    modes = group("access", "show and set whether access control is enforced")
+    add(modes, "status", "show the mode and who was refused", show_refusals)
+    _yes_flag(add(modes, "observe", "allow everything, and show who would be refused", observe))
+    _yes_flag(add(modes, "enforce", "refuse what no grant allows", enforce))
+    _yes_flag(add(modes, "open", "allow everything to everybody", open_access))
+
+
+def _password_flag(command: argparse.ArgumentParser) -> argparse.ArgumentParser:
+    command.add_argument("--password-stdin", action="store_true", help="read the password from standard input")
+    return command
+
+
+def _yes_flag(command: argparse.ArgumentParser) -> argparse.ArgumentParser:
+    command.add_argument("--yes", action="store_true", help="do not ask for confirmation")
+    return command
+
+
+def _grant_arguments(command: argparse.ArgumentParser) -> argparse.ArgumentParser:
+    roles = ("reader", "writer", "admin", "operator")
+    command.add_argument("role", metavar="ROLE", choices=roles, help=", ".join(roles))
+    command.add_argument("--namespace", metavar="NAME", help="namespace, or '*' for all; not needed for operator")
+    return command
+
+
+def _seconds(text: str) -> int:
+    found = re.fullmatch(r"([0-9]{1,10})([smhd]?)", text)
+    if found is None:
+        raise argparse.ArgumentTypeError(f"must be seconds, or a time such as 30m, 12h or 7d, not {text!r}")
+    return int(found[1]) * _UNITS_S[found[2]]
+
+
+def log_in(client: Client, options: argparse.Namespace) -> int:
+    """Exchange a password for a session."""
+    body = {"user": options.user, "password": _password(options, "Password")}
+    response = client.request("POST", "/access/login", body)
+    return _show(response, options, response["token"])
+
+
+def log_out(client: Client, options: argparse.Namespace) -> int:
+    """End the session."""
+    return _show(client.request("POST", "/access/logout"), options, "the session has ended")
+
+
+def who_am_i(client: Client, options: argparse.Namespace) -> int:
+    """Show the caller."""
+    caller = client.get("/access/caller")
+    lines = [f"user:   {caller.get('user', '-')}", f"grants: {', '.join(_roles(caller)) or '-'}"]
+    return _show(caller, options, "\n".join([*lines, f"mode:   {caller['mode']}"]))
+
+
+def add_user(client: Client, options: argparse.Namespace) -> int:
+    """Create a user."""
+    if options.no_password and options.password_stdin:
+        raise AdminError("--no-password and --password-stdin exclude each other")
+    body = {"name": options.user} | ({} if options.no_password else {"password": _new_password(options)})
+    return _show(client.request("POST", "/access/users", body), options, f"user {options.user} is added")
+
+
+def list_users(client: Client, options: argparse.Namespace) -> int:
+    """List the users."""
+    return _list(client.get("/access/users"), options, _USERS)
+
+
+def remove_user(client: Client, options: argparse.Namespace) -> int:
+    """Remove a user."""
+    _confirm(options, f"Remove user {options.user} with all its grants and tokens?")
+    return _show(client.request("DELETE", _user_path(options)), options, f"user {options.user} is removed")
+
+
+def set_password(client: Client, options: argparse.Namespace) -> int:
+    """Set a password."""
+    body = {"current_password": _password(options, "Current password")} if options.current else {}
+    response = client.request("PUT", f"{_user_path(options)}/password", body | {"password": _new_password(options)})
+    return _show(response, options, f"the password of {options.user} is set, and its sessions have ended")
+
+
+def grant(client: Client, options: argparse.Namespace) -> int:
+    """Give a role, and show the user's grants."""
+    return _list(client.request("PUT", _grant_path(options)), options, _GRANTS)
+
+
+def revoke(client: Client, options: argparse.Namespace) -> int:
+    """Take a role, and show the grants that remain."""
+    path = _grant_path(options)
+    _confirm(options, f"Take the role {options.role} in {options.namespace or '*'} from {options.user}?")
+    return _list(client.request("DELETE", path), options, _GRANTS)
+
+
+def list_grants(client: Client, options: argparse.Namespace) -> int:
+    """List the grants."""
+    return _list(client.get("/access/grants"), options, _GRANTS)
+
+
+def create_token(client: Client, options: argparse.Namespace) -> int:
+    """Create an API token."""
+    body = {
+        "user": options.user,
+        "ttl_s": options.ttl,
+        "namespaces": options.namespace,
+        "read_only": options.read_only,
+        "description": options.description,
+    }
+    given = {name: value for name, value in body.items() if value is not None}
+    response = client.request("POST", "/access/tokens", given)
+    return _show(response, options, response["token"])
+
+
+def list_tokens(client: Client, options: argparse.Namespace) -> int:
+    """List the tokens."""
+    query = "" if options.user is None else "?" + urlencode({"user": options.user})
+    return _list(client.get(f"/access/tokens{query}"), options, _TOKENS)
+
+
+def revoke_token(client: Client, options: argparse.Namespace) -> int:
+    """Revoke a token."""
+    if not re.fullmatch(r"[0-9a-f]{16}", options.token_id):  # it may be the secret, which belongs in no URL or message
+        raise AdminError("give the id of the token, as `token list` shows it: 16 hexadecimal digits")
+    _confirm(options, f"Revoke token {options.token_id}?")
+    response = client.request("DELETE", f"/access/tokens/{options.token_id}")
+    return _show(response, options, f"token {options.token_id} is revoked")
+
+
+def show_refusals(client: Client, options: argparse.Namespace) -> int:
+    """Show the mode and the refusals."""
+    mode, refusals = client.get("/access/caller")["mode"], client.get("/access/refusals")
+    lines = [f"mode: {mode}"]
+    if refusals["items"]:
+        lines.append(table(refusals["items"], _REFUSALS, wide=False))
+    elif mode != "open":
+        lines.append(f"no request {'was' if mode == 'enforced' else 'would have been'} refused so far")
+    if refusals["missing"]:
+        lines.append(f"without the nodes that did not respond: {', '.join(refusals['missing'])}")
+    return _show({"mode": mode, **refusals}, options, "\n".join(lines))
+
+
+def observe(client: Client, options: argparse.Namespace) -> int:
+    """Switch to the mode observe, and show who would be refused."""
+    _stop_enforcing(client, options, "observe")
+    return show_refusals(client, options)
+
+
+def open_access(client: Client, options: argparse.Namespace) -> int:
+    """Switch to the mode open."""
+    _stop_enforcing(client, options, "open")
+    return _show({"mode": "open"}, options, "access is open to everybody")
+
+
+def _stop_enforcing(client: Client, options: argparse.Namespace, mode: str) -> None:
+    current = client.get("/access/caller")["mode"]
+    if current == "enforced":
+        _confirm(options, "Let everybody who reaches a node read and drop everything?")
+    if current != mode:
+        client.request("PUT", "/access/mode", {"mode": mode})
+
+
+def enforce(client: Client, options: argparse.Namespace) -> int:
+    """Switch to the mode enforced."""
+    users = client.get("/access/users")["items"]
+    admins = ", ".join([user["name"] for user in users if "admin in *" in _roles(user)])
+    if admins:  # otherwise the server refuses, and says what to do
+        _confirm(options, f"Refuse every client without a grant? The admins will be: {admins}.")
+    response = client.request("PUT", "/access/mode", {"mode": "enforced"})
+    return _show(response, options, f"access is enforced; the admins are: {admins}")
+
+
+def _user_path(options: argparse.Namespace) -> str:
+    return f"/access/users/{quote(options.user, safe='')}"
+
+
+def _grant_path(options: argparse.Namespace) -> str:
+    if options.namespace is None and options.role != "operator":
+        raise AdminError(f"the role {options.role} needs --namespace NAME, or --namespace '*' for all")
+    namespace = "*" if options.namespace is None else options.namespace
+    return f"{_user_path(options)}/grants/{options.role}?{urlencode({'namespace': namespace})}"
+
+
+def _password(options: argparse.Namespace, prompt: str) -> str:
+    if options.password_stdin:
+        return sys.stdin.readline().rstrip("\r\n")
+    if not sys.stdin.isatty():
+        raise AdminError("there is no terminal to ask for the password; pass it with --password-stdin")
+    return getpass.getpass(f"{prompt}: ")
+
+
+def _new_password(options: argparse.Namespace) -> str:
+    password = _password(options, "New password")
+    if not options.password_stdin and password != _password(options, "Again"):
+        raise AdminError("the passwords differ; nothing was changed")
+    return password
+
+
+def _confirm(options: argparse.Namespace, question: str) -> None:
+    if options.yes:
+        return
+    if not sys.stdin.isatty():
+        raise AdminError(f"{question} There is no terminal to ask; confirm with --yes")
+    print(f"{question} [y/N] ", end="", file=sys.stderr, flush=True)
+    if sys.stdin.readline().strip().lower() not in ("y", "yes"):
+        raise AdminError("nothing was changed")
+
+
+def _show(response: Any, options: argparse.Namespace, text: str) -> int:
+    return print_text(render(response, options.output, lambda wide: text))
+
+
+def _list(response: Any, options: argparse.Namespace, columns: Sequence[Column]) -> int:
+    return print_text(render(response, options.output, lambda wide: table(response["items"], columns, wide=wide)))

@@ -1,0 +1,46 @@
+"""Who may see and stop a query: its user, an admin of its namespace, and an operator, who does not see its text."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+import msgspec
+
+from themis_server.coordinator.query_info import QueryInfo
+from themis_server.coordinator.request import QueryRequest
+from themis_server.errors import ThemisServerError, forbidden
+from themis_server.gateway.access import AccessControl
+from themis_server.security.rights import ALL, Principal
+
+
+def visible(access: AccessControl, principal: Principal, queries: Iterable[QueryInfo]) -> list[QueryInfo]:
+    """Return the queries of a listing as a principal may see them."""
+    shown = []
+    for query in queries:
+        if _is_own(access, principal, query) or access.allows(principal, "admin", query.namespace):
+            shown.append(query)
+        elif access.allows(principal, "operator", ALL):
+            shown.append(msgspec.structs.replace(query, query=""))
+    return shown
+
+
+def may_stop(access: AccessControl, principal: Principal, query: QueryRequest, *, of_others: bool) -> bool:
+    """Whether a query is the principal's own or, with `of_others`, one that it supervises."""
+    if not of_others:
+        return _is_own(access, principal, query)
+    return access.allows(principal, "admin", query.namespace) or access.records.rights(principal).operates(changes=True)
+
+
+def supervises(access: AccessControl, principal: Principal) -> bool:
+    """Whether a principal may stop queries beyond those that count as its own."""
+    rights = access.records.rights(principal)
+    return access.is_enforced and (bool(rights.namespaces["admin"]) or rights.operates(changes=True))
+
+
+def rights_revoked() -> ThemisServerError:
+    """Return the error for rows that their caller may no longer have."""
+    return forbidden("the caller cannot read all namespaces that it could when the query began; run the query again")
+
+
+def _is_own(access: AccessControl, principal: Principal, query: QueryInfo | QueryRequest) -> bool:
+    return access.owns(principal, query.principal) and access.allows(principal, "reader", query.namespace)

@@ -1,0 +1,129 @@
+"""Authorization: decides whether a principal may act, under the cluster's access mode.
+
+open        everything is allowed, and nobody is identified
+observe     everything is allowed, and what would be refused is reported
+enforced    only what a grant allows
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import suppress
+from typing import Final, Literal, NamedTuple
+
+from themis_server.clock import Clock
+from themis_server.errors import ThemisServerError, forbidden, namespace_not_found
+from themis_server.gateway.catalog_sync import CatalogSync
+from themis_server.security.rights import ALL, Principal, Role
+
+_EVERYTHING: Final = frozenset([ALL])
+
+
+class AccessEvent(NamedTuple):
+    """A login, a refusal or an administrative request. It never holds a secret."""
+
+    kind: Literal["login", "login_failed", "refused", "would_refuse", "administration"]
+    user: str
+    """Empty if the caller is not known."""
+    token_id: str = ""
+    role: str = ""
+    """The role that was missing; empty if it was the credentials."""
+    namespace: str = ""
+    operation: str = ""
+    """This and the following are empty for a refusal below the HTTP layer."""
+    target: str = ""
+    address: str = ""
+    request_id: str = ""
+    status: int = 0
+
+
+class AccessControl:
+    """Checks principals against this node's copy of the grants. Event loop only."""
+
+    def __init__(self, catalog_sync: CatalogSync, clock: Clock) -> None:
+        self._catalog_sync = catalog_sync
+        self._now_ms = clock.unix_ms
+        self.records = catalog_sync.catalog.access
+        self.listeners: list[Callable[[AccessEvent], None]] = []
+        """Called with every event, on the event loop; they must neither block nor raise."""
+
+    @property
+    def is_enforced(self) -> bool:
+        """Whether requests are refused."""
+        return self.records.mode == "enforced"
+
+    def report(self, event: AccessEvent) -> None:
+        """Pass an event to the listeners."""
+        for listener in self.listeners:
+            listener(event)
+
+    def is_valid(self, principal: Principal) -> bool:
+        """Whether the credentials of a principal are neither revoked nor expired."""
+        return self._now_ms() < self.records.rights(principal).expires_ms
+
+    def allows(self, principal: Principal, role: Role, namespace: str) -> bool:
+        """Whether a principal may act in a role. Use it to filter; it reports nothing."""
+        return self.records.mode != "enforced" or self.records.rights(principal).has(role, namespace)
+
+    def admits(self, principal: Principal, role: Role, namespace: str) -> bool:
+        """Like `allows`, for an attempt to act: in the mode observe, a missing role is reported."""
+        records = self.records
+        if records.mode == "open" or records.rights(principal).has(role, namespace):
+            return True
+        if records.mode == "enforced":
+            return False
+        if principal.user:  # a request without credentials was reported when it arrived
+            self.report(AccessEvent("would_refuse", principal.user, principal.token_id, role, namespace))
+        return True
+
+    def check(self, principal: Principal, role: Role, namespace: str) -> None:
+        """Raise `refusal` unless a principal may act in a role."""
+        if not self.admits(principal, role, namespace):
+            self.report(AccessEvent("refused", principal.user, principal.token_id, role, namespace))
+            raise self.refusal(principal, role, namespace)
+
+    async def require(self, principal: Principal, role: Role, namespace: str) -> None:
+        """Like `check`, but a grant that another node has just acknowledged counts."""
+        if not self.admits(principal, role, namespace):
+            await self.catch_up()
+            self.check(principal, role, namespace)
+
+    async def catch_up(self) -> None:
+        """Bring the grants and tokens up to date before a refusal, which stands if the metadata is unavailable."""
+        with suppress(ThemisServerError):
+            await self._catalog_sync.confirm_access()
+
+    def refusal(self, principal: Principal, role: Role, namespace: str) -> ThemisServerError:
+        """Return the error for a missing role; an empty `namespace` means any.
+
+        It is namespace_not_found where the principal may not even read, whether or not the namespace exists.
+        """
+        rights = self.records.rights(principal)
+        if namespace not in ("", ALL) and not rights.has("reader", namespace):
+            return namespace_not_found(namespace)
+        where = {"": " in a namespace", ALL: " in all namespaces"}.get(namespace, f" in namespace {namespace!r}")
+        narrowed = rights.scope.read_only or rights.scope.namespaces
+        remedy = "ask an admin for a grant" + (", or use a token with a wider scope" if narrowed else "")
+        return forbidden(
+            f"user {principal.user!r} needs the role {role}{'' if role == 'operator' else where}; {remedy}"
+        )
+
+    def readable(self, principal: Principal) -> frozenset[str]:
+        """Return the namespaces that a principal may read; they include `ALL` if it may read any."""
+        if self.records.mode != "enforced":
+            return _EVERYTHING
+        return self.records.rights(principal).namespaces["reader"]
+
+    def still_reads(self, principal: Principal, readable: frozenset[str]) -> bool:
+        """Whether a principal may have rows that were computed with an earlier `readable`.
+
+        A query can follow URNs into any namespace, on any node, so its rows need all that it could have read.
+        """
+        now = self.readable(principal)
+        return ALL in now or readable <= now
+
+    def owns(self, principal: Principal, creator: Principal) -> bool:
+        """Whether a principal may use a cursor or an import: it belongs to the user who created it."""
+        if self.records.mode != "enforced" or principal.is_system:
+            return True
+        return bool(principal.user_id) and principal.user_id == creator.user_id

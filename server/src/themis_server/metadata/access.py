@@ -1,0 +1,139 @@
+"""The stored users, tokens and access mode, and this node's copy of them.
+
+    /catalog/access/mode           the mode; rewritten with every change of a user, so that those are serialized
+    /catalog/access/users/{name}   UserRecord
+    /catalog/access/tokens/{id}    TokenRecord of a session or an API token
+    /catalog/access/changed        written with every change, so that one read tells whether a copy is current
+
+They are part of the catalog to share its watch, its copy on disk and its write-back to etcd. Backups leave them out.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from typing import Final, Literal, TypeAlias
+
+import msgspec
+
+from themis_server.security.passwords import PasswordHash
+from themis_server.security.rights import CLUSTER_ADMIN, NO_RIGHTS, UNSCOPED, Grant, Principal, Rights, Scope
+
+Mode: TypeAlias = Literal["open", "observe", "enforced"]
+
+ROOT: Final = "/catalog/access/"
+MODE: Final = ROOT + "mode"
+USERS: Final = ROOT + "users/"
+TOKENS: Final = ROOT + "tokens/"
+CHANGED: Final = ROOT + "changed"
+
+_SYSTEM_RIGHTS: Final = Rights([CLUSTER_ADMIN])
+
+
+class UserRecord(msgspec.Struct, frozen=True, omit_defaults=True):
+    """A user as stored."""
+
+    id: str
+    created_ms: int
+    password: PasswordHash | None = None
+    grants: tuple[Grant, ...] = ()
+
+
+class TokenRecord(msgspec.Struct, frozen=True, omit_defaults=True):
+    """A session or an API token as stored. It ends with its user, and a session also with the user's password."""
+
+    sha256: str
+    user: str
+    user_id: str
+    created_ms: int
+    expires_ms: int
+    scope: Scope = UNSCOPED
+    description: str = ""
+    password_salt: bytes = b""
+    """For a session, identifies the password that opened it."""
+
+    @property
+    def is_session(self) -> bool:
+        """Whether a login created it."""
+        return bool(self.password_salt)
+
+
+_mode_decoder: Final[msgspec.json.Decoder[Mode]] = msgspec.json.Decoder(Mode)
+_user_decoder: Final = msgspec.json.Decoder(UserRecord)
+_token_decoder: Final = msgspec.json.Decoder(TokenRecord)
+
+
+class AccessRecords:
+    """The cached records; the catalog's watch keeps them current. Event loop only."""
+
+    def __init__(self) -> None:
+        self.mode: Mode = "open"
+        self.revision = 0
+        """The revision of `MODE`: it changes with the mode, a user or a grant."""
+        self.users: dict[str, UserRecord] = {}
+        self.tokens: dict[str, TokenRecord] = {}
+        self._rights: dict[Principal, Rights] = {}
+        self._changed: asyncio.Future[None] | None = None
+
+    def clear(self) -> None:
+        """Forget everything, before the catalog is loaded again."""
+        self.mode, self.revision, self.users, self.tokens = "open", 0, {}, {}
+        self._invalidate()
+
+    def apply(self, key: str, data: bytes | None, revision: int) -> None:
+        """Apply a change of a key; `data` is None for a deletion."""
+        if key == MODE:
+            self.mode, self.revision = ("open", 0) if data is None else (_mode_decoder.decode(data), revision)
+        elif key.startswith(USERS):
+            if data is None:
+                self.users.pop(key.removeprefix(USERS), None)
+            else:
+                self.users[key.removeprefix(USERS)] = _user_decoder.decode(data)
+        elif key.startswith(TOKENS):
+            if data is None:
+                self.tokens.pop(key.removeprefix(TOKENS), None)
+            else:
+                self.tokens[key.removeprefix(TOKENS)] = _token_decoder.decode(data)
+        self._invalidate()
+
+    def _invalidate(self) -> None:
+        self._rights.clear()
+        changed, self._changed = self._changed, None
+        if changed is not None:
+            changed.set_result(None)
+
+    def next_change(self) -> asyncio.Future[None]:
+        """Return a future for the next change. It is shared, so pass it to `asyncio.wait`, which does not cancel it."""
+        if self._changed is None:
+            self._changed = asyncio.get_running_loop().create_future()
+        return self._changed
+
+    def holder(self, token: TokenRecord) -> UserRecord | None:
+        """Return the user of a token; None if the token has ended with its user or password."""
+        user = self.users.get(token.user)
+        if user is None or user.id != token.user_id:
+            return None
+        if token.is_session and (user.password is None or user.password.salt != token.password_salt):
+            return None
+        return user
+
+    def rights(self, principal: Principal) -> Rights:
+        """Return the current rights of a principal, whatever the mode."""
+        rights = self._rights.get(principal)
+        if rights is None:
+            rights = self._compute_rights(principal)
+            if rights is not NO_RIGHTS:
+                self._rights[principal] = rights
+        return rights
+
+    def _compute_rights(self, principal: Principal) -> Rights:
+        if principal.is_system:
+            return _SYSTEM_RIGHTS
+        user = self.users.get(principal.user)
+        if user is None or user.id != principal.user_id:
+            return NO_RIGHTS
+        if not principal.token_id:
+            return Rights(user.grants)
+        token = self.tokens.get(principal.token_id)
+        if token is None or self.holder(token) is not user:
+            return NO_RIGHTS
+        return Rights(user.grants, token.scope, token.expires_ms)

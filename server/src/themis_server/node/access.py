@@ -1,0 +1,39 @@
+"""Builds the access control of a node."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from themis_server.admin.credentials import Credentials
+from themis_server.admin.passwords import PasswordHasher
+from themis_server.admin.refusals import Refusals
+from themis_server.admin.users import Users
+from themis_server.api.authentication import Authenticator
+from themis_server.api.gate import Gate
+from themis_server.api.handlers.access import AccessHandlers
+from themis_server.clock import Clock
+from themis_server.config import Config
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.node_calls import NodeCalls
+
+
+@dataclass(frozen=True)
+class AccessServices:
+    """The parts of access control above the gateway."""
+
+    gate: Gate
+    users: Users
+    credentials: Credentials
+    refusals: Refusals
+    handlers: AccessHandlers
+
+
+def build_access(config: Config, gateway: Gateway, calls: NodeCalls, clock: Clock) -> AccessServices:
+    """Build authentication, the management of users and tokens, and their handlers."""
+    hasher = PasswordHasher(clock)
+    users = Users(gateway, hasher, clock, has_certificates=bool(config.http.tls_client_ca))
+    credentials = Credentials(gateway, users, hasher, clock)
+    refusals = Refusals(config.node.id, gateway.access, gateway.routing.topology, calls, clock)
+    gate = Gate(gateway.access, Authenticator(gateway.access, config.node.cluster), clock)
+    handlers = AccessHandlers(gateway, users, credentials, refusals, strict_json=config.limits.strict_json)
+    return AccessServices(gate, users, credentials, refusals, handlers)

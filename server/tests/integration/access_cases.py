@@ -1,0 +1,118 @@
+"""The cases of the /access operations, on a node in the mode open. `test_access.py` has the refusals."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from server.tests.conformance import SpecClient
+from server.tests.integration.cases import Call, Case, Stage, call, name
+from server.tests.rawhttp import Reply
+
+PASSWORD = "correct horse battery"
+_NO_TOKEN = "0" * 16
+
+
+def _user(stage: Stage, **members: str) -> str:
+    made = name()
+    stage.client.call("createUser", {"name": made, **members}, expect=201)
+    return made
+
+
+def _login(stage: Stage) -> dict[str, str]:
+    return {"user": _user(stage, password=PASSWORD), "password": PASSWORD}
+
+
+def _logout(stage: Stage) -> Call:
+    token = stage.client.call("logIn", _login(stage), expect=201).json()["token"]
+    return call(headers={"Authorization": f"Bearer {token}"})
+
+
+def _grant(user: str, role: str = "reader", query: str = "namespace=spec") -> Call:
+    return call(query=query, user=user, role=role)
+
+
+def _granted(stage: Stage) -> Call:
+    made = _grant(_user(stage))
+    stage.client.call("grantRole", query=made.query, at=made.parameters, expect=200)
+    return made
+
+
+def _token(stage: Stage, user: str) -> str:
+    return str(stage.client.call("createToken", {"user": user}, expect=201).json()["token_id"])
+
+
+def _one_token_too_many(stage: Stage) -> Call:
+    user = _user(stage)
+    for _ in range(100):
+        _token(stage, user)
+    return call({"user": user})
+
+
+def _one_grant_too_many(stage: Stage) -> Call:
+    user = _user(stage)
+    for number in range(256):
+        stage.client.call("grantRole", query=f"namespace=n{number}", user=user, role="reader", expect=200)
+    return _grant(user)
+
+
+ACCESS_ELSEWHERE = {
+    "startImport": {"namespace_not_found"},
+    "createUser": {"access_limit"},
+    "removeUser": {"admin_required"},
+    "grantRole": {"namespace_not_found"},
+    "revokeRole": {"namespace_not_found", "admin_required"},
+}
+"""Codes that need the mode enforced, or a thousand users."""
+
+ACCESS_CASES = [
+    Case("logIn", 201, lambda stage: call(_login(stage))),
+    Case("logIn", "login_failed", lambda _: call({"user": "nobody", "password": PASSWORD})),
+    Case("logOut", 200, _logout),
+    Case("logOut", "token_not_found", lambda _: call()),
+    Case("whoAmI", 200, lambda _: call()),
+    Case("listUsers", 200, lambda _: call()),
+    Case("createUser", 201, lambda _: call({"name": name()})),
+    Case("createUser", "user_exists", lambda stage: call({"name": _user(stage)})),
+    Case("createUser", "invalid_body", lambda _: call({"name": name(), "password": "short"})),
+    Case("removeUser", 200, lambda stage: call(user=_user(stage))),
+    Case("removeUser", "user_not_found", lambda _: call(user="nobody")),
+    Case("setPassword", 200, lambda stage: call({"password": PASSWORD}, user=_user(stage))),
+    Case("setPassword", "user_not_found", lambda _: call({"password": PASSWORD}, user="nobody")),
+    Case("listGrants", 200, lambda _: call()),
+    Case("grantRole", 200, lambda stage: _grant(_user(stage), "operator", "")),
+    Case("grantRole", "invalid_parameter", lambda stage: _grant(_user(stage), "operator")),
+    Case("grantRole", "invalid_parameter", lambda stage: _grant(_user(stage), "reader", "")),
+    Case("grantRole", "invalid_parameter", lambda stage: _grant(_user(stage), "owner")),
+    Case("grantRole", "user_not_found", lambda _: _grant("nobody")),
+    Case("grantRole", "access_limit", _one_grant_too_many),
+    Case("revokeRole", 200, _granted),
+    Case("revokeRole", "user_not_found", lambda _: _grant("nobody")),
+    Case("revokeRole", "grant_not_found", lambda stage: _grant(_user(stage))),
+    Case("listTokens", 200, lambda _: call()),
+    Case("listTokens", "user_not_found", lambda _: call(query="user=nobody")),
+    Case("createToken", 201, lambda stage: call({"user": _user(stage), "namespaces": ["spec"], "read_only": True})),
+    Case("createToken", "invalid_body", lambda stage: call({"user": _user(stage), "namespaces": []})),
+    Case("createToken", "invalid_body", lambda _: call({})),
+    Case("createToken", "user_not_found", lambda _: call({"user": "nobody"})),
+    Case("createToken", "access_limit", _one_token_too_many),
+    Case("revokeToken", 200, lambda stage: call(token_id=_token(stage, _user(stage)))),
+    Case("revokeToken", "token_not_found", lambda _: call(token_id=_NO_TOKEN)),
+    Case("setAccessMode", 200, lambda _: call({"mode": "open"})),
+    Case("setAccessMode", "admin_required", lambda _: call({"mode": "enforced"})),
+    Case("listRefusals", 200, lambda _: call()),
+]
+
+
+def access_writes(stage: Stage) -> dict[str, Callable[[SpecClient], Reply]]:
+    """Return a valid write for each operation that changes something."""
+
+    def sender(operation: str, made: Call) -> Callable[[SpecClient], Reply]:
+        return lambda client: client.call(
+            operation, made.body, query=made.query, headers=made.headers, at=made.parameters
+        )
+
+    return {
+        case.operation_id: sender(case.operation_id, case.make(stage))
+        for case in ACCESS_CASES
+        if isinstance(case.expect, int) and not case.operation_id.startswith(("list", "who"))
+    }
