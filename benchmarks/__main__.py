@@ -17,6 +17,7 @@ from benchmarks.load import flights, wrk
 from benchmarks.machine import examine
 from benchmarks.report import Outcome
 from benchmarks.scenarios import (
+    access,
     backup,
     batch,
     cluster_changes,
@@ -58,6 +59,7 @@ from tools.cluster.state import ClusterError
 
 _SCENARIOS: dict[str, Scenario] = {
     "get": get.run,
+    "access": access.run,
     "put": put.run,
     "batch": batch.run,
     "sdk": sdk.run,

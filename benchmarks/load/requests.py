@@ -11,9 +11,10 @@ _HOST = b"Host: localhost\r\n"
 _JSON = b"Content-Type: application/json\r\n"
 
 
-def get(path: str) -> bytes:
+def get(path: str, *, authorization: str = "") -> bytes:
     """Write a GET request."""
-    return b"GET %b HTTP/1.1\r\n%b\r\n" % (path.encode(), _HOST)
+    allowed = f"Authorization: {authorization}\r\n" if authorization else ""
+    return b"GET %b HTTP/1.1\r\n%b%b\r\n" % (path.encode(), _HOST, allowed.encode())
 
 
 def send(method: str, path: str, body: bytes, *, authorization: str = "") -> bytes:
