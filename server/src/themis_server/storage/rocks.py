@@ -20,6 +20,7 @@ from itertools import count
 from pathlib import Path
 
 from rocksdict import (  # type: ignore[attr-defined, unused-ignore]
+    BottommostLevelCompaction,
     Checkpoint,
     CompactOptions,
     DbClosedError,
@@ -354,6 +355,8 @@ class RocksEngine:
         """Compact a range to free the space of deleted keys. Slow; releases the GIL."""
         options = CompactOptions()
         options.set_exclusive_manual_compaction(False)
+        # Otherwise a file of tombstones that overlaps nothing is only moved down a level, and stays.
+        options.set_bottommost_level_compaction(BottommostLevelCompaction.force_optimized())
         try:
             self._db.compact_range(start, end, options)
         except Exception as error:

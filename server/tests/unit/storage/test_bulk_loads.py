@@ -333,12 +333,13 @@ def test_a_replacement_of_many_files_ends_below_everything(tmp_path: Path, monke
     load = engine.bulk_load("load")
     load.add([(prefix + number.to_bytes(16), bytes(100)) for number in range(0, 200)])
     load.seal()
-    assert len(sealed_files(tmp_path)) > 10
+    files = len(sealed_files(tmp_path))
+    assert files > 10
 
     for _ in engine.replace(ranges, "load"):
         pass
 
-    assert (engine.property("rocksdb.num-files-at-level6") or 0) > 10
+    assert [engine.property(f"rocksdb.num-files-at-level{level}") for level in range(7)] == [0] * 6 + [files]
     assert sum(1 for _ in engine.scan(*keys.entity_range(1, 1))) == 200
     engine.close()
 
