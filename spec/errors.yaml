@@ -255,6 +255,16 @@ errors:
     retryable: "no"
     example:
       detail: "User 'ann' needs the role writer in namespace 'shop'."
+  - code: password_change_required
+    status: 403
+    title: Password must be changed
+    meaning: The password is right, but it is a one-time password. No session was opened.
+    cause: The first login of `admin` in a new cluster, or after `themis-server reset-admin`.
+    remedy: Log in again with a different `new_password`; `themis-admin login` asks for one.
+    retryable: "no"
+    example:
+      detail: "This is a one-time password; log in again with a different new_password."
+      instance: /access/login
   - code: join_token_invalid
     status: 403
     title: Join token not valid

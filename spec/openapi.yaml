@@ -4267,12 +4267,12 @@ paths:
       summary: Log in with a password.
       description: |
         Returns a session: a token that lasts 12 hours, and ends earlier with a logout or a new password. Wrong passwords are
-        limited per client address.
+        limited per client address. A one-time password, such as that of a new cluster's `admin`, needs `new_password`.
       x-themis-routing: leader
       x-themis-idempotent: true
       x-themis-body-limit: small
       x-themis-access: {role: public}
-      x-themis-errors: [$every, $body, $access_write, login_failed]
+      x-themis-errors: [$every, $body, $access_write, login_failed, password_change_required]
       requestBody:
         description: The user and the password.
         required: true
@@ -7556,6 +7556,7 @@ components:
       properties:
         user: {description: 'The name.', $ref: '#/components/schemas/UserName'}
         password: {type: string, x-themis-secret: true, minLength: 1, maxLength: 1024, description: 'The password.'}
+        new_password: {type: string, x-themis-secret: true, minLength: 8, maxLength: 1024, description: 'Replaces the password, which ends the earlier sessions. The request can be repeated.'}
     Caller:
       type: object
       description: Who made a request, and what it may do.

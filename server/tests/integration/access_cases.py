@@ -56,16 +56,18 @@ def _one_grant_too_many(stage: Stage) -> Call:
 
 
 ACCESS_ELSEWHERE = {
+    "logIn": {"password_change_required"},
     "startImport": {"namespace_not_found"},
     "createUser": {"access_limit"},
     "removeUser": {"admin_required"},
     "grantRole": {"namespace_not_found"},
     "revokeRole": {"namespace_not_found", "admin_required"},
 }
-"""Codes that need the mode enforced, or a thousand users."""
+"""Codes that need the mode enforced, a one-time password, or a thousand users."""
 
 ACCESS_CASES = [
     Case("logIn", 201, lambda stage: call(_login(stage))),
+    Case("logIn", 201, lambda stage: call(_login(stage) | {"new_password": PASSWORD[::-1]})),
     Case("logIn", "login_failed", lambda _: call({"user": "nobody", "password": PASSWORD})),
     Case("logOut", 200, _logout),
     Case("logOut", "token_not_found", lambda _: call()),

@@ -170,6 +170,14 @@ export const ErrorCode = {
    */
   FORBIDDEN: "forbidden",
   /**
+   * 403: The password is right, but it is a one-time password. No session was
+   * opened.
+   *
+   * What to do: Log in again with a different `new_password`;
+   * `themis-admin login` asks for one.
+   */
+  PASSWORD_CHANGE_REQUIRED: "password_change_required",
+  /**
    * 404: No operation has this path.
    *
    * What to do: Compare the path with /openapi.json of this server.
@@ -893,6 +901,13 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     code: "forbidden",
     status: 403,
     title: "Forbidden",
+    retryable: "no",
+    itemOnly: false,
+  },
+  password_change_required: {
+    code: "password_change_required",
+    status: 403,
+    title: "Password must be changed",
     retryable: "no",
     itemOnly: false,
   },

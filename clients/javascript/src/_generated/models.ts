@@ -3286,6 +3286,12 @@ export interface Login {
 
   /** The password. */
   readonly password: string;
+
+  /**
+   * Replaces the password, which ends the earlier sessions. The request can be
+   * repeated.
+   */
+  readonly new_password?: string;
 }
 
 /** A role of a user. */

@@ -81,6 +81,9 @@ class ErrorCode(StrEnum):
     FORBIDDEN = "forbidden"
     """403: Forbidden"""
 
+    PASSWORD_CHANGE_REQUIRED = "password_change_required"
+    """403: Password must be changed"""
+
     JOIN_TOKEN_INVALID = "join_token_invalid"
     """403: Join token not valid"""
 
@@ -548,6 +551,15 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         meaning="The caller lacks the role that the request needs.",
         cause="A missing or revoked grant, or a token that is limited to reading or to other namespaces.",
         remedy="Ask an admin for the role; `themis-admin whoami` shows what you have.",
+        retryable="no",
+    ),
+    ErrorCode.PASSWORD_CHANGE_REQUIRED: ErrorInfo(
+        code=ErrorCode.PASSWORD_CHANGE_REQUIRED,
+        status=403,
+        title="Password must be changed",
+        meaning="The password is right, but it is a one-time password. No session was opened.",
+        cause="The first login of `admin` in a new cluster, or after `themis-server reset-admin`.",
+        remedy="Log in again with a different `new_password`; `themis-admin login` asks for one.",
         retryable="no",
     ),
     ErrorCode.JOIN_TOKEN_INVALID: ErrorInfo(

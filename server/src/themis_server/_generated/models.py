@@ -8,7 +8,7 @@ UNSET, never empty: empty bytes would be written as they are.
 from __future__ import annotations
 
 import datetime
-from typing import Annotated, Any, Literal, TypeAlias
+from typing import Annotated, Literal, TypeAlias
 
 import msgspec
 
@@ -3168,7 +3168,7 @@ class ReplicasSet(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """The epoch of the topology that names this owner."""
 
 
-class Login(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):
+class Login(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False):
     """The credentials of a user."""
 
     user: Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]
@@ -3177,9 +3177,12 @@ class Login(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=Tru
     password: Annotated[str, msgspec.Meta(min_length=1, max_length=1024)]
     """The password."""
 
+    new_password: Annotated[str, msgspec.Meta(min_length=8, max_length=1024)] | msgspec.UnsetType = msgspec.UNSET
+    """Replaces the password, which ends the earlier sessions. The request can be repeated."""
+
     def __repr__(self) -> str:
         """Describe it without its secret."""
-        return f"Login(user={self.user!r}, password=...)"
+        return f"Login(user={self.user!r}, password=..., new_password=...)"
 
 
 class Grant(msgspec.Struct, kw_only=True, frozen=True, gc=False):

@@ -9,7 +9,7 @@ from typing import Final, NamedTuple
 import msgspec
 
 from themis_server.admin.passwords import PasswordHasher
-from themis_server.admin.users import Users, failed_login, over_limit
+from themis_server.admin.users import Users, failed_login, over_limit, wrong_password
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, forbidden
 from themis_server.gateway.access import AccessEvent
@@ -19,6 +19,7 @@ from themis_server.metadata.access import CHANGED, TOKENS, TokenRecord, UserReco
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.store import Delete, Put
 from themis_server.observability.log import get_logger
+from themis_server.security.passwords import is_same_password
 from themis_server.security.rights import ALL, Principal, Scope
 from themis_server.security.tokens import API_TOKEN_PREFIX, SESSION_PREFIX, id_of_hash, new_secret, token_hash
 
@@ -58,14 +59,25 @@ class Credentials:
         self._now_ms = clock.unix_ms
         self._issuing = asyncio.Lock()
 
-    async def log_in(self, name: str, password: str, address: str) -> Issued:
-        """Exchange a password for a session."""
+    async def log_in(self, name: str, password: str, address: str, new_password: str | None = None) -> Issued:
+        """Exchange a password for a session, after replacing it if there is a `new_password`."""
         await self._confirm()
         user = self._records.users.get(name)
         stored = None if user is None else user.password
-        if not await self._hasher.verify(password, stored, name, address) or user is None or stored is None:
+        is_right = await self._hasher.verify(password, stored, name, address)
+        if not is_right and new_password is not None:  # a retry, after the first attempt replaced the password
+            is_right, new_password = await self._hasher.verify(new_password, stored, name, address), None
+        if not is_right or user is None or stored is None:
             self._access.report(failed_login(self._records, name, address))
-            raise ThemisServerError(ErrorCode.LOGIN_FAILED, "the user name or the password is wrong")
+            raise wrong_password()
+        if user.must_change_password and (new_password is None or is_same_password(password, new_password)):
+            detail = "this is a one-time password; log in again with a different new_password (themis-admin login)"
+            raise ThemisServerError(ErrorCode.PASSWORD_CHANGE_REQUIRED, detail)
+        if new_password is not None:
+            stored = await self._users.replace_password(name, stored, new_password)
+            self._access.report(
+                AccessEvent("administration", name, operation="setPassword", address=address, status=200)
+            )
         async with self._issuing:
             sessions = [token_id for token_id, token in self._valid(name).items() if token.is_session]
             surplus = sessions[: max(len(sessions) + 1 - SESSIONS_MAX, 0)][:_DELETES_MAX]

@@ -18,6 +18,7 @@ from themis_server.gateway.features import Feature
 from themis_server.metadata.access import CHANGED, MODE, USERS, AccessRecords, Mode, UserRecord
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.store import Delete, Put
+from themis_server.security.passwords import PasswordHash
 from themis_server.security.rights import ALL, CLUSTER_ADMIN, UNSCOPED, Grant, Principal
 
 USERS_MAX: Final = 1000
@@ -99,9 +100,26 @@ class Users:
         def plan() -> list[Put | Delete]:
             if not (is_own and self.is_self(caller, name) and self.get(name).password == before):
                 self._access.check(caller, "admin", ALL)
-            return [Put(USERS + name, _encode(msgspec.structs.replace(self.get(name), password=hashed)))]
+            return [self._with_password(name, hashed)]
 
         await self._change(plan)
+
+    async def replace_password(self, name: str, verified: PasswordHash, password: str) -> PasswordHash:
+        """Replace a password that the caller has just proved to know. Of concurrent calls only one succeeds."""
+        hashed = await self._hasher.hash(password)
+
+        def plan() -> list[Put | Delete]:
+            user = self._records.users.get(name)
+            if user is None or user.password != verified:
+                raise wrong_password()
+            return [self._with_password(name, hashed)]
+
+        await self._change(plan)
+        return hashed
+
+    def _with_password(self, name: str, hashed: PasswordHash) -> Put:
+        user = msgspec.structs.replace(self.get(name), password=hashed, must_change_password=False)
+        return Put(USERS + name, _encode(user))
 
     async def grant(self, caller: Principal, name: str, grant: Grant) -> None:
         """Add a grant, unless the user has it. Its namespace need not exist yet."""
@@ -180,6 +198,11 @@ class Users:
 def over_limit(problem: str, limit: int) -> ThemisServerError:
     """Return the error for too many users, grants or tokens."""
     return ThemisServerError(ErrorCode.ACCESS_LIMIT, f"{problem} (limit {limit:,}); remove some", limit=limit)
+
+
+def wrong_password() -> ThemisServerError:
+    """Return the error of a failed login."""
+    return ThemisServerError(ErrorCode.LOGIN_FAILED, "the user name or the password is wrong")
 
 
 def failed_login(records: AccessRecords, name: str, address: str) -> AccessEvent:

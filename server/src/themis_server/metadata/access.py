@@ -36,6 +36,8 @@ class UserRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     created_ms: int
     password: PasswordHash | None = None
     grants: tuple[Grant, ...] = ()
+    must_change_password: bool = False
+    """Whether it is a one-time password, which opens no session."""
 
 
 class TokenRecord(msgspec.Struct, frozen=True, omit_defaults=True):

@@ -39,7 +39,16 @@ def verify_password(password: str, stored: PasswordHash | None) -> bool:
     return hmac.compare_digest(_scrypt(password, stored.salt, stored.cost), stored.digest)
 
 
+def is_same_password(first: str, second: str) -> bool:
+    """Whether two texts are the same password."""
+    return _normalized(first) == _normalized(second)
+
+
+def _normalized(password: str) -> bytes:
+    return unicodedata.normalize("NFKC", password).encode()  # keyboards differ in how they compose characters
+
+
 def _scrypt(password: str, salt: bytes, cost: tuple[int, int, int]) -> bytes:
     n, r, p = cost
-    text = unicodedata.normalize("NFKC", password).encode()  # keyboards differ in how they compose characters
+    text = _normalized(password)
     return hashlib.scrypt(text, salt=salt, n=n, r=r, p=p, maxmem=256 * r * (n + p), dklen=_HASH_BYTES)

@@ -6,7 +6,7 @@ Unknown members of an answer are ignored, and its values are not checked: a newe
 from __future__ import annotations
 
 import datetime
-from typing import Annotated, Any, Literal, TypeAlias
+from typing import Any, Literal, TypeAlias
 
 import msgspec
 
@@ -3087,7 +3087,7 @@ class ReplicasSet(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """The epoch of the topology that names this owner."""
 
 
-class Login(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):
+class Login(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False):
     """The credentials of a user."""
 
     user: str
@@ -3096,9 +3096,12 @@ class Login(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=Tru
     password: str
     """The password."""
 
+    new_password: str | None = None
+    """Replaces the password, which ends the earlier sessions. The request can be repeated."""
+
     def __repr__(self) -> str:
         """Describe it without its secret."""
-        return f"Login(user={self.user!r}, password=...)"
+        return f"Login(user={self.user!r}, password=..., new_password=...)"
 
 
 class Grant(msgspec.Struct, kw_only=True, frozen=True, gc=False):

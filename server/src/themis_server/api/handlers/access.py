@@ -72,7 +72,8 @@ class AccessHandlers:
     async def log_in(self, call: Call) -> Response:
         """Exchange a password for a session."""
         body = await self._body(call, _login)
-        return _issued(await self._credentials.log_in(body.user, body.password, call.request.origin.address))
+        address, new_password = call.request.origin.address, or_default(body.new_password, None)
+        return _issued(await self._credentials.log_in(body.user, body.password, address, new_password))
 
     async def log_out(self, call: Call) -> Response:
         """End the caller's session."""

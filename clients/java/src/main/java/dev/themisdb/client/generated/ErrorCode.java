@@ -189,6 +189,15 @@ public enum ErrorCode {
   FORBIDDEN("forbidden", 403, "Forbidden", Retryable.NO, false),
 
   /**
+   * 403: The password is right, but it is a one-time password. No session was opened.
+   *
+   * <p>What to do: Log in again with a different {@code new_password}; {@code themis-admin login}
+   * asks for one.
+   */
+  PASSWORD_CHANGE_REQUIRED(
+      "password_change_required", 403, "Password must be changed", Retryable.NO, false),
+
+  /**
    * 404: No operation has this path.
    *
    * <p>What to do: Compare the path with /openapi.json of this server.

@@ -2,20 +2,29 @@
 
 package dev.themisdb.client.generated;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The credentials of a user.
  *
  * @param user the name
  * @param password the password
+ * @param newPassword replaces the password, which ends the earlier sessions. The request can be
+ *     repeated; null if absent
  */
-public record Login(String user, String password) {
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record Login(
+    String user, String password, @JsonProperty("new_password") @Nullable String newPassword) {
   /**
    * Checks what must be there, and copies the lists.
    *
    * @param user the name
    * @param password the password
+   * @param newPassword replaces the password, which ends the earlier sessions. The request can be
+   *     repeated; null if absent
    */
   public Login {
     Objects.requireNonNull(user, "user");
@@ -31,6 +40,6 @@ public record Login(String user, String password) {
   public String toString() {
     return "Login[user="
         + user
-        + ", password=...]";
+        + ", password=..., newPassword=...]";
   }
 }
