@@ -93,15 +93,16 @@ class RawConnection:
             length = 0
         elif ("transfer-encoding", "chunked") in headers:
             return Reply(int(status), tuple(headers), b"".join(iter(self._chunk, b"")))
-        return Reply(int(status), tuple(headers), self._take(length))
+        return Reply(int(status), tuple(headers), self.take(length))
 
     def _chunk(self) -> bytes:
         while b"\r\n" not in self._buffer:
             self._receive()
         size, _, self._buffer = self._buffer.partition(b"\r\n")
-        return self._take(int(size, 16) + 2)[:-2]
+        return self.take(int(size, 16) + 2)[:-2]
 
-    def _take(self, length: int) -> bytes:
+    def take(self, length: int) -> bytes:
+        """Read so many bytes."""
         while len(self._buffer) < length:
             self._receive()
         body, self._buffer = self._buffer[:length], self._buffer[length:]

@@ -1,0 +1,1 @@
+"""Access control, tested against a table of who may call what."""
