@@ -9,6 +9,7 @@ import sys
 import tempfile
 import time
 from collections.abc import Sequence
+from functools import partial
 from pathlib import Path
 
 from benchmarks import report, rounds
@@ -18,6 +19,7 @@ from benchmarks.machine import examine
 from benchmarks.report import Outcome
 from benchmarks.scenarios import (
     access,
+    application,
     backup,
     batch,
     cluster_changes,
@@ -100,6 +102,10 @@ _ALL: dict[str, Scenario] = {
     "peers": peers.run,
     "transfers": transfers.run,
     "backup": backup.run,
+    "application": application.run,
+    "application-large": partial(application.run, scale=10),
+    "application-clients": application.run_clients,
+    "application-cluster": application.run_cluster,
     **_QUERY,
     **_CLUSTER,
 }

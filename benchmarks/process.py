@@ -5,11 +5,14 @@ from __future__ import annotations
 import os
 import time
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
 _PROC = Path("/proc")
 _TICKS_PER_S = os.sysconf("SC_CLK_TCK")
+_CPUCLOCK_SCHED = 2
+"""With a process id, it makes the clock id that clock_getcpuclockid(3) returns on Linux."""
 _QUIET_SHARE = 0.05
 _QUIET_LOOK_S = 0.25
 
@@ -65,6 +68,33 @@ def cpu_s_of(roots: Sequence[int], proc: Path = _PROC) -> float:
             raise ProcessLookupError(f"no process {root}")
         ticks += sum(stat.own_ticks + stat.reaped_ticks for stat in tree)
     return ticks / _TICKS_PER_S
+
+
+class CpuClock:
+    """The CPU time of process trees from now on, in nanoseconds rather than ticks while the processes live."""
+
+    def __init__(self, roots: Sequence[int]) -> None:
+        self._roots = roots
+        self._known: dict[int, float] = {}
+        """The last reading of each process."""
+        self._start_s = self._total_s()
+
+    def known_s(self) -> float:
+        """Read the processes that existed at the start, which takes microseconds. Only differences have meaning."""
+        for pid in self._known:
+            with suppress(OSError):  # it has ended
+                self._known[pid] = time.clock_gettime(~pid << 3 | _CPUCLOCK_SCHED)
+        return sum(self._known.values())
+
+    def elapsed_s(self) -> float:
+        """Return the CPU seconds since the start, with those of processes that began or ended meanwhile."""
+        return self._total_s() - self._start_s
+
+    def _total_s(self) -> float:
+        stats = _stats(_PROC)
+        tree = [stat for root in self._roots for stat in family(stats, root)]
+        self._known = {stat.pid: stat.own_ticks / _TICKS_PER_S for stat in tree}
+        return self.known_s() + sum(stat.reaped_ticks for stat in tree) / _TICKS_PER_S
 
 
 def rss_bytes(root: int, proc: Path = _PROC) -> int:

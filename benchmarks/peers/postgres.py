@@ -76,8 +76,7 @@ def postgres(
         server.execute(*more, "VACUUM ANALYZE")
 
         def asked(name: str, workers: int) -> PostgresDatabase:
-            command = [_program("psql"), "-XAtq", "-v", "ON_ERROR_STOP=1", *server.connect]
-            asking = stack.enter_context(client(command, setting.scratch / f"psql-{workers}.log"))
+            asking = stack.enter_context(server.session(setting.scratch / f"psql-{workers}.log"))
             asking.ask(f"SET max_parallel_workers_per_gather = {workers};\n\\echo {END}\n")
             return PostgresDatabase(name, server.pid, asking)
 
@@ -98,6 +97,10 @@ class Server:
         for command in commands:
             psql = [_program("psql", self.programs), "-Xq", "-v", "ON_ERROR_STOP=1"]
             install([*psql, "-c", command, *self.connect], self.home)
+
+    def session(self, log: Path) -> contextlib.AbstractContextManager[Client]:
+        """Open a psql session, whose errors go to `log`."""
+        return client([_program("psql", self.programs), "-XAtq", "-v", "ON_ERROR_STOP=1", *self.connect], log)
 
     def take(self, rows: Rows) -> None:
         """Make a table of documents."""

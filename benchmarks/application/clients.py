@@ -1,0 +1,156 @@
+"""Connections that send the application's requests, and the measurement of their CPU time."""
+
+from __future__ import annotations
+
+import http.client
+import re
+import threading
+import time
+from collections.abc import Sequence
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+from random import Random
+from typing import Any, Final, Protocol
+
+import msgspec
+
+from benchmarks import process, servers
+from benchmarks.application.data import Sizes, urns
+from benchmarks.application.requests import REQUESTS, Params, Request
+from benchmarks.load.orders import NAMESPACE
+from benchmarks.peers.database import END, Client
+
+_SETTLE_S: Final = 0.001
+"""The kernel accounts for a thread's time when it stops running, which may be just after its response."""
+_BURST_PAUSE_S: Final = 0.02
+_SYSTEM_ATTRIBUTES: Final = ("_key", "_id", "_rev")
+_PARAMETER: Final = re.compile(r"@(\w+)")
+
+
+class Connection(Protocol):
+    """One client of a system. Its methods raise `ServerError`."""
+
+    def run(self, request: Request, params: Params) -> list[Any]:
+        """Return the rows of a request."""
+        ...
+
+    def touch(self, collection: str, key: str, stamp: int) -> None:
+        """Set an attribute that no index covers."""
+        ...
+
+
+class ThemisConnection:
+    """A kept-alive HTTP connection to a node."""
+
+    def __init__(self, port: int) -> None:
+        self._http = http.client.HTTPConnection(servers.HOST, port, timeout=120)
+
+    def run(self, request: Request, params: Params) -> list[Any]:
+        """Return the rows of a request, without system attributes."""
+        answer = self._send("POST", "/query/aql", {"namespace": NAMESPACE, "query": request.aql, "params": params})
+        rows: list[Any] = answer["results"]
+        for row in rows:
+            for name in _SYSTEM_ATTRIBUTES if isinstance(row, dict) else ():
+                row.pop(name, None)
+        return rows
+
+    def touch(self, collection: str, key: str, stamp: int) -> None:
+        """Set an attribute that no index covers."""
+        self._send("PATCH", f"/entity/{urns(collection)}{key}", {"touched": stamp})
+
+    def _send(self, method: str, path: str, body: object) -> Any:
+        self._http.request(method, path, msgspec.json.encode(body), {"Content-Type": "application/json"})
+        response = self._http.getresponse()
+        answer = response.read()
+        if response.status != http.client.OK:
+            raise servers.ServerError(f"{method} {path} was answered {response.status}: {answer[:300]!r}")
+        return msgspec.json.decode(answer)
+
+    def close(self) -> None:
+        """Disconnect."""
+        self._http.close()
+
+
+class PostgresConnection:
+    """A psql session that prepares each statement once."""
+
+    def __init__(self, client: Client) -> None:
+        self._client = client
+        self._prepared: dict[str, str] = {}
+
+    def run(self, request: Request, params: Params) -> list[Any]:
+        """Return the rows of a request."""
+        return self._execute(request.sql, params)
+
+    def touch(self, collection: str, key: str, stamp: int) -> None:
+        """Set an attribute that no index covers."""
+        sql = f"UPDATE {collection} SET doc = doc || @patch WHERE id = @key"
+        self._execute(sql, {"patch": {"touched": stamp}, "key": key})
+
+    def _execute(self, sql: str, params: Params) -> list[Any]:
+        if sql not in self._prepared:
+            self._prepared[sql] = f"statement{len(self._prepared)}"
+            numbered = _PARAMETER.sub(lambda found: f"${list(params).index(found[1]) + 1}", sql)
+            types = ", ".join(["jsonb" if isinstance(value, dict) else "unknown" for value in params.values()])
+            self._client.ask(f"PREPARE {self._prepared[sql]} ({types}) AS {numbered};\n\\echo {END}\n")
+        arguments = ", ".join([f"'{_literal(value)}'" for value in params.values()])
+        return self._client.ask(f"EXECUTE {self._prepared[sql]}({arguments});\n\\echo {END}\n")
+
+
+def _literal(value: Any) -> str:
+    if isinstance(value, list):
+        return f"{{{','.join(value)}}}"
+    return msgspec.json.encode(value).decode() if isinstance(value, dict) else str(value)
+
+
+def _write_before(connection: Connection, request: Request, sizes: Sizes, chance: Random) -> None:
+    if request.written_before:
+        connection.touch(request.written_before, sizes.key(request.written_before, chance), chance.getrandbits(30))
+
+
+def measure(
+    connection: Connection, pids: Sequence[int], request: Request, sizes: Sizes, seed: int, times: int
+) -> tuple[float, list[object]]:
+    """Repeat a request; return its CPU seconds each, and the comparable answers.
+
+    Everything that the processes do meanwhile counts, except during the writes that precede reads.
+    """
+    chance, answers, writing_s = Random(f"{request.name} {seed}"), [], 0.0
+    clock = process.CpuClock(pids)
+    for _ in range(times):
+        if request.written_before:
+            before_s = clock.known_s()
+            _write_before(connection, request, sizes, chance)
+            time.sleep(_SETTLE_S)
+            writing_s += clock.known_s() - before_s
+        answers.append(request.comparable(connection.run(request, request.draw(sizes, chance))))
+        time.sleep(_SETTLE_S)
+    return (clock.elapsed_s() - writing_s) / times, answers
+
+
+def measure_mix(port: int, pid: int, sizes: Sizes, seed: int, *, clients: int, passes: int, bursts: bool) -> float:
+    """Have each client send every request `passes` times; return the CPU seconds per request, with its write.
+
+    With `bursts`, the clients pause after each request and send the next at the same moment.
+    """
+    start = threading.Barrier(clients, lambda: time.sleep(_BURST_PAUSE_S))
+
+    def client(number: int) -> None:
+        chance = Random(f"{seed} {clients} {bursts} {number}")
+        with closing(ThemisConnection(port)) as connection:
+            try:
+                for request in chance.sample(REQUESTS * passes, len(REQUESTS) * passes):
+                    _write_before(connection, request, sizes, chance)
+                    if bursts:
+                        start.wait()
+                    connection.run(request, request.draw(sizes, chance))
+            except servers.ServerError:
+                start.abort()
+                raise
+            except threading.BrokenBarrierError:  # another client reports why
+                return
+
+    clock = process.CpuClock([pid])
+    with ThreadPoolExecutor(clients) as threads:
+        list(threads.map(client, range(clients)))
+    return clock.elapsed_s() / (clients * passes * len(REQUESTS))
