@@ -4268,10 +4268,12 @@ paths:
       description: |
         Returns a session: a token that lasts 12 hours, and ends earlier with a logout or a new password. Wrong passwords are
         limited per client address. A one-time password, such as that of a new cluster's `admin`, needs `new_password`.
+        An SDK client does not adopt the session: to use one, create the client with a user and a password.
       x-themis-routing: leader
       x-themis-idempotent: true
       x-themis-body-limit: small
       x-themis-access: {role: public}
+      x-themis-sdk: log_in
       x-themis-errors: [$every, $body, $access_write, login_failed, password_change_required]
       requestBody:
         description: The user and the password.
@@ -4310,6 +4312,7 @@ paths:
       x-themis-idempotent: true
       x-themis-body-limit: small
       x-themis-access: {role: any_user}
+      x-themis-sdk: {name: log_out, result: revoked}
       x-themis-errors: [$every, $access_write, token_not_found]
       responses:
         '200':

@@ -1,19 +1,22 @@
 """`python -m tools.conformance`: the program behind `./themis conformance`, run after the SDKs are built.
 
-Starts a node and a cluster, then runs `themis-conformance` on the SDKs (against its scripted cluster, the node, and the
-cluster, whose nodes it kills and pauses) and on the node itself. Prints the result matrix and a summary line for each.
+Starts a node that enforces access control and a cluster, then runs `themis-conformance` on the SDKs (against its
+scripted cluster, the node, and the cluster, whose nodes it kills and pauses) and on the node itself. Prints the result
+matrix and a summary line for each.
 Reports are written to `.cache/test/conformance-NAME.xml`, `.md` and `.json`.
 """
 
 from __future__ import annotations
 
 import argparse
+import os
 import shlex
 import subprocess
 import sys
 from collections.abc import Sequence
 from pathlib import Path
 
+from themis import ThemisClient
 from tools import bootstrap, scratch_cluster, scratch_node, tree
 from tools.cluster.state import ClusterError
 from tools.demo.node import NodeError
@@ -47,9 +50,10 @@ def main(arguments: Sequence[str] | None = None) -> int:
             command += ["--server", url]
             if SERVER in names and len(names) == 1:  # the server itself is judged node by node
                 return _run(command, report)
+            token = _enforce(url)
             with scratch_cluster.running("conformance") as directory:
                 act = [str(tree.PYTHON), "-m", "tools.cluster", "act", "--data", str(directory)]
-                return _run([*command, "--cluster", shlex.join(act)], report)
+                return _run([*command, "--cluster", shlex.join(act)], report, token)
     except (NodeError, ClusterError) as error:
         print(error, file=sys.stderr)
         return 1
@@ -65,14 +69,25 @@ def adapter(sdk: str) -> list[str]:
     }[sdk]
 
 
-def _run(command: list[str], report: Path) -> int:
+def _enforce(url: str) -> str:
+    """Make a node enforce access control, which the cases on logins need; returns the token of its admin."""
+    with ThemisClient(url) as client:
+        client.create_user("judge")
+        client.grant_role("judge", "admin", namespace="*")
+        token = client.create_token(user="judge").token
+        client.set_access_mode("enforced")
+    return token
+
+
+def _run(command: list[str], report: Path, token: str = "") -> int:
     """Run the suite, show its matrix and then its sums; returns its exit status."""
     for kind, ending in (("junit", "xml"), ("matrix", "md"), ("json", "json")):
         command += [f"--{kind}", f"{report}.{ending}"]
     report.parent.mkdir(parents=True, exist_ok=True)
     matrix = Path(f"{report}.md")
     matrix.unlink(missing_ok=True)
-    done = subprocess.run(command, cwd=tree.ROOT, stdout=subprocess.PIPE, text=True, check=False)
+    environment = os.environ | {"THEMIS_TOKEN": token}
+    done = subprocess.run(command, cwd=tree.ROOT, env=environment, stdout=subprocess.PIPE, text=True, check=False)
     if matrix.exists():
         print(matrix.read_text(encoding="utf-8"))
     print(done.stdout, end="", flush=True)

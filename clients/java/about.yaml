@@ -70,7 +70,8 @@ options: |
   `poolSize`, `connectTimeout`, `retry`, `retryBudget`, `idempotencyKeys`, `refreshInterval`, `userAgent`, `parallel`,
   `consistency`, `maxLag`, `datacenter`, `rack`, `sessions`, `model` and `objectMapper`; its javadoc says what each means. Times are
   `Duration`s. Calls take options of their own last: `ReadOptions`, `WriteOptions`, `CallOptions`, and `QueryOptions` with all that a
-  query can be told. `token` is a string or a supplier that is asked again once on 401. One client serves all threads of a process.
+  query can be told. `token` is a string or a supplier that is asked again once on 401; the default is `THEMIS_TOKEN`. `user` and `password` log in instead.
+  One client serves all threads of a process.
 hooks: |
   `hooks(...)` takes objects with some of `onRequestStart`, `onRequestRetry`, `onRequestEnd`. For OpenTelemetry:
   `io.opentelemetry:opentelemetry-api` and `dev.themisdb.client.otel.OpenTelemetryHooks`.

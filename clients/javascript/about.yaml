@@ -59,7 +59,8 @@ options: |
   poolSize, connectTimeout, retry, retryBudget, idempotencyKeys, refreshInterval, userAgent, parallel, integers, consistency,
   maxLagMs, datacenter, rack, sessions, discover })`; the type `ClientOptions` says what each means. Without an address it
   is `THEMIS_URL` of the environment, else `http://127.0.0.1:8080`. Times are milliseconds. `token` is a
-  string or a function that is asked again once on 401. `tls: { caFile, certFile, keyFile }` (Node). Every call takes options of
+  string or a function that is asked again once on 401; in Node the default is `THEMIS_TOKEN`. `user` and `password` log in instead.
+  `tls: { caFile, certFile, keyFile }` (Node). Every call takes options of
   its own as its last argument: `query(text, params, { timeout, batchSize, fullCount, ... })`. With `batchSize` `query` answers the
   first rows and a `cursor`, which the same call takes to go on. One client serves a whole process or page.
 hooks: |

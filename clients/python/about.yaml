@@ -60,7 +60,8 @@ json: |
 options: |
   `ThemisClient(endpoints=None, namespace="default", timeout=30, max_retries=3, *, token, tls, hooks, transport, pool_size,
   connect_timeout, retry, retry_budget, idempotency_keys, refresh_interval, user_agent, parallel, consistency, max_lag_ms,
-  datacenter, rack, sessions, model, discover)`; the class says what each means. Without endpoints it is `THEMIS_URL` of the environment, else `http://127.0.0.1:8080`. Times are seconds. `token` is a string or a callback that is called once more after a 401. `tls=TlsOptions(ca_file=...,
+  datacenter, rack, sessions, model, discover)`; the class says what each means. Without endpoints it is `THEMIS_URL` of the environment, else `http://127.0.0.1:8080`. Times are seconds. `token` is a string or a callback that is called once more after a 401;
+  the default is `THEMIS_TOKEN`. `user` and `password` log in instead. `tls=TlsOptions(ca_file=...,
   cert_file=..., key_file=...)`. `with_options(timeout=..., batch_size=..., ...)` is the same client with others. Warnings of queries are
   Python warnings (`QueryWarning`), and in `warnings` of the rows. One client serves all threads of a process (survives a fork), or all tasks of an event loop.
 hooks: |

@@ -10,7 +10,8 @@ import { Core } from "./core.js";
 import * as entities from "./entities.js";
 import type { ChangeOptions, Document, Entity, GetEntityOptions, PutOptions, WriteResult } from "./entities.js";
 import { ConfigurationError } from "./errors.js";
-import { type ClientOptions, checkOptions, gathered } from "./options.js";
+import { PasswordLogin } from "./login.js";
+import { type ClientOptions, checkOptions, gathered, usualToken } from "./options.js";
 import type { CallOptions, NamespaceOption, ReadOptions, WriteOptions } from "./options.js";
 import { defaultTransport } from "./platform.js";
 import { QueryMethods } from "./query_methods.js";
@@ -48,8 +49,11 @@ export class ThemisClient extends QueryMethods {
   constructor(first: string | readonly string[] | Partial<ClientOptions> = {}, more: Partial<ClientOptions> = {}) {
     const options = gathered(first, more);
     const checked = checkOptions(options);
-    const tokens = new TokenSource(options.token, checked.timeoutMs);
-    const core = new Core(checked, tokens, options.transport ?? defaultTransport(options));
+    const login = PasswordLogin.of(options);
+    const { token = login === null ? usualToken() : (): Promise<string> => login.logIn(core) } = options;
+    const tokens = new TokenSource(token, checked.timeoutMs);
+    const core: Core = new Core(checked, tokens, options.transport ?? defaultTransport(options));
+    core.login = login;
     super(core);
     this.#core = core;
   }
@@ -337,8 +341,8 @@ export class ThemisClient extends QueryMethods {
   // Life
 
   /**
-   * Close connections and stop the background refresh. The client cannot be used afterwards; attempts that are on their
-   * way end by themselves.
+   * End the session that a password opened, close connections and stop the background refresh. The client cannot be
+   * used afterwards; attempts that are on their way end by themselves.
    */
   async close(): Promise<void> {
     await this.#core.close();

@@ -22,11 +22,12 @@
 import type { Operation } from "./_generated/operations.js";
 import { chosen, applyErrorHints, learn, withSession } from "./attempt.js";
 import { apiError } from "./error_classes.js";
-import { type ApiError, ClientClosedError, TimeoutError, TransportError } from "./errors.js";
+import { type ApiError, ClientClosedError, ThemisError, TimeoutError, TransportError } from "./errors.js";
 import type { Freshness } from "./freshness.js";
-import { checkPropagated, HookList } from "./hooks.js";
+import { checkPropagated, HookList, said, warn } from "./hooks.js";
 import { newId } from "./ids.js";
 import { Locality } from "./locality.js";
+import type { PasswordLogin } from "./login.js";
 import type { Options } from "./options.js";
 import { isProblem, type Problem, problemOf } from "./problem.js";
 import { parseRetryAfter } from "./retry.js";
@@ -90,6 +91,8 @@ export interface Call {
   readonly once?: boolean;
   /** The text of the query that it is about, whose answer may take long to compute: an attempt gets all the time. */
   readonly query?: string;
+  /** Whether it goes without the client's token, and without the topology, which needs that. */
+  readonly anonymous?: boolean;
 }
 
 /** The world as the core sees it; tests have one of their own. */
@@ -126,7 +129,10 @@ export class Core {
   readonly models = new Map<string, string>();
   /** What every request has. */
   readonly headers: Readonly<Record<string, string>>;
+  /** What `tokens` asks, if the client has a password. */
+  login: PasswordLogin | null = null;
   #closed = false;
+  #closing: Promise<void> | undefined;
 
   constructor(options: Options, tokens: TokenSource, transport: Transport, world: World = REAL_WORLD) {
     this.options = options;
@@ -153,11 +159,20 @@ export class Core {
     }
   }
 
-  /** Stop the background refresh and let go of the connections; attempts that are on their way end by themselves. */
+  /** Log out, stop the background refresh and let go of the connections; attempts that are on their way end by themselves. */
   async close(): Promise<void> {
-    if (!this.#closed) {
+    this.#closing ??= this.#close();
+    await this.#closing;
+  }
+
+  async #close(): Promise<void> {
+    this.topology.close();
+    try {
+      if (this.login !== null) {
+        await this.login.logOut(this);
+      }
+    } finally {
       this.#closed = true;
-      this.topology.close();
       await this.transport.close();
     }
   }
@@ -271,20 +286,25 @@ async function attemptUntilDone(
     ...call.headers,
     "X-Request-Id": state.requestId,
   };
+  const hasToken = call.anonymous !== true;
   let redirect: Endpoint | undefined;
-  let tokenRenewed = false;
+  let tokenRenewed = !hasToken;
   let staleRetried = false;
   let waitedAfter: AttemptFailure["error"] | undefined;
   for (;;) {
-    if (call.endpoint === undefined && router.wantsTopology) {
+    if (hasToken && core.login !== null) {
+      await keepLoggedIn(core, core.login, call, state);
+    }
+    if (hasToken && call.endpoint === undefined && router.wantsTopology) {
       await loadTopology(core, call, state);
     }
     const target = call.read?.anyReplica === true ? withSession(core, call, state, headers) : call.target;
     const endpoint: Endpoint = call.endpoint ?? redirect ?? chosen(core, call, state);
     redirect = state.avoid = undefined;
     state.endpoint = endpoint;
-    const token: string | null =
-      tokens.current ?? (tokens.isFetched ? await fetchToken(core, call, state, null) : null);
+    const token: string | null = hasToken
+      ? (tokens.current ?? (tokens.isFetched ? await fetchToken(core, call, state, null) : null))
+      : null;
     if (token !== null) {
       headers["Authorization"] = `Bearer ${token}`;
     }
@@ -315,11 +335,12 @@ async function attemptUntilDone(
       const problem = problemOf(response);
       // A node that is going away has answered, but for the last time.
       router[problem["code"] === "shutting_down" ? "failed" : "answered"](endpoint);
-      if (response.status === 401 && tokens.isFetched && !tokenRenewed) {
+      if (response.status === 401 && tokens.isFetched && !tokenRenewed && problem["code"] !== "login_failed") {
         tokenRenewed = true;
-        await fetchToken(core, call, state, token);
-        reportRetry(core, call, state, "token_refresh", 0);
-        continue;
+        if (await replaceToken(core, call, state, token)) {
+          reportRetry(core, call, state, "token_refresh", 0);
+          continue;
+        }
       }
       if (response.status === 421 && call.endpoint === undefined && call.once !== true) {
         redirect = ownerOf(core, state, problem);
@@ -411,7 +432,8 @@ function classifyStatus(
     state.outcomeUnknown = true;
   }
   // A final refusal settles it: with a key, an earlier attempt that succeeded would have been answered again.
-  const outcomeUnknown = state.outcomeUnknown && (repeatable || status >= 500);
+  // But access is checked before the key is looked up.
+  const outcomeUnknown = state.outcomeUnknown && (repeatable || status >= 500 || status === 401 || status === 403);
   const { attempts, requestId } = state;
   const { query } = call;
   const error = apiError(status, problem, { attempts, requestId, outcomeUnknown, query }, repeatable);
@@ -466,6 +488,38 @@ function ownerOf(core: Core, state: CallState, problem: Problem): Endpoint | und
 async function loadTopology(core: Core, call: Call, state: CallState): Promise<void> {
   const remaining = state.deadline - core.world.clock();
   await core.topology.load(Math.min(remaining, TOPOLOGY_TIMEOUT_MS), call.signal);
+}
+
+/** Log in for the first time, or renew a session that is about to expire. */
+async function keepLoggedIn(core: Core, login: PasswordLogin, call: Call, state: CallState): Promise<void> {
+  const { tokens, world } = core;
+  if (tokens.current === null) {
+    await fetchToken(core, call, state, null);
+  } else if (login.claimRenewal(world.clock())) {
+    try {
+      await tokens.fetch(tokens.current, (state.deadline - world.clock()) / 2, call.signal);
+    } catch (error) {
+      if (!(error instanceof ThemisError)) {
+        throw error;
+      }
+      // The call goes on with the old session.
+      warn(`the session could not be renewed: ${said(error)}`);
+    }
+  }
+}
+
+/** Fetch a token after a 401. False if that fails for a write that may have been applied: its error must say so. */
+async function replaceToken(core: Core, call: Call, state: CallState, stale: string | null): Promise<boolean> {
+  try {
+    await fetchToken(core, call, state, stale);
+    return true;
+  } catch (error) {
+    if (!state.outcomeUnknown || call.signal?.aborted === true) {
+      throw error;
+    }
+    warn(`the token could not be renewed: ${said(error)}`);
+    return false;
+  }
 }
 
 /** The user's callback may take what is left of the deadline, not more. */

@@ -53,8 +53,12 @@ export interface ClientOptions {
   readonly timeout?: number;
   /** Retries of a call after its first attempt; 3 by default. */
   readonly maxRetries?: number;
-  /** A bearer token, or what fetches one. */
+  /** A bearer token, or what fetches one. Without it and without `user`, the environment variable THEMIS_TOKEN. */
   readonly token?: Token;
+  /** Instead of a token: the user to log in as. The client renews its session, and `close` ends it. */
+  readonly user?: string;
+  /** The password of `user`. */
+  readonly password?: string;
   /** How https endpoints are verified, and the client's own certificate. Node only. */
   readonly tls?: TlsOptions;
   /** Who is told about requests, retries and ends. */
@@ -156,6 +160,11 @@ export interface Options {
   readonly sessions: boolean;
 }
 
+/** Browsers have no `process`. */
+interface Environment {
+  readonly process?: { readonly env?: Readonly<Record<string, string | undefined>> };
+}
+
 const USUAL_ENDPOINT = "http://127.0.0.1:8080";
 // Where the endpoints are that nobody names, the first that is set.
 const URL_VARIABLES = ["THEMIS_URL", "THEMIS_ENDPOINT"];
@@ -252,9 +261,19 @@ function isBudget(value: RetryBudget | RetryBudgetOptions): value is RetryBudget
   return "spend" in value;
 }
 
+/** The token in THEMIS_TOKEN, if any; throws ConfigurationError. */
+export function usualToken(): string | undefined {
+  const { process } = globalThis as Environment;
+  const token = process?.env?.["THEMIS_TOKEN"]?.trim() ?? "";
+  if (token !== "" && !VISIBLE.test(token)) {
+    throw new ConfigurationError("THEMIS_TOKEN must be a single token, without spaces or line breaks");
+  }
+  return token === "" ? undefined : token;
+}
+
 /** The endpoints that the environment has, where there is one. */
 function usualEndpoints(): Endpoint[] {
-  const { process } = globalThis as { process?: { env?: Readonly<Record<string, string | undefined>> } };
+  const { process } = globalThis as Environment;
   const variable = URL_VARIABLES.find((name) => (process?.env?.[name] ?? "").trim() !== "");
   if (variable === undefined) {
     return parseEndpoints(USUAL_ENDPOINT);

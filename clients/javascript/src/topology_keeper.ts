@@ -145,13 +145,14 @@ export class TopologyKeeper {
    * Ask one node after another, in random order, until one answers. Without a topology, requests go to any node and are
    * forwarded: that none answers is no error.
    */
-  async #askAround(timeoutMs: number): Promise<void> {
-    const { router, world } = this.#core;
+  async #askAround(timeoutMs: number, mayRenew = true): Promise<void> {
+    const { router, tokens, world } = this.#core;
     const deadline = world.clock() + timeoutMs;
     const order = router.refreshOrder();
     for (const [place, endpoint] of order.entries()) {
       const held = router.view;
       const headers = await this.#headers(deadline, held);
+      const token = tokens.current;
       // A node that hangs must leave time to ask the others.
       const left = deadline - world.clock();
       const share = Math.min(left / (order.length - place), timeoutMs / 2);
@@ -175,6 +176,13 @@ export class TopologyKeeper {
         continue;
       }
       router.answered(endpoint);
+      // The first load leaves this to the call that waits for it.
+      if (response.status === 401 && tokens.isFetched && held !== null && mayRenew) {
+        if ((await tokens.fetch(token, deadline - world.clock(), this.#closing.signal)) !== LATE) {
+          await this.#askAround(deadline - world.clock(), false);
+        }
+        return;
+      }
       if (this.#read(response, endpoint, held) && !router.stale) {
         return;
       }

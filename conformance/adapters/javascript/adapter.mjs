@@ -27,6 +27,7 @@ const FEATURES = [
   "hooks",
   "packing",
   "tokens",
+  "logins",
   ...(byFetch ? [] : ["tls"]),
   "administration",
   "replicas",
@@ -150,6 +151,14 @@ const OPS = {
   admin_set_replicas: { first: ["replicas"], options: ["timeout_ms"] },
   admin_join_tokens: { options: ["timeout_ms"] },
   admin_create_join_token: { options: ["ttl_s", "description", "timeout_ms"] },
+  who_am_i: { options: ["timeout_ms"] },
+  create_user: { options: ["name", "password", "timeout_ms"] },
+  set_password: { first: ["user"], options: ["password", "timeout_ms"] },
+  grant_role: { first: ["user", "role"], options: ["namespace", "timeout_ms"] },
+  revoke_role: { first: ["user", "role"], options: ["namespace", "timeout_ms"] },
+  create_token: { options: ["user", "timeout_ms"] },
+  list_tokens: { options: ["user", "timeout_ms"] },
+  revoke_token: { first: ["token_id"], options: ["timeout_ms"] },
   admin_revoke_join_token: { first: ["token_id"], options: ["timeout_ms"] },
 };
 
@@ -226,6 +235,8 @@ function createClient({ client: name, mode, options: asked }) {
       case "datacenter":
       case "rack":
       case "sessions":
+      case "user":
+      case "password":
       case "token":
         options[camel(member)] = value;
         break;

@@ -29,7 +29,7 @@ JSON = dict[str, Any]
 _Shape = Callable[[Any], Any]
 _FEATURES = (
     *("vectors", "entities", "batches", "iterate", "catalogue", "cluster", "cancel", "hooks", "tokens", "tls"),
-    "packing",
+    *("packing", "logins"),
     *("administration", "replicas", "sessions", "names", "queries", "indexes", "schemas", "points", "console"),
     "graphs",
     "files",

@@ -83,6 +83,14 @@ _OTHER_OPS: dict[str, tuple[tuple[str, ...], set[str]]] = {
     "admin_set_replicas": (("replicas",), {"timeout"}),
     "admin_join_tokens": ((), {"timeout"}),
     "admin_create_join_token": ((), {"ttl_s", "description", "timeout"}),
+    "who_am_i": ((), {"timeout"}),
+    "create_user": (("name",), {"password", "timeout"}),
+    "set_password": (("user", "password"), {"timeout"}),
+    "grant_role": (("user", "role"), {"namespace", "timeout"}),
+    "revoke_role": (("user", "role"), {"namespace", "timeout"}),
+    "create_token": ((), {"user", "timeout"}),
+    "list_tokens": ((), {"user", "timeout"}),
+    "revoke_token": (("token_id",), {"timeout"}),
     "admin_revoke_join_token": (("token_id",), {"timeout"}),
     "insert": (("model", "collection", "data"), _WRITE),
     "running_queries": ((), {"timeout"}),
@@ -96,7 +104,7 @@ _RECORDS: dict[str, Any] = {"foreign_keys": list[ForeignKeyDefinition], "edge_de
 _ITERATE = {"page_size", "include_docs", "cursor"} | _READ
 _AS_THEY_ARE = {
     *("endpoints", "namespace", "user_agent", "max_retries", "idempotency_keys", "parallel", "pool_size"),
-    *("consistency", "max_lag_ms", "datacenter", "rack", "sessions"),
+    *("consistency", "max_lag_ms", "datacenter", "rack", "sessions", "user", "password"),
 }
 _OPTIONS = {"auto_create_collections", "description", "cache_max_age_s", "change_feed"}
 

@@ -32,6 +32,7 @@ FEATURES: Final = (
     "hooks",
     "packing",
     "tokens",
+    "logins",
     "tls",
     "administration",
     "replicas",
@@ -145,6 +146,8 @@ class Adapter:
                 stdout=asyncio.subprocess.PIPE,
                 stderr=asyncio.subprocess.PIPE,
                 limit=_LINE_BYTES_MAX,
+                # Cases say which token a client has.
+                env={name: value for name, value in os.environ.items() if name != "THEMIS_TOKEN"},
                 # A group of its own: a command that is a script may have children, and they must not outlive it.
                 start_new_session=True,
             )

@@ -153,6 +153,7 @@ async def _judge(
 ) -> int:
     """Run the cases, with a real server at `url` if there is one, and tell what came of it."""
     live = await _live(url, options.server_ca)
+    enforcing = live is not None and await live.is_enforcing()
     harmed = await _harmed(options)
     workers = options.jobs or 2 * (os.cpu_count() or 1)
     runs: list[SdkRun] = []
@@ -161,7 +162,9 @@ async def _judge(
             raise _SetupError(f"two adapters are called {name!r}; give them names: --adapter NAME=CMD")
         known = _known_failing(options, name, several=len(options.adapter) > 1)
         nodes = len(harmed.urls) if harmed is not None else 0
-        jobs = jobs_for_adapter(cases, hello, options.mode, live=live is not None, cluster_nodes=nodes)
+        jobs = jobs_for_adapter(
+            cases, hello, options.mode, live=live is not None, cluster_nodes=nodes, enforcing=enforcing
+        )
         runs.append(SdkRun(name, command, hello, jobs, known))
     judges_server = options.server is not None and not options.adapters_only
     server_jobs = jobs_for_server(cases) if judges_server else []

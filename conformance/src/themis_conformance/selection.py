@@ -46,11 +46,12 @@ def _named(case_id: str, text: str) -> bool:
 
 
 def jobs_for_adapter(
-    cases: Iterable[Case], hello: Hello, mode: str | None, *, live: bool, cluster_nodes: int = 0
+    cases: Iterable[Case], hello: Hello, mode: str | None, *, live: bool, cluster_nodes: int = 0, enforcing: bool = True
 ) -> list[Job]:
     """What one adapter runs: each case in each of its modes, vectors once.
 
     `cluster_nodes`: how many nodes the cluster has that cases may harm; 0 without one.
+    `enforcing`: whether the real server enforces access control.
     """
     jobs: list[Job] = []
     for case in cases:
@@ -58,6 +59,9 @@ def jobs_for_adapter(
             continue
         if isinstance(case, LiveCase) and not live:
             jobs.append(Job(case, skipped="there is no real server"))
+            continue
+        if isinstance(case, LiveCase) and "logins" in case.requires.features and not enforcing:
+            jobs.append(Job(case, skipped="the server does not enforce access control"))
             continue
         if isinstance(case, ScenarioCase) and case.on == "cluster":
             if not cluster_nodes:

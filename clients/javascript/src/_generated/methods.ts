@@ -800,6 +800,21 @@ export interface AdminReplaceReplicaOptions extends CallOptions {
   readonly force?: boolean;
 }
 
+/** Options of `logIn`. */
+export interface LogInOptions extends CallOptions {
+  /** The name. */
+  readonly user: string;
+
+  /** The password. */
+  readonly password: string;
+
+  /**
+   * Replaces the password, which ends the earlier sessions. The request can be
+   * repeated.
+   */
+  readonly newPassword?: string;
+}
+
 /** Options of `createUser`. */
 export interface CreateUserOptions extends CallOptions {
   /** Its name. */
@@ -2168,6 +2183,35 @@ export abstract class OperationMethods {
    */
   async adminSetReplicas(replicas: number, options: CallOptions = {}): Promise<ReplicasSet> {
     return ask(this.#core, "adminSetReplicas", isReplicasSet, options, { body: { replicas } });
+  }
+
+  /**
+   * Log in with a password.
+   *
+   * Returns a session: a token that lasts 12 hours, and ends earlier with a
+   * logout or a new password. Wrong passwords are limited per client address. A
+   * one-time password, such as that of a new cluster's `admin`, needs
+   * `newPassword`. An SDK client does not adopt the session: to use one, create
+   * the client with a user and a password.
+   */
+  async logIn(options: LogInOptions): Promise<AccessTokenCreated> {
+    const answer = await ask(this.#core, "logIn", isAccessTokenCreated, options, {
+      body: { user: checkName(options.user, "user"), password: options.password, new_password: options.newPassword },
+    });
+    return withoutSecrets(answer, "token");
+  }
+
+  /**
+   * End the session of this request.
+   *
+   * Without a session, also with an API token, it returns token_not_found.
+   *
+   * @throws NotFoundError: The caller manages no valid session or API token
+   * with this id.
+   */
+  async logOut(options: CallOptions = {}): Promise<string> {
+    const answer = await ask(this.#core, "logOut", isAccessTokenRevoked, options);
+    return answer.revoked;
   }
 
   /**

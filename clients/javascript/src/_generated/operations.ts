@@ -84,6 +84,8 @@ export type OperationId =
   | "adminTransferLeader"
   | "adminReplaceReplica"
   | "adminSetReplicas"
+  | "logIn"
+  | "logOut"
   | "whoAmI"
   | "listUsers"
   | "createUser"
@@ -752,6 +754,22 @@ export const OPERATIONS: Readonly<Record<OperationId, Operation>> = {
     operationId: "adminSetReplicas",
     method: "PUT",
     path: "/api/admin/replicas",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  logIn: {
+    operationId: "logIn",
+    method: "POST",
+    path: "/access/login",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  logOut: {
+    operationId: "logOut",
+    method: "POST",
+    path: "/access/logout",
     idempotent: true,
     isKeyed: false,
     isRead: false,

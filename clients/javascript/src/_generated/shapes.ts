@@ -874,6 +874,22 @@ export const isReplicasSet: Shape<ReplicasSet> = record<ReplicasSet>({
   epoch: integer,
 });
 
+export const isAccessTokenCreated: Shape<AccessTokenCreated> = record<AccessTokenCreated>({
+  token: text,
+  token_id: text,
+  user: text,
+  kind: text,
+  description: text,
+  namespaces: optional(list(text)),
+  read_only: flag,
+  created_at: text,
+  expires_at: text,
+});
+
+export const isAccessTokenRevoked: Shape<AccessTokenRevoked> = record<AccessTokenRevoked>({
+  revoked: text,
+});
+
 export const isGrant: Shape<Grant> = record<Grant>({
   user: text,
   role: text,
@@ -915,22 +931,6 @@ export const isGrantList: Shape<GrantList> = record<GrantList>({
 
 export const isAccessTokenList: Shape<AccessTokenList> = record<AccessTokenList>({
   items: list(isAccessToken),
-});
-
-export const isAccessTokenCreated: Shape<AccessTokenCreated> = record<AccessTokenCreated>({
-  token: text,
-  token_id: text,
-  user: text,
-  kind: text,
-  description: text,
-  namespaces: optional(list(text)),
-  read_only: flag,
-  created_at: text,
-  expires_at: text,
-});
-
-export const isAccessTokenRevoked: Shape<AccessTokenRevoked> = record<AccessTokenRevoked>({
-  revoked: text,
 });
 
 export const isAccessState: Shape<AccessState> = record<AccessState>({

@@ -14,7 +14,8 @@ from themis.errors import ConfigurationError
 from themis.formats import DatetimeFormat, DecimalFormat, ValueFormats
 from themis.hooks import Hooks
 from themis.json_codec import Document, encode_document
-from themis.options import Consistency, Options, ReadOptions, Token, check_name, parse_endpoints
+from themis.login import PasswordLogin
+from themis.options import Consistency, Options, ReadOptions, Token, check_name, environment_token, parse_endpoints
 from themis.retry import RetryBudget, RetryPolicy
 from themis.urn import Urn
 
@@ -35,6 +36,8 @@ def build_core(
     refresh_interval: float,
     user_agent: str | None,
     parallel: int,
+    user: str | None = None,
+    password: str | None = None,
     consistency: Consistency | None = None,
     max_lag_ms: int | None = None,
     datacenter: str | None = None,
@@ -46,6 +49,9 @@ def build_core(
     decimals: DecimalFormat = "text",
 ) -> Core:
     """The core of a client; raises ConfigurationError."""
+    login = None if user is None and password is None else PasswordLogin(user, password)
+    if login is not None and token is not None:
+        raise ConfigurationError("give either token, or user and password")
     return Core(
         Options(
             endpoints=parse_endpoints(endpoints),
@@ -54,7 +60,7 @@ def build_core(
             retry=retry if retry is not None else RetryPolicy(retries_max=max_retries),
             budget=retry_budget if retry_budget is not None else RetryBudget(),
             hooks=tuple(hooks),
-            token=token,
+            token=environment_token() if token is None and login is None else token,
             idempotency_keys=idempotency_keys,
             refresh_interval_s=refresh_interval,
             user_agent=f"themis-python/{__version__}" + (f" {user_agent}" if user_agent else ""),
@@ -66,7 +72,8 @@ def build_core(
             model=model,
             discover=discover,
             formats=ValueFormats(datetimes, decimals),
-        )
+        ),
+        login=login,
     )
 
 

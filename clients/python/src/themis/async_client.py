@@ -63,6 +63,9 @@ class AsyncThemisClient(
         timeout: Seconds per call, including retries and waits.
         max_retries: Retries per call after the first attempt.
         token: A bearer token, or a sync or async callback that returns one (called once more after a 401).
+            Without it and without `user`, THEMIS_TOKEN.
+        user: Instead of a token, the user to log in as. The client renews its session, and `aclose` ends it.
+        password: The password of `user`.
         tls: Verification of https endpoints, and the client certificate.
         hooks: Observers of request starts, retries and ends.
         transport: Replaces the default connection pool: an `AsyncTransport` or an httpx transport.
@@ -95,6 +98,8 @@ class AsyncThemisClient(
         max_retries: int = 3,
         *,
         token: Token | None = None,
+        user: str | None = None,
+        password: str | None = None,
         tls: TlsOptions | None = None,
         hooks: Sequence[Hooks] = (),
         transport: AsyncTransport | httpx.AsyncBaseTransport | None = None,
@@ -122,6 +127,8 @@ class AsyncThemisClient(
             timeout,
             max_retries,
             token=token,
+            user=user,
+            password=password,
             hooks=hooks,
             retry=retry,
             retry_budget=retry_budget,
@@ -241,7 +248,7 @@ class AsyncThemisClient(
         return await self._driver.run(flow)
 
     async def aclose(self) -> None:
-        """Close connections and stop the background refresh. The client cannot be used afterwards."""
+        """Log out, close connections and stop the background refresh. The client cannot be used afterwards."""
         await self._driver.aclose()
 
     async def __aenter__(self) -> Self:

@@ -79,10 +79,17 @@ class AsyncDriver:
             flow.close()
 
     async def aclose(self) -> None:
-        """Stop the background refresh and close the connections.
+        """Log out, stop the background refresh and close the connections.
 
         In-flight requests complete; a call that needs another request raises ClientClosed.
         """
+        try:
+            if self.core.login is not None and not self._closed:
+                await self.run(self.core.login.log_out(self.core))
+        finally:
+            await self._shut_down()
+
+    async def _shut_down(self) -> None:
         self._closed = True
         if self._timer is not None:
             self._timer.cancel()
@@ -168,8 +175,12 @@ class AsyncDriver:
                 return None
 
     async def _call_token_callback(self) -> str:
-        fetch = self.core.options.token
-        token = fetch() if callable(fetch) else fetch
+        core, fetch = self.core, self.core.options.token
+        token: object
+        if core.login is not None:
+            token = self.run(core.login.log_in(core, core.options.timeout_s))
+        else:
+            token = fetch() if callable(fetch) else fetch
         if inspect.isawaitable(token):
             token = await token
         if not isinstance(token, str):

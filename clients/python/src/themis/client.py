@@ -62,7 +62,10 @@ class ThemisClient(
         namespace: The default namespace of collections.
         timeout: Seconds per call, including retries and waits.
         max_retries: Retries per call after the first attempt.
-        token: A bearer token, or a callback that returns one (called once more after a 401).
+        token: A bearer token, or a callback that returns one (called once more after a 401). Without it and without
+            `user`, THEMIS_TOKEN.
+        user: Instead of a token, the user to log in as. The client renews its session, and `close` ends it.
+        password: The password of `user`.
         tls: Verification of https endpoints, and the client certificate.
         hooks: Observers of request starts, retries and ends.
         transport: Replaces the default connection pool: a `Transport` or an httpx transport.
@@ -96,6 +99,8 @@ class ThemisClient(
         max_retries: int = 3,
         *,
         token: Token | None = None,
+        user: str | None = None,
+        password: str | None = None,
         tls: TlsOptions | None = None,
         hooks: Sequence[Hooks] = (),
         transport: Transport | httpx.BaseTransport | None = None,
@@ -123,6 +128,8 @@ class ThemisClient(
             timeout,
             max_retries,
             token=token,
+            user=user,
+            password=password,
             hooks=hooks,
             retry=retry,
             retry_budget=retry_budget,
@@ -240,7 +247,7 @@ class ThemisClient(
         return self._driver.run(flow)
 
     def close(self) -> None:
-        """Close connections and stop the background refresh. The client cannot be used afterwards."""
+        """Log out, close connections and stop the background refresh. The client cannot be used afterwards."""
         self._driver.close()
 
     def __enter__(self) -> Self:

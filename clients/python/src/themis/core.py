@@ -24,12 +24,12 @@ import time
 from collections.abc import Callable
 from copy import copy
 from dataclasses import replace
-from typing import Any, Final
+from typing import Any, Final, Protocol
 
 import msgspec
 
 from themis._generated.operations import OPERATIONS, Operation
-from themis.errors import ApiError, ClientClosed, TimeoutError, TransportError, api_error
+from themis.errors import ApiError, ClientClosed, ThemisError, TimeoutError, TransportError, api_error
 from themis.flow import FetchToken, Flow, LoadTopology, Send, Sleep
 from themis.hooks import HookList, RequestEnd, RequestRetry, RequestStart, logger
 from themis.locality import Locality
@@ -86,6 +86,7 @@ class Call(msgspec.Struct, frozen=True):
         began: The start of `timeout_s` if the call continues an earlier one; None for now.
         once: Never resend once it may have arrived, even if the error is marked retryable.
         is_long_running: Each attempt gets the whole remaining time, and a timeout does not mark the node as failed.
+        anonymous: It goes without the client's token, and without the topology, which needs that.
     """
 
     operation: Operation
@@ -105,6 +106,7 @@ class Call(msgspec.Struct, frozen=True):
     began: float | None = None
     once: bool = False
     is_long_running: bool = False
+    anonymous: bool = False
 
 
 class Reply(msgspec.Struct, frozen=True):
@@ -147,11 +149,20 @@ class _Credentials:
         self.token = token
 
 
+class Login(Protocol):
+    """What `themis.login.PasswordLogin`, which builds on this module, does for it."""
+
+    def log_in(self, core: Core, timeout_s: float) -> Flow[str]: ...
+    def claim_renewal(self, now: float) -> bool: ...
+    def log_out(self, core: Core) -> Flow[None]: ...
+
+
 class Core:
     """The state that all calls of a client share. It does no I/O.
 
     Args:
         options: The checked options.
+        login: Provides the token, if the client has a password.
         clock: Monotonic seconds.
         wall_clock: Unix seconds; only for Retry-After dates.
         uniform: Uniform in [0, 1).
@@ -161,6 +172,7 @@ class Core:
         self,
         options: Options,
         *,
+        login: Login | None = None,
         clock: Callable[[], float] = time.monotonic,
         wall_clock: Callable[[], float] = time.time,
         uniform: Callable[[], float] = random.random,
@@ -176,7 +188,8 @@ class Core:
         self.models: dict[tuple[str, str], tuple[str, float]] = {}
         self.headers = {"User-Agent": options.user_agent, "Accept": "application/json, application/problem+json"}
         self._credentials = _Credentials(options.token if isinstance(options.token, str) else None)
-        self.token_is_fetched = options.token is not None and not isinstance(options.token, str)
+        self.login = login
+        self.token_is_fetched = login is not None or not isinstance(options.token, str | None)
         self.refresh_wanted: Callable[[], None] = _no_refresh
 
     @property
@@ -275,14 +288,17 @@ def _attempt_until_done(core: Core, call: Call, state: _CallState, propagated: d
     if propagated:
         headers = {**_filter_hook_headers(propagated, headers), **headers}
     redirect: Endpoint | None = None
-    token_renewed = stale_retried = False
+    token_renewed, stale_retried = call.anonymous, False
     waited_after: ApiError | TransportError | TimeoutError | None = None
     while True:
         # Fetch the token first: the topology load needs it, and a hanging callback must not block that shared load.
-        if core.token_is_fetched and core.token is None:
-            yield from _renew_token(core, call, state, None)
+        if core.token_is_fetched and not call.anonymous:
+            if core.token is None:
+                yield from _renew_token(core, call, state, None)
+            elif core.login is not None and core.login.claim_renewal(core.clock()):
+                yield from _renew_early(core, state)
         remaining = state.deadline - core.clock()
-        if call.endpoint is None and router.wants_topology:
+        if call.endpoint is None and router.wants_topology and not call.anonymous:
             yield LoadTopology(min(remaining, _TOPOLOGY_TIMEOUT_S))
             remaining = state.deadline - core.clock()
         # Before choosing the node: this may upgrade the read to a strong one, which goes to the leader.
@@ -290,7 +306,7 @@ def _attempt_until_done(core: Core, call: Call, state: _CallState, propagated: d
         endpoint = call.endpoint or redirect or _choose_endpoint(core, call, state)
         redirect = state.avoid = None
         state.endpoint = endpoint
-        token = core.token
+        token = None if call.anonymous else core.token
         if token is not None:
             headers["Authorization"] = f"Bearer {token}"
         if remaining <= 0:
@@ -326,9 +342,9 @@ def _attempt_until_done(core: Core, call: Call, state: _CallState, propagated: d
                 router.record_response(endpoint)
             if status == 401 and core.token_is_fetched and not token_renewed:
                 token_renewed = True
-                yield from _renew_token(core, call, state, token)
-                _report_retry(core, call, state, "token_refresh", 0.0)
-                continue
+                if problem.get("code") != "login_failed" and (yield from _replace_token(core, call, state, token)):
+                    _report_retry(core, call, state, "token_refresh", 0.0)
+                    continue
             if status == 421 and call.endpoint is None:
                 redirect = None if call.once else _redirect_target(core, state, problem)
                 if redirect is not None:
@@ -404,6 +420,26 @@ def _renew_token(core: Core, call: Call, state: _CallState, stale: str | None) -
         raise _timeout_error(call, state, "")
 
 
+def _renew_early(core: Core, state: _CallState) -> Flow[None]:
+    """Renew a session that is about to expire. If that fails, the call goes on with the old one."""
+    try:
+        yield FetchToken(core.token, (state.deadline - core.clock()) / 2)
+    except ThemisError as error:
+        logger.warning("the session could not be renewed: %s", error)
+
+
+def _replace_token(core: Core, call: Call, state: _CallState, stale: str | None) -> Flow[bool]:
+    """Fetch a token after a 401. False if that fails for a write that may have been applied: its error must say so."""
+    try:
+        yield from _renew_token(core, call, state, stale)
+    except Exception as error:
+        if not state.outcome_unknown:
+            raise
+        logger.warning("the token could not be renewed: %s", error)
+        return False
+    return True
+
+
 def _filter_hook_headers(propagated: dict[str, str], ours: dict[str, str]) -> dict[str, str]:
     """Drop the hook headers that the SDK sets itself, comparing names case-insensitively."""
     reserved = {name.lower() for name in ours} | _RESERVED_HEADERS
@@ -452,7 +488,8 @@ def _classify_status(
     if writes and status >= 500 and not (has_problem and status in (503, 507)):
         state.outcome_unknown = True
     # A final rejection resolves the doubt: with an idempotency key, an earlier success would have been replayed.
-    unknown = state.outcome_unknown and (retryable or status >= 500)
+    # But access is checked before the key is looked up.
+    unknown = state.outcome_unknown and (retryable or status >= 500 or status in (401, 403))
     error = api_error(
         status,
         problem,

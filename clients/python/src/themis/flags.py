@@ -13,7 +13,7 @@ __all__ = ["add_connection_flags", "create_client"]
 
 def add_connection_flags(parser: argparse.ArgumentParser, *, takes_keys: bool = False) -> None:
     """Add the flags. With `takes_keys`, the subcommand uses `--key` for document keys, not for the TLS key."""
-    group = parser.add_argument_group("connection options")
+    group = parser.add_argument_group("connection options", "THEMIS_TOKEN holds the token, if one is needed.")
     group.add_argument(
         "--url",
         metavar="URL",

@@ -190,6 +190,14 @@ def parse_endpoints(endpoints: str | Sequence[str] | None) -> tuple[Endpoint, ..
         raise ConfigurationError(f"{origin}{error}") from None
 
 
+def environment_token() -> str | None:
+    """The token in THEMIS_TOKEN, if any; raises ConfigurationError."""
+    token = os.environ.get("THEMIS_TOKEN", "").strip()
+    if token and not _VISIBLE.fullmatch(token):
+        raise ConfigurationError("THEMIS_TOKEN must be a single token, without spaces or line breaks")
+    return token or None
+
+
 def check_name(name: str, what: str) -> str:
     """A namespace or collection name, unchanged; raises ConfigurationError."""
     if not _NAME.fullmatch(name):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Final
 
 from themis.core import OPERATION, Core
-from themis.flow import Flow, Send
+from themis.flow import FetchToken, Flow, Send
 from themis.hooks import logger
 from themis.topology import TopologyView
 from themis.transport.message import Request, Response, TransportFailure
@@ -15,10 +15,10 @@ __all__ = ["load_topology"]
 _ATTEMPT_S: Final = 0.5
 
 
-def load_topology(core: Core, timeout_s: float) -> Flow[bool]:
+def load_topology(core: Core, timeout_s: float, *, may_renew: bool = True) -> Flow[bool]:
     """Try the nodes in random order until one returns the topology. Returns False if none did.
 
-    Never raises: without a topology, requests go to any node and are forwarded.
+    It raises only what fetching a token raises: without a topology, requests go to any node and are forwarded.
     """
     router = core.router
     deadline = core.clock() + timeout_s
@@ -26,8 +26,9 @@ def load_topology(core: Core, timeout_s: float) -> Flow[bool]:
     order = router.refresh_order()
     for index, endpoint in enumerate(order):
         headers = {**core.headers, "X-Request-Id": core.new_id()}
-        if core.token is not None:
-            headers["Authorization"] = f"Bearer {core.token}"
+        token = core.token
+        if token is not None:
+            headers["Authorization"] = f"Bearer {token}"
         held = router.view
         if held is not None and held.etag is not None:
             headers["If-None-Match"] = held.etag
@@ -47,6 +48,11 @@ def load_topology(core: Core, timeout_s: float) -> Flow[bool]:
             logger.debug("no topology from %s: %s", endpoint.url, failure)
             continue
         router.record_response(endpoint)
+        # The first load leaves this to the call that waits for it.
+        if response.status == 401 and core.token_is_fetched and held is not None and may_renew:
+            if (yield FetchToken(token, deadline - core.clock())) is None:
+                return False
+            return (yield from load_topology(core, deadline - core.clock(), may_renew=False))
         if response.status == 304:
             if router.stale:
                 continue

@@ -93,10 +93,17 @@ class SyncDriver:
             flow.close()
 
     def close(self) -> None:
-        """Stop the background refresh and close the connections.
+        """Log out, stop the background refresh and close the connections.
 
         In-flight requests complete; a call that needs another request raises ClientClosed.
         """
+        try:
+            if self.core.login is not None and not self._closed:
+                self.run(self.core.login.log_out(self.core))
+        finally:
+            self._shut_down()
+
+    def _shut_down(self) -> None:
         self._closed = True
         self._check_fork()
         with self._start_lock:
@@ -163,7 +170,10 @@ class SyncDriver:
                 return None
             pending.done.wait(min(deadline, pending.deadline) - now)
         try:
-            return self._call_token_callback()
+            if core.login is None:
+                return self._call_token_callback()
+            core.token = token = self.run(core.login.log_in(core, deadline - now))
+            return token
         finally:
             pending.done.set()
 

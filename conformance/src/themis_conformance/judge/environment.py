@@ -23,6 +23,7 @@ __all__ = ["CaseEnvironment", "Certificates"]
 
 # Names of clients and iterators are unique in their process, whatever a case calls them.
 _serials: Final = itertools.count(1)
+_CREDENTIALS: Final = frozenset({"token", "token_sequence", "user", "password"})
 
 
 class Certificates:
@@ -82,6 +83,8 @@ class CaseEnvironment:
         """Ask the adapter for a client; returns the reply. Only a client that was made is remembered."""
         handle = f"c{self.serial()}"
         whole = {**self._defaults(), **self.variables.resolve(options)}
+        if self.live is not None and self.live.address.token and not _CREDENTIALS & whole.keys():
+            whole["token"] = self.live.address.token
         whole = {option: value for option, value in whole.items() if value is not None}
         reply = await self.adapter.ask("createClient", client=handle, mode=self.mode, options=whole)
         self.note(reply)

@@ -67,7 +67,8 @@ async def _prepare(planned: Preparation, path: str, live: LiveServer, variables:
 def _request(planned: Exchange, live: LiveServer, variables: Variables) -> bytes:
     body = _body(planned, variables)
     if planned.body_kind == "whole":
-        return body
+        token = live.address.token
+        return body.replace(b"\r\n", f"\r\nAuthorization: Bearer {token}\r\n".encode(), 1) if token else body
     headers = {
         name: str(value) for name, value in example_of(variables.resolve(planned.headers)).items() if value is not None
     }

@@ -5,8 +5,9 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import json
+import os
 import ssl
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from typing import Any, Final
 from urllib.parse import urlsplit
 
@@ -21,12 +22,13 @@ class NoResponse(Exception):
 
 @dataclass(frozen=True)
 class Address:
-    """Where a server is."""
+    """Where a server is, and the token for it: THEMIS_TOKEN, if set."""
 
     url: str
     host: str
     port: int
     tls: ssl.SSLContext | None
+    token: str = field(default="", repr=False)
 
     @classmethod
     def parse(cls, url: str, ca_file: str | None = None) -> Address:
@@ -36,7 +38,10 @@ class Address:
             raise ValueError(f"{url!r} is no address such as http://127.0.0.1:8080")
         secure = parts.scheme == "https"
         context = ssl.create_default_context(cafile=ca_file) if secure else None
-        return cls(url.rstrip("/"), parts.hostname, parts.port or (443 if secure else 80), context)
+        token = os.environ.get("THEMIS_TOKEN", "").strip()
+        if not all("!" <= letter <= "~" for letter in token):
+            raise ValueError("THEMIS_TOKEN must be a single token, without spaces or line breaks")
+        return cls(url.rstrip("/"), parts.hostname, parts.port or (443 if secure else 80), context, token)
 
     def beside(self, url: str) -> Address:
         """The address of another node of the same cluster; raises ValueError."""
@@ -63,11 +68,13 @@ class Response:
 
 
 def request_bytes(address: Address, method: str, target: str, headers: dict[str, str], body: bytes) -> bytes:
-    """A request as it is sent. Host, Content-Length and Connection are added where they are not given."""
+    """A request as it is sent. Host, the token, Content-Length and Connection are added unless given."""
     given = {name.lower() for name in headers}
     more: dict[str, str] = {}
     if "host" not in given:
         more["Host"] = f"{address.host}:{address.port}"
+    if address.token and "authorization" not in given:
+        more["Authorization"] = f"Bearer {address.token}"
     if (
         "content-length" not in given
         and "transfer-encoding" not in given

@@ -11,7 +11,7 @@ import contextlib
 import json
 import socket
 from collections.abc import Coroutine
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from http import HTTPStatus
 from typing import Any, Final
 
@@ -142,7 +142,8 @@ class Proxy:
         names_nodes = seen.operation == "getTopology"
         if names_nodes:
             headers.pop("accept-encoding", None)
-        data = request_bytes(node, seen.method, seen.target, headers, seen.body)
+        # Only what the SDK sent counts, not the runner's own token.
+        data = request_bytes(replace(node, token=""), seen.method, seen.target, headers, seen.body)
         for _ in range(times - 1):
             await exchange(node, data, head=is_head)
         answer = await exchange(node, data, head=is_head)

@@ -67,9 +67,15 @@ class LiveServer:
             answer = await self.call("GET", "/topology")
             content = answer.content()
             if answer.status != 200 or not isinstance(content, dict):
-                raise NoResponse(f"{self.url}: /topology answered {answer.status}")
+                remedy = "; set THEMIS_TOKEN to the token of an admin" if answer.status == 401 else ""
+                raise NoResponse(f"{self.url}: /topology answered {answer.status}{remedy}")
             self._ring = Ring.from_wire(content["tokens"])
         return self._ring
+
+    async def is_enforcing(self) -> bool:
+        """Whether it enforces access control; raises NoResponse."""
+        content = (await self.call("GET", "/access/caller")).content()
+        return isinstance(content, dict) and content.get("mode") == "enforced"
 
     async def make(self, plan: ServerPlan) -> dict[str, int]:
         """Make what a plan holds; returns the versions of its entities by URN. Raises CaseFailed."""
@@ -116,7 +122,11 @@ class LiveServer:
         return answer
 
     async def clean_up(self, mark: str) -> None:
-        """Drop the namespaces that have this in their names, with all that is in them."""
+        """Remove the users and the namespaces that have this in their names, with all that is in them."""
+        users = (await self.call("GET", "/access/users")).content() if self.address.token else None
+        for user in users.get("items", []) if isinstance(users, dict) else []:
+            if mark in user["name"]:
+                await self.call("DELETE", f"/access/users/{user['name']}")
         target = "/namespaces?limit=1000"
         found: list[str] = []
         while target:

@@ -5,6 +5,8 @@ Generated from spec/ by `python -m tools.codegen`: do not edit.
 
 from __future__ import annotations
 
+from typing import Any
+
 from themis._generated.models import (
     AccessMode,
     AccessRefusalList,
@@ -70,6 +72,7 @@ from themis._generated.models import (
     JoinTokenRevoked,
     LeaderTransfer,
     LeaderTransferred,
+    Login,
     Model,
     Namespace,
     NamespaceAlter,
@@ -88,8 +91,8 @@ from themis._generated.models import (
     QueryStopped,
     QueryToSave,
     QueryView,
-    RejectList,
     RejectedRow,
+    RejectList,
     ReplicaReplacement,
     ReplicasSet,
     ReplicasTarget,
@@ -107,15 +110,14 @@ from themis._generated.models import (
     VectorSearch,
     VersionInfo,
 )
-from typing import Any
+from themis.arguments import encode_values, namespace_of, read_options
 from themis.arrays import Array, as_builtin
 from themis.calls import call_operation, fetch_all_pages
 from themis.methods import Methods
 from themis.options import Consistency, IdempotencyKey, check_choice, check_name, check_text
-from themis.points import resolve_collection_arguments, decode_series
+from themis.points import decode_series, resolve_collection_arguments
 from themis.provisioning import or_existing, until_ready
 from themis.schemas import Shape, to_json_schema
-from themis.arguments import encode_values, namespace_of, read_options
 
 __all__ = ["OperationMethods"]
 
@@ -2023,6 +2025,42 @@ class OperationMethods(Methods):
         return self._run(
             call_operation(self._core, "adminSetReplicas", ReplicasSet, timeout, body=ReplicasTarget(replicas=replicas))
         )
+
+    def log_in(
+        self, user: str, password: str, *, new_password: str | None = None, timeout: float | None = None
+    ) -> AccessTokenCreated:
+        """Log in with a password.
+
+        Returns a session: a token that lasts 12 hours, and ends earlier with a logout or a new password. Wrong
+        passwords are limited per client address. A one-time password, such as that of a new cluster's `admin`, needs
+        `new_password`. An SDK client does not adopt the session: to use one, create the client with a user and a
+        password.
+
+        Args:
+            user: The name.
+            password: The password.
+            new_password: Replaces the password, which ends the earlier sessions. The request can be repeated.
+        """
+        return self._run(
+            call_operation(
+                self._core,
+                "logIn",
+                AccessTokenCreated,
+                timeout,
+                body=Login(user=check_name(user, "user"), password=password, new_password=new_password),
+            )
+        )
+
+    def log_out(self, *, timeout: float | None = None) -> str:
+        """End the session of this request.
+
+        Without a session, also with an API token, it returns token_not_found.
+
+        Raises:
+            NotFound: The caller manages no valid session or API token with this id.
+        """
+        answer = self._run(call_operation(self._core, "logOut", AccessTokenRevoked, timeout))
+        return answer.revoked
 
     def who_am_i(self, *, timeout: float | None = None) -> Caller:
         """Describe the caller and its rights.

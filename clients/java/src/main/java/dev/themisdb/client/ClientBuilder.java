@@ -7,6 +7,7 @@ import dev.themisdb.client.core.Freshness;
 import dev.themisdb.client.core.Json;
 import dev.themisdb.client.core.Locality;
 import dev.themisdb.client.core.Options;
+import dev.themisdb.client.core.PasswordLogin;
 import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.hooks.Hooks;
 import dev.themisdb.client.transport.Endpoint;
@@ -48,6 +49,8 @@ public final class ClientBuilder<C> {
   private @Nullable RetryBudget retryBudget;
   private @Nullable String token;
   private @Nullable Supplier<? extends CompletionStage<String>> tokenSource;
+  private @Nullable String user;
+  private @Nullable String password;
   private @Nullable TlsOptions tls;
   private @Nullable Transport transport;
   private int poolSize = 32;
@@ -163,7 +166,7 @@ public final class ClientBuilder<C> {
   }
 
   /**
-   * A bearer token.
+   * A bearer token. Without one and without a user, the environment variable THEMIS_TOKEN.
    *
    * @param bearer visible ASCII characters
    * @return this
@@ -191,6 +194,29 @@ public final class ClientBuilder<C> {
    */
   public ClientBuilder<C> tokenAsync(Supplier<? extends CompletionStage<String>> source) {
     this.tokenSource = source;
+    return this;
+  }
+
+  /**
+   * Instead of a token: the user to log in as. The client renews its session, and closing it ends
+   * the session.
+   *
+   * @param name the name of the user
+   * @return this
+   */
+  public ClientBuilder<C> user(String name) {
+    this.user = name;
+    return this;
+  }
+
+  /**
+   * The password of {@link #user}.
+   *
+   * @param secret the password
+   * @return this
+   */
+  public ClientBuilder<C> password(String secret) {
+    this.password = secret;
     return this;
   }
 
@@ -397,6 +423,9 @@ public final class ClientBuilder<C> {
   }
 
   Options options() {
+    PasswordLogin login =
+        user == null && password == null ? null : new PasswordLogin(user, password);
+    boolean hasCredentials = token != null || tokenSource != null || login != null;
     return new Options(
         endpoints == null ? usual(System.getenv("THEMIS_URL")) : parsed(endpoints),
         namespace,
@@ -404,8 +433,9 @@ public final class ClientBuilder<C> {
         policy(),
         retryBudget == null ? new RetryBudget() : retryBudget,
         hooks,
-        token,
+        hasCredentials ? token : usualToken(System.getenv("THEMIS_TOKEN")),
         tokenSource,
+        login,
         idempotencyKeys,
         refreshInterval,
         userAgentHeader(),
@@ -445,6 +475,16 @@ public final class ClientBuilder<C> {
       return parsed(urls.isEmpty() ? List.of(USUAL_ENDPOINT) : urls);
     } catch (ConfigurationException e) {
       throw new ConfigurationException("THEMIS_URL: " + e.getMessage());
+    }
+  }
+
+  /** The token of a client that is given no credentials: what THEMIS_TOKEN says, if anything. */
+  static @Nullable String usualToken(@Nullable String variable) {
+    try {
+      return variable == null || variable.isBlank() ? null : Checks.token(variable.strip());
+    } catch (ConfigurationException e) {
+      throw new ConfigurationException(
+          "THEMIS_TOKEN must be a single token, without spaces or line breaks");
     }
   }
 

@@ -225,7 +225,7 @@ public final class ThemisClient extends QueryCalls implements AutoCloseable {
 
   /**
    * Stops the background refresh and lets go of connections. Further calls fail; those on their way
-   * send nothing more.
+   * send nothing more. A client with a password first waits up to two seconds for its logout.
    */
   @Override
   public void close() {

@@ -179,7 +179,11 @@ public final class AsyncDriver implements Refresher.Refreshable, AutoCloseable {
 
   private void beginFetch(CompletableFuture<String> result) {
     try {
+      PasswordLogin login = core.options.login();
       Supplier<? extends CompletionStage<String>> source = core.options.tokenSource();
+      if (login != null) {
+        source = () -> run(() -> login.logIn(core, core.options.timeout().toNanos()));
+      }
       if (source == null) {
         throw new IllegalStateException("there is nothing that fetches a token");
       }
@@ -235,11 +239,18 @@ public final class AsyncDriver implements Refresher.Refreshable, AutoCloseable {
     }
   }
 
-  /** Stops the background refresh and closes the transport. */
+  /** Logs out, stops the background refresh and closes the transport. */
   @Override
   public void close() {
-    closed = true;
-    refresher.close();
-    transport.close();
+    PasswordLogin login = core.options.login();
+    try {
+      if (login != null && !closed) {
+        begin(() -> login.logOut(core)).join();
+      }
+    } finally {
+      closed = true;
+      refresher.close();
+      transport.close();
+    }
   }
 }

@@ -54,6 +54,9 @@ final class Call {
   /** Whether it is never sent again once it may have arrived, whatever an answer says of that. */
   boolean once;
 
+  /** Whether it goes without the client's token, and without the topology, which needs that. */
+  boolean anonymous;
+
   /** Whether its answer may take as long as there is time, so that one that takes long is well. */
   boolean isPatient;
 

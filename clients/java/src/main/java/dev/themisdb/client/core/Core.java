@@ -59,7 +59,7 @@ public final class Core {
     common.put("Accept", "application/json, application/problem+json");
     this.headers = Map.copyOf(common);
     this.token = options.token();
-    this.tokenIsFetched = options.tokenSource() != null;
+    this.tokenIsFetched = options.tokenSource() != null || options.login() != null;
   }
 
   /**

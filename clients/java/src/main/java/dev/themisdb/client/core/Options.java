@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param hooks who is told
  * @param token a fixed bearer token
  * @param tokenSource what fetches one
+ * @param login what gets one for a password
  * @param idempotencyKeys whether writes get a key of their own
  * @param refreshInterval between refreshes of the topology
  * @param userAgent the header
@@ -42,6 +43,7 @@ public record Options(
     List<Hooks> hooks,
     @Nullable String token,
     @Nullable Supplier<? extends CompletionStage<String>> tokenSource,
+    @Nullable PasswordLogin login,
     boolean idempotencyKeys,
     Duration refreshInterval,
     String userAgent,
@@ -64,6 +66,7 @@ public record Options(
    * @param hooks who is told
    * @param token a fixed bearer token
    * @param tokenSource what fetches one
+   * @param login what gets one for a password
    * @param idempotencyKeys whether writes get a key of their own
    * @param refreshInterval between refreshes of the topology
    * @param userAgent the header
@@ -97,6 +100,9 @@ public record Options(
     }
     if (token != null && tokenSource != null) {
       throw new ConfigurationException("a token, or what fetches one: not both");
+    }
+    if (login != null && (token != null || tokenSource != null)) {
+      throw new ConfigurationException("give either token, or user and password");
     }
   }
 

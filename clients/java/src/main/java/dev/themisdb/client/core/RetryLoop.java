@@ -98,6 +98,7 @@ final class RetryLoop {
     this.target = call.target;
     this.body = call.body;
     this.anyReplica = call.anyReplica;
+    this.tokenRenewed = call.anonymous;
     this.deadline = (call.began == null ? began : call.began) + call.timeoutNanos;
   }
 
@@ -129,11 +130,33 @@ final class RetryLoop {
   }
 
   private Step<CallResult> attempt() {
+    if (call.anonymous) {
+      return choose();
+    }
     if (core.tokenIsFetched && core.token == null) {
       // Before the topology, which needs it, too: a callback that hangs must not keep others from
       // loading that.
-      return fetchToken(null, this::attempt);
+      return fetchToken(null, this::route);
     }
+    PasswordLogin login = core.options.login();
+    return login != null && login.claimRenewal(core.clock.getAsLong()) ? renewEarly() : route();
+  }
+
+  /** Renews a session that is about to expire. If that fails, the call goes on with the old one. */
+  private Step<CallResult> renewEarly() {
+    return Step.await(
+        new Effect.FetchToken(core.token, remaining() / 2),
+        (fetched, failure) -> {
+          noEnd(failure);
+          if (failure != null) {
+            HookList.LOGGER.log(
+                System.Logger.Level.WARNING, "the session could not be renewed: " + failure);
+          }
+          return route();
+        });
+  }
+
+  private Step<CallResult> route() {
     if (call.endpoint == null && core.router.wantsTopology()) {
       long patience = Math.min(remaining(), TOPOLOGY_TIMEOUT_NANOS);
       return Step.await(
@@ -202,8 +225,28 @@ final class RetryLoop {
         });
   }
 
+  /** After a 401. A write that may have been applied ends in its refusal, which says so. */
+  private Step<CallResult> replaceToken(
+      @Nullable String stale, Supplier<Step<CallResult>> refusal) {
+    return Step.await(
+        new Effect.FetchToken(stale, remaining()),
+        (fetched, failure) -> {
+          noEnd(failure);
+          if (failure != null && unknown) {
+            HookList.LOGGER.log(
+                System.Logger.Level.WARNING, "the token could not be renewed: " + failure);
+            return refusal.get();
+          }
+          if (Step.orThrow(fetched, failure).isEmpty()) {
+            throw timedOut("", null);
+          }
+          tellRetry("token_refresh", 0);
+          return attempt();
+        });
+  }
+
   private Step<CallResult> send(Endpoint node) {
-    String token = core.token;
+    String token = call.anonymous ? null : core.token;
     if (token != null) {
       headers.put("Authorization", "Bearer " + token);
     }
@@ -298,12 +341,9 @@ final class RetryLoop {
     }
     if (code == 401 && core.tokenIsFetched && !tokenRenewed) {
       tokenRenewed = true;
-      return fetchToken(
-          token,
-          () -> {
-            tellRetry("token_refresh", 0);
-            return attempt();
-          });
+      if (!problem.path("code").asText().equals("login_failed")) {
+        return replaceToken(token, () -> refused(node, response, problem));
+      }
     }
     if (code == 421 && call.endpoint == null && !call.once) {
       redirect = owner(problem);
@@ -337,8 +377,8 @@ final class RetryLoop {
       unknown = true;
     }
     // A final refusal settles it: with a key, an earlier attempt that succeeded would have been
-    // answered again.
-    boolean stillUnknown = unknown && (retryable || code >= 500);
+    // answered again. But access is checked before the key is looked up.
+    boolean stillUnknown = unknown && (retryable || code >= 500 || code == 401 || code == 403);
     ApiException error =
         ApiException.of(
             new ApiException.Facts(

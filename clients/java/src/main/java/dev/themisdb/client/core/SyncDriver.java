@@ -207,7 +207,11 @@ public final class SyncDriver implements Refresher.Refreshable, AutoCloseable {
   private Optional<String> ask(Question mine, long deadline) throws Exception {
     CompletableFuture<String> fetched;
     try {
-      fetched = tokenSource().get().toCompletableFuture();
+      PasswordLogin login = core.options.login();
+      fetched =
+          login == null
+              ? tokenSource().get().toCompletableFuture()
+              : CompletableFuture.completedFuture(drive(() -> login.logIn(core, left(deadline))));
     } catch (RuntimeException | Error e) {
       over(mine);
       throw e;
@@ -377,9 +381,20 @@ public final class SyncDriver implements Refresher.Refreshable, AutoCloseable {
     }
   }
 
-  /** Stops the background refresh and closes the transport. */
+  /** Logs out, stops the background refresh and closes the transport. */
   @Override
   public void close() {
+    PasswordLogin login = core.options.login();
+    try {
+      if (login != null && !closed) {
+        part(() -> login.logOut(core));
+      }
+    } finally {
+      shutDown();
+    }
+  }
+
+  private void shutDown() {
     closed = true;
     refresher.close();
     synchronized (this) {

@@ -27,6 +27,7 @@ final class TopologyLoad {
   private final Router router;
   private final Iterator<Endpoint> order;
   private int left;
+  private boolean tokenRenewed;
   private final long timeoutNanos;
   private final long deadline;
 
@@ -77,6 +78,10 @@ final class TopologyLoad {
         new Effect.Send(request, allowed),
         (response, failure) -> {
           if (response != null) {
+            // The first load leaves this to the call that waits for it.
+            if (response.status() == 401 && core.tokenIsFetched && view != null && !tokenRenewed) {
+              return askWithNewToken(endpoint, token);
+            }
             return answered(endpoint, response, view);
           }
           if (!(failure instanceof TransportFailure lost)) {
@@ -88,6 +93,14 @@ final class TopologyLoad {
           debug("no topology from " + endpoint + ": " + lost.getMessage());
           return next();
         });
+  }
+
+  private Step<Boolean> askWithNewToken(Endpoint endpoint, @Nullable String stale) {
+    tokenRenewed = true;
+    left++;
+    return Step.after(
+        new Effect.FetchToken(stale, deadline - core.clock.getAsLong()),
+        token -> token.isPresent() ? ask(endpoint) : none());
   }
 
   private Step<Boolean> answered(

@@ -31,6 +31,7 @@ final class Fixtures {
         List.of(),
         null,
         null,
+        null,
         true,
         Duration.ofSeconds(30),
         "test",

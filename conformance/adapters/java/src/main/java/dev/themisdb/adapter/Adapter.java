@@ -47,6 +47,7 @@ public final class Adapter {
     "hooks",
     "packing",
     "tokens",
+    "logins",
     "tls",
     "administration",
     "replicas",

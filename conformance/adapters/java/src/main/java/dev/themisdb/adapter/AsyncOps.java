@@ -158,6 +158,9 @@ final class AsyncOps {
     if (Arguments.CONSOLE.contains(op)) {
       return console(client, op, args, options);
     }
+    if (AccessOps.NAMES.contains(op)) {
+      return new AccessOps(op, args, options).on(client);
+    }
     if (op.startsWith("admin_")) {
       return administration(client, op, args, options);
     }

@@ -49,6 +49,8 @@ final class ClientOptions {
       case "rack" -> builder.rack(value.textValue());
       case "sessions" -> builder.sessions(value.booleanValue());
       case "token" -> builder.token(value.textValue());
+      case "user" -> builder.user(value.textValue());
+      case "password" -> builder.password(value.textValue());
       case "token_sequence" -> tokenSequence(builder, texts(value));
       case "tls" -> builder.tls(tls(value));
       case "record_hooks" -> {
