@@ -945,6 +945,19 @@ errors:
       detail: The address 192.0.2.7 has 200 connections open.
       limit: 200
       retry_after_s: 1
+  - code: rate_limited
+    status: 429
+    title: Rate limited
+    meaning: The namespace is at its quota of requests per second or of concurrent queries. The request was not executed.
+    cause: A burst of requests, slow queries, or cursors that were left open.
+    remedy: Retry after `retry_after_s`; send batches, close cursors, or ask an operator to raise the quota.
+    retryable: "yes"
+    example:
+      detail: Namespace 'shop' has used 500 of its quota of 500 requests_per_s on this node.
+      quota: requests_per_s
+      usage: 500
+      limit: 500
+      retry_after_s: 1
   - code: headers_too_large
     status: 431
     title: Headers too large
@@ -1113,3 +1126,15 @@ errors:
       detail: The data directory has less than 67108864 bytes free.
       limit: 67108864
       retry_after_s: 5
+  - code: quota_exceeded
+    status: 507
+    title: Quota exceeded
+    meaning: The write would take the namespace over its quota of stored bytes or of collections. Reads and deletes continue.
+    cause: The namespace is full, or its quota was lowered.
+    remedy: Delete data or drop a collection, or ask an operator to raise the quota; `themis-admin quota show` has the usage.
+    retryable: "no"
+    example:
+      detail: Namespace 'shop' has used 10 of its quota of 10 collections.
+      quota: collections
+      usage: 10
+      limit: 10

@@ -87,7 +87,7 @@ tags:
       Edges are entities of model graph whose `_from` and `_to` hold a URN or an id such as `airports/JFK`. These operations
       run common graph searches without AQL. A named graph groups related collections.
   - name: Access
-    description: Users, their roles in namespaces, their tokens, and whether the cluster enforces them.
+    description: Users, their roles in namespaces, their tokens, whether the cluster enforces them, quotas, and the audit log.
   - name: Cluster
     description: Topology, server features and health checks.
   - name: Administration
@@ -126,7 +126,7 @@ x-themis-error-groups:
   $access_write: [metadata_conflict, too_many_requests, not_ready, no_leader, metadata_unavailable, metadata_outdated, node_unreachable, outcome_unknown, disk_full]
   $topology_write: [topology_conflict, too_many_requests, not_ready, no_leader, metadata_unavailable, metadata_outdated, node_unreachable, stale_epoch, outcome_unknown, disk_full]
   $item_read: [invalid_urn, entity_not_found, namespace_not_found, collection_not_found, collection_model_mismatch, wrong_shard, no_leader, node_unreachable, lock_timeout, lag_exceeded, session_not_reached, batch_response_limit]
-  $item_write: [invalid_urn, invalid_name, forbidden, foreign_key_violation, transaction_too_large, namespace_not_found, collection_not_found, collection_model_mismatch, precondition_failed, wrong_shard, too_many_requests, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
+  $item_write: [invalid_urn, invalid_name, forbidden, foreign_key_violation, transaction_too_large, namespace_not_found, collection_not_found, collection_model_mismatch, precondition_failed, wrong_shard, too_many_requests, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full, quota_exceeded]
 
 paths:
   /entity/{urn}:
@@ -144,7 +144,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {by_hand: [get, get_entity]}
-      x-themis-errors: [$every, $path, $urn, $read, $replica_read, entity_not_found, precondition_failed]
+      x-themis-errors: [$every, $path, $urn, $read, $replica_read, entity_not_found, precondition_failed, rate_limited]
       parameters:
         - $ref: '#/components/parameters/Consistency'
         - $ref: '#/components/parameters/MaxLagMs'
@@ -187,7 +187,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {by_hand: [exists]}
-      x-themis-errors: [$every, $path, $urn, $read, $replica_read, entity_not_found, precondition_failed]
+      x-themis-errors: [$every, $path, $urn, $read, $replica_read, entity_not_found, precondition_failed, rate_limited]
       parameters:
         - $ref: '#/components/parameters/Consistency'
         - $ref: '#/components/parameters/MaxLagMs'
@@ -226,7 +226,7 @@ paths:
       x-themis-body-limit: entity
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: {by_hand: [put, insert]}
-      x-themis-errors: [$every, $path, $body, $urn, invalid_name, $document, $write, precondition_failed]
+      x-themis-errors: [$every, $path, $body, $urn, invalid_name, $document, $write, precondition_failed, rate_limited, quota_exceeded]
       parameters:
         - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/EntityName'
@@ -280,7 +280,7 @@ paths:
       x-themis-body-limit: entity
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: {by_hand: [patch]}
-      x-themis-errors: [$every, $path, $body, $urn, $document, $write, entity_not_found, precondition_failed]
+      x-themis-errors: [$every, $path, $body, $urn, $document, $write, entity_not_found, precondition_failed, rate_limited, quota_exceeded]
       parameters:
         - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -353,7 +353,7 @@ paths:
       x-themis-body-limit: batch
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {by_hand: [batch_get]}
-      x-themis-errors: [$every, $body, not_ready, too_many_items, $snapshot_read]
+      x-themis-errors: [$every, $body, not_ready, too_many_items, $snapshot_read, rate_limited]
       x-themis-item-errors: [$item_read]
       parameters:
         - $ref: '#/components/parameters/Consistency'
@@ -412,7 +412,7 @@ paths:
       x-themis-body-limit: batch
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: {by_hand: [batch_put]}
-      x-themis-errors: [$every, $body, $write, too_many_items]
+      x-themis-errors: [$every, $body, $write, too_many_items, rate_limited]
       x-themis-item-errors: [$item_write, $document, json_too_deep]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -527,7 +527,7 @@ paths:
       x-themis-body-limit: transaction
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: {by_hand: [run_transaction]}
-      x-themis-errors: [$every, $body, $write, $document, invalid_urn, invalid_name, namespace_not_found, collection_not_found, collection_model_mismatch, entity_not_found, transaction_conflict, transaction_too_large]
+      x-themis-errors: [$every, $body, $write, $document, invalid_urn, invalid_name, namespace_not_found, collection_not_found, collection_model_mismatch, entity_not_found, transaction_conflict, transaction_too_large, rate_limited, quota_exceeded]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -650,7 +650,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: get_namespace
-      x-themis-errors: [$every, $path, $read, namespace_not_found]
+      x-themis-errors: [$every, $path, $read, namespace_not_found, rate_limited]
       responses:
         '200':
           description: The namespace.
@@ -669,7 +669,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: namespace}
       x-themis-sdk: alter_namespace
-      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, namespace_not_found]
+      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, namespace_not_found, rate_limited]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -738,7 +738,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {name: list_collections, result: items}
-      x-themis-errors: [$every, $path, $read, namespace_not_found, invalid_cursor]
+      x-themis-errors: [$every, $path, $read, namespace_not_found, invalid_cursor, rate_limited]
       parameters:
         - $ref: '#/components/parameters/Limit'
         - $ref: '#/components/parameters/Cursor'
@@ -770,7 +770,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: namespace}
       x-themis-sdk: create_collection
-      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, namespace_not_found, collection_exists, collection_model_mismatch]
+      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, namespace_not_found, collection_exists, collection_model_mismatch, rate_limited, quota_exceeded]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -809,7 +809,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: get_collection
-      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found]
+      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found, rate_limited]
       responses:
         '200':
           description: The collection.
@@ -828,7 +828,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: namespace}
       x-themis-sdk: alter_collection
-      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, namespace_not_found, collection_not_found]
+      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, namespace_not_found, collection_not_found, rate_limited]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -892,7 +892,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {name: list_indexes, result: items}
-      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found]
+      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found, rate_limited]
       responses:
         '200':
           description: The indexes.
@@ -921,7 +921,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: namespace}
       x-themis-sdk: create_index
-      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, namespace_not_found, collection_not_found, index_exists, index_limit]
+      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, namespace_not_found, collection_not_found, index_exists, index_limit, rate_limited]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -958,7 +958,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: get_index
-      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found, index_not_found]
+      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found, index_not_found, rate_limited]
       responses:
         '200':
           description: The index.
@@ -1009,7 +1009,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: namespace}
       x-themis-sdk: verify_index
-      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found, index_not_found]
+      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found, index_not_found, rate_limited]
       responses:
         '200':
           description: The verification result.
@@ -1038,7 +1038,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: sample_fields
-      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found]
+      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found, rate_limited]
       parameters:
         - name: sample
           in: query
@@ -1074,7 +1074,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: get_schema
-      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found, schema_not_found]
+      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found, schema_not_found, rate_limited]
       responses:
         '200':
           description: The schema.
@@ -1095,7 +1095,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: namespace}
       x-themis-sdk: set_schema
-      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, namespace_not_found, collection_not_found, collection_model_mismatch, index_limit, required_by_constraint]
+      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, namespace_not_found, collection_not_found, collection_model_mismatch, index_limit, required_by_constraint, rate_limited]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -1159,7 +1159,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: count_collection
-      x-themis-errors: [$every, $path, $read, $replica_read, namespace_not_found, collection_not_found, $snapshot_read]
+      x-themis-errors: [$every, $path, $read, $replica_read, namespace_not_found, collection_not_found, $snapshot_read, rate_limited]
       parameters:
         - $ref: '#/components/parameters/Consistency'
         - $ref: '#/components/parameters/MaxLagMs'
@@ -1198,7 +1198,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {by_hand: [iterate]}
-      x-themis-errors: [$every, $path, $read, $replica_read, namespace_not_found, collection_not_found, invalid_cursor]
+      x-themis-errors: [$every, $path, $read, $replica_read, namespace_not_found, collection_not_found, invalid_cursor, rate_limited]
       parameters:
         - $ref: '#/components/parameters/Limit'
         - $ref: '#/components/parameters/Cursor'
@@ -1244,7 +1244,7 @@ paths:
       x-themis-idempotent: false
       x-themis-body-limit: entity
       x-themis-access: {role: writer, scope: namespace}
-      x-themis-errors: [$every, $path, $body, $document, $write, collection_model_mismatch, namespace_not_found, collection_not_found, wrong_shard, precondition_failed]
+      x-themis-errors: [$every, $path, $body, $document, $write, collection_model_mismatch, namespace_not_found, collection_not_found, wrong_shard, precondition_failed, rate_limited, quota_exceeded]
       parameters:
         - $ref: '#/components/parameters/ModelOfNew'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -1285,7 +1285,7 @@ paths:
       x-themis-idempotent: true
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
-      x-themis-errors: [$every, $path, $key, $read, $replica_read, entity_not_found, precondition_failed]
+      x-themis-errors: [$every, $path, $key, $read, $replica_read, entity_not_found, precondition_failed, rate_limited]
       parameters:
         - $ref: '#/components/parameters/Consistency'
         - $ref: '#/components/parameters/MaxLagMs'
@@ -1326,7 +1326,7 @@ paths:
       x-themis-idempotent: true
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
-      x-themis-errors: [$every, $path, $key, $read, $replica_read, entity_not_found, precondition_failed]
+      x-themis-errors: [$every, $path, $key, $read, $replica_read, entity_not_found, precondition_failed, rate_limited]
       parameters:
         - $ref: '#/components/parameters/Consistency'
         - $ref: '#/components/parameters/MaxLagMs'
@@ -1362,7 +1362,7 @@ paths:
       x-themis-idempotent: false
       x-themis-body-limit: entity
       x-themis-access: {role: writer, scope: namespace}
-      x-themis-errors: [$every, $path, $body, $key, $document, $write, precondition_failed]
+      x-themis-errors: [$every, $path, $body, $key, $document, $write, precondition_failed, rate_limited, quota_exceeded]
       parameters:
         - $ref: '#/components/parameters/ModelOfNew'
         - $ref: '#/components/parameters/IfMatch'
@@ -1413,7 +1413,7 @@ paths:
       x-themis-idempotent: false
       x-themis-body-limit: entity
       x-themis-access: {role: writer, scope: namespace}
-      x-themis-errors: [$every, $path, $body, $key, $document, $write, entity_not_found, precondition_failed]
+      x-themis-errors: [$every, $path, $body, $key, $document, $write, entity_not_found, precondition_failed, rate_limited, quota_exceeded]
       parameters:
         - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -1486,7 +1486,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {by_hand: [changes]}
-      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found, invalid_position, position_expired, change_feed_unavailable, too_many_requests, metadata_unavailable]
+      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found, invalid_position, position_expired, change_feed_unavailable, too_many_requests, metadata_unavailable, rate_limited]
       parameters:
         - $ref: '#/components/parameters/ChangesSince'
         - $ref: '#/components/parameters/ChangeTypes'
@@ -1538,7 +1538,7 @@ paths:
       x-themis-idempotent: true
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
-      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found, invalid_position, position_expired, change_feed_unavailable, too_many_requests, metadata_unavailable]
+      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found, invalid_position, position_expired, change_feed_unavailable, too_many_requests, metadata_unavailable, rate_limited]
       parameters:
         - $ref: '#/components/parameters/ChangesSince'
         - $ref: '#/components/parameters/ChangeTypes'
@@ -1589,7 +1589,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {name: list_graphs, result: items}
-      x-themis-errors: [$every, $path, $read, namespace_not_found, invalid_cursor]
+      x-themis-errors: [$every, $path, $read, namespace_not_found, invalid_cursor, rate_limited]
       parameters:
         - $ref: '#/components/parameters/Limit'
         - $ref: '#/components/parameters/Cursor'
@@ -1620,7 +1620,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: namespace}
       x-themis-sdk: create_graph
-      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, namespace_not_found, graph_exists, collection_model_mismatch, collection_not_found, index_limit]
+      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, namespace_not_found, graph_exists, collection_model_mismatch, collection_not_found, index_limit, rate_limited, quota_exceeded]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -1657,7 +1657,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {name: list_saved_queries, result: items}
-      x-themis-errors: [$every, $path, $read, namespace_not_found, invalid_cursor]
+      x-themis-errors: [$every, $path, $read, namespace_not_found, invalid_cursor, rate_limited]
       parameters:
         - $ref: '#/components/parameters/Limit'
         - $ref: '#/components/parameters/Cursor'
@@ -1686,7 +1686,7 @@ paths:
       x-themis-body-limit: entity
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: save_query
-      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, namespace_not_found, saved_query_limit]
+      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, namespace_not_found, saved_query_limit, rate_limited]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -1747,7 +1747,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: get_graph
-      x-themis-errors: [$every, $path, $read, namespace_not_found, graph_not_found]
+      x-themis-errors: [$every, $path, $read, namespace_not_found, graph_not_found, rate_limited]
       responses:
         '200':
           description: The graph.
@@ -1793,7 +1793,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {name: graph_traverse, result: nodes}
-      x-themis-errors: [$every, $path, $body, $read, invalid_urn, query_invalid, query_limit, query_stopped, namespace_not_found, collection_not_found, too_many_requests]
+      x-themis-errors: [$every, $path, $body, $read, invalid_urn, query_invalid, query_limit, query_stopped, namespace_not_found, collection_not_found, too_many_requests, rate_limited]
       requestBody:
         description: The start, depth and edges to follow.
         required: true
@@ -1826,7 +1826,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {name: graph_paths, result: paths}
-      x-themis-errors: [$every, $path, $body, $read, invalid_urn, query_invalid, query_failed, query_limit, query_stopped, namespace_not_found, collection_not_found, too_many_requests]
+      x-themis-errors: [$every, $path, $body, $read, invalid_urn, query_invalid, query_failed, query_limit, query_stopped, namespace_not_found, collection_not_found, too_many_requests, rate_limited]
       requestBody:
         description: Both ends, how many paths, and along which edges.
         required: true
@@ -1864,7 +1864,7 @@ paths:
       x-themis-body-limit: entity
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {name: vector_search, result: results}
-      x-themis-errors: [$every, $path, $body, $read, integer_out_of_range, query_limit, query_stopped, namespace_not_found, collection_not_found, too_many_requests]
+      x-themis-errors: [$every, $path, $body, $read, integer_out_of_range, query_limit, query_stopped, namespace_not_found, collection_not_found, too_many_requests, rate_limited]
       requestBody:
         description: The query vector, the number of results and the search scope.
         required: true
@@ -1903,7 +1903,7 @@ paths:
       x-themis-body-limit: batch
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: {by_hand: [append_points]}
-      x-themis-errors: [$every, $path, $body, integer_out_of_range, unreadable_points, too_many_items, too_many_requests, namespace_not_found, collection_not_found, collection_model_mismatch, not_ready, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full]
+      x-themis-errors: [$every, $path, $body, integer_out_of_range, unreadable_points, too_many_items, too_many_requests, namespace_not_found, collection_not_found, collection_model_mismatch, not_ready, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded]
       requestBody:
         description: Points of some series, up to 100,000 points and 8 MiB.
         required: true
@@ -1941,7 +1941,7 @@ paths:
       x-themis-body-limit: entity
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: {name: downsample_points, result: points}
-      x-themis-errors: [$every, $path, $body, unreadable_points, query_limit, too_many_requests, namespace_not_found, collection_not_found, collection_model_mismatch, not_ready, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full]
+      x-themis-errors: [$every, $path, $body, unreadable_points, query_limit, too_many_requests, namespace_not_found, collection_not_found, collection_model_mismatch, not_ready, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded]
       requestBody:
         description: The source, the windows and the target.
         required: true
@@ -1975,7 +1975,7 @@ paths:
       x-themis-body-limit: entity
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {name: query_points, result: series}
-      x-themis-errors: [$every, $path, $body, $read, query_limit, namespace_not_found, collection_not_found, collection_model_mismatch, metadata_unavailable, too_many_requests]
+      x-themis-errors: [$every, $path, $body, $read, query_limit, namespace_not_found, collection_not_found, collection_model_mismatch, metadata_unavailable, too_many_requests, rate_limited]
       requestBody:
         description: The series, time range and aggregates.
         required: true
@@ -2010,7 +2010,7 @@ paths:
       x-themis-idempotent: false
       x-themis-body-limit: batch
       x-themis-access: {role: writer, scope: namespace}
-      x-themis-errors: [$every, $path, body_too_large, unsupported_media_type, content_encoding_unsupported, unreadable_points, too_many_requests, namespace_not_found, not_ready, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full]
+      x-themis-errors: [$every, $path, body_too_large, unsupported_media_type, content_encoding_unsupported, unreadable_points, too_many_requests, namespace_not_found, not_ready, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded]
       parameters:
         - name: bucket
           in: query
@@ -2071,7 +2071,7 @@ paths:
       x-themis-idempotent: false
       x-themis-body-limit: batch
       x-themis-access: {role: writer, scope: namespace}
-      x-themis-errors: [$every, $path, body_too_large, unsupported_media_type, content_encoding_unsupported, unreadable_points, too_many_requests, namespace_not_found, not_ready, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full]
+      x-themis-errors: [$every, $path, body_too_large, unsupported_media_type, content_encoding_unsupported, unreadable_points, too_many_requests, namespace_not_found, not_ready, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded]
       parameters:
         - name: db
           in: query
@@ -2351,7 +2351,7 @@ paths:
       x-themis-idempotent: true
       x-themis-body-limit: batch
       x-themis-access: {role: writer, scope: namespace}
-      x-themis-errors: [$every, $path, body_too_large, unsupported_media_type, content_encoding_unsupported, unreadable_points, too_many_requests, namespace_not_found, collection_not_found, collection_model_mismatch, not_ready, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full]
+      x-themis-errors: [$every, $path, body_too_large, unsupported_media_type, content_encoding_unsupported, unreadable_points, too_many_requests, namespace_not_found, collection_not_found, collection_model_mismatch, not_ready, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded]
       parameters:
         - name: namespace
           in: query
@@ -2385,7 +2385,7 @@ paths:
       x-themis-idempotent: true
       x-themis-body-limit: entity
       x-themis-access: {role: reader, scope: namespace}
-      x-themis-errors: [$every, $path, $read, body_too_large, unsupported_media_type, content_encoding_unsupported, unreadable_points, query_limit, namespace_not_found, collection_not_found, collection_model_mismatch, metadata_unavailable, too_many_requests]
+      x-themis-errors: [$every, $path, $read, body_too_large, unsupported_media_type, content_encoding_unsupported, unreadable_points, query_limit, namespace_not_found, collection_not_found, collection_model_mismatch, metadata_unavailable, too_many_requests, rate_limited]
       parameters:
         - name: namespace
           in: query
@@ -2432,7 +2432,7 @@ paths:
       x-themis-body-limit: query
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {by_hand: [query, stream]}
-      x-themis-errors: [$every, $path, $body, $query, $write, $catalogue_write, $replica_read, query_conflict, entity_not_found, document_not_object, reserved_attribute, integer_out_of_range, document_too_large, schema_violation, foreign_key_violation, transaction_too_large, schema_changed, unique_violation, stale_epoch]
+      x-themis-errors: [$every, $path, $body, $query, $write, $catalogue_write, $replica_read, query_conflict, entity_not_found, document_not_object, reserved_attribute, integer_out_of_range, document_too_large, schema_violation, foreign_key_violation, transaction_too_large, schema_changed, unique_violation, stale_epoch, rate_limited, quota_exceeded]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/Session'
@@ -2551,7 +2551,7 @@ paths:
       x-themis-body-limit: query
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {by_hand: [explain]}
-      x-themis-errors: [$every, $path, $body, $query, $read, $replica_read]
+      x-themis-errors: [$every, $path, $body, $query, $read, $replica_read, rate_limited]
       requestBody:
         description: The query, as it would be run.
         required: true
@@ -2698,7 +2698,7 @@ paths:
       x-themis-body-limit: query
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: create_export
-      x-themis-errors: [$every, $path, $body, $query, $read, integer_out_of_range]
+      x-themis-errors: [$every, $path, $body, $query, $read, integer_out_of_range, rate_limited]
       requestBody:
         description: The query, and the format of the file.
         required: true
@@ -2733,7 +2733,7 @@ paths:
       x-themis-idempotent: true
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
-      x-themis-errors: [$every, $path, $body, $read, namespace_not_found, collection_not_found]
+      x-themis-errors: [$every, $path, $body, $read, namespace_not_found, collection_not_found, rate_limited]
       requestBody:
         description: The format of the file.
         required: true
@@ -2957,7 +2957,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: start_import
-      x-themis-errors: [$every, namespace_not_found, $path, $body, $import, import_conflict]
+      x-themis-errors: [$every, namespace_not_found, $path, $body, $import, import_conflict, rate_limited]
       requestBody:
         description: The target collection and parsing options.
         required: true
@@ -4189,7 +4189,7 @@ paths:
       x-themis-idempotent: true
       x-themis-body-limit: batch
       x-themis-access: {role: admin, scope: cluster}
-      x-themis-errors: [$every, $restore, metadata_conflict]
+      x-themis-errors: [$every, $restore, metadata_conflict, quota_exceeded]
       parameters:
         - name: overwrite
           in: query
@@ -4237,7 +4237,7 @@ paths:
       x-themis-idempotent: true
       x-themis-body-limit: batch
       x-themis-access: {role: admin, scope: cluster}
-      x-themis-errors: [$every, $path, $restore]
+      x-themis-errors: [$every, $path, $restore, quota_exceeded]
       parameters:
         - name: position
           in: query
@@ -4684,6 +4684,231 @@ paths:
                   value:
                     items:
                       - {user: ann, role: writer, operation: putEntity, address: 10.0.0.7, count: 12, last_at: '2026-11-23T08:15:30.125Z'}
+                    missing: []
+  /access/quotas:
+    get:
+      operationId: listQuotas
+      tags: [Access]
+      summary: List the quotas, with their usage.
+      description: |
+        Lists the namespaces that have a quota, by name: all for an operator, otherwise those that the caller may read.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: any_user}
+      x-themis-sdk: {name: list_quotas, result: items}
+      x-themis-errors: [$every, not_ready, metadata_unavailable]
+      responses:
+        '200':
+          description: The quotas.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/QuotaList'}
+              examples:
+                typical:
+                  value:
+                    items:
+                      - namespace: shop
+                        limits: {stored_bytes: 10737418240, requests_per_s: 500}
+                        usage: {stored_bytes: 73400320, collections: 4, requests_per_s: 12, concurrent_queries: 1}
+                        missing: []
+  /access/quotas/{namespace}:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+    get:
+      operationId: getQuota
+      tags: [Access]
+      summary: Show the quota and the usage of a namespace.
+      description: |
+        For operators, and for users who may read the namespace. Without a quota, `limits` is empty.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: any_user}
+      x-themis-sdk: get_quota
+      x-themis-errors: [$every, $path, namespace_not_found, not_ready, metadata_unavailable]
+      responses:
+        '200':
+          description: The quota.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Quota'}
+              examples:
+                typical:
+                  value:
+                    namespace: shop
+                    limits: {stored_bytes: 10737418240, requests_per_s: 500}
+                    usage: {stored_bytes: 73400320, collections: 4, requests_per_s: 12, concurrent_queries: 1}
+                    missing: []
+    put:
+      operationId: setQuota
+      tags: [Access]
+      summary: Set the quota of a namespace.
+      description: |
+        Replaces all its limits; one that is left out is removed. A limit below the usage deletes nothing.
+      x-themis-routing: leader
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: operator, scope: cluster}
+      x-themis-sdk: set_quota
+      x-themis-errors: [$every, $path, $body, $access_write, namespace_not_found]
+      requestBody:
+        description: The limits.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/QuotaSetting'}
+            examples:
+              typical:
+                value: {stored_bytes: 10737418240, requests_per_s: 500}
+      responses:
+        '200':
+          description: The quota.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Quota'}
+              examples:
+                typical:
+                  value:
+                    namespace: shop
+                    limits: {stored_bytes: 10737418240, requests_per_s: 500}
+                    usage: {stored_bytes: 73400320, collections: 4, requests_per_s: 12, concurrent_queries: 1}
+                    missing: []
+    delete:
+      operationId: clearQuota
+      tags: [Access]
+      summary: Remove the quota of a namespace.
+      description: |
+        It also succeeds if the namespace has none.
+      x-themis-routing: leader
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: operator, scope: cluster}
+      x-themis-sdk: {name: clear_quota, result: dropped}
+      x-themis-errors: [$every, $path, $access_write, namespace_not_found]
+      responses:
+        '200':
+          description: The namespace has no quota.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Dropped'}
+              examples:
+                typical:
+                  value: {dropped: shop}
+  /access/audit:
+    get:
+      operationId: listAuditEvents
+      tags: [Access]
+      summary: Read the audit log.
+      description: |
+        Merges the logs of all nodes, the latest event first. An admin of a namespace gets only the events of that namespace.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: list_audit_events
+      x-themis-errors: [$every, invalid_cursor, namespace_not_found, not_ready]
+      parameters:
+        - name: namespace
+          in: query
+          description: Only the events of this namespace.
+          required: false
+          schema: {$ref: '#/components/schemas/Name'}
+          example: shop
+        - name: user
+          in: query
+          description: Only the events of this user.
+          required: false
+          schema: {type: string, minLength: 1, maxLength: 255}
+          example: ann
+        - name: kind
+          in: query
+          description: Only events of this AuditKind.
+          required: false
+          schema: {type: string, minLength: 1, maxLength: 63}
+          example: administration
+        - name: operation
+          in: query
+          description: Only the events of the operation with this id.
+          required: false
+          schema: {type: string, minLength: 1, maxLength: 63}
+          example: dropCollection
+        - name: since
+          in: query
+          description: Only events at or after this time (RFC 3339).
+          required: false
+          schema: {type: string, minLength: 1, maxLength: 64}
+          example: '2026-11-23T08:00:00Z'
+        - name: until
+          in: query
+          description: Only events before this time (RFC 3339).
+          required: false
+          schema: {type: string, minLength: 1, maxLength: 64}
+          example: '2026-11-24T08:00:00Z'
+        - $ref: '#/components/parameters/Limit'
+        - name: page
+          in: query
+          description: The previous page's `next_page`, as received. Repeat the filters with it.
+          required: false
+          schema: {type: string, minLength: 1, maxLength: 6000, pattern: '^[A-Za-z0-9_=-]+$'}
+          example: gaZub2RlLTGUAQIDBA
+      responses:
+        '200':
+          description: A page of events. The last has no `next_page`.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/AuditPage'}
+              examples:
+                typical:
+                  value:
+                    items:
+                      - time: '2026-11-23T08:15:30.125Z'
+                        node_id: node-1
+                        log: administration
+                        sequence: 17
+                        kind: administration
+                        user: ann
+                        address: 10.0.0.7
+                        operation: createCollection
+                        namespace: shop
+                        target: /namespaces/shop/collections
+                        status: 201
+                        details: {name: orders, model: document}
+                    missing: []
+                    warnings: []
+  /access/audit/verification:
+    get:
+      operationId: verifyAuditLog
+      tags: [Access]
+      summary: Verify the hash chains of the audit log.
+      description: |
+        Each node reads all its audit files. Whoever can write them can also compute a new chain, so keep the heads
+        elsewhere, and pass them in later.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: cluster}
+      x-themis-sdk: verify_audit_log
+      x-themis-errors: [$every, not_ready]
+      parameters:
+        - name: heads
+          in: query
+          description: Heads of an earlier verification that the chains must still contain, separated by commas.
+          required: false
+          schema: {type: string, minLength: 1, maxLength: 6000}
+          example: 'node-1:administration:17:5b1e5b1e5b1e5b1e5b1e5b1e5b1e5b1e5b1e5b1e5b1e5b1e5b1e5b1e5b1e5b1e'
+      responses:
+        '200':
+          description: The result for each chain.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/AuditVerification'}
+              examples:
+                typical:
+                  value:
+                    intact: true
+                    items:
+                      - {node_id: node-1, log: administration, events: 17, head: 'node-1:administration:17:5b1e5b1e5b1e5b1e5b1e5b1e5b1e5b1e5b1e5b1e5b1e5b1e5b1e5b1e5b1e5b1e', problems: [], notes: []}
                     missing: []
   /api/admin/join-tokens:
     get:
@@ -7727,6 +7952,136 @@ components:
           type: array
           description: 'The nodes that did not respond.'
           items: {$ref: '#/components/schemas/NodeId'}
+    QuotaSetting:
+      type: object
+      description: The limits to set.
+      additionalProperties: false
+      properties:
+        stored_bytes: {type: integer, format: int64, description: 'Bytes of documents and time series points, counted once however many replicas they have.', minimum: 0, maximum: 9007199254740991}
+        collections: {type: integer, format: int32, description: The number of collections., minimum: 0, maximum: 1000000000}
+        requests_per_s: {type: integer, format: int32, description: 'Requests a second, on each node.', minimum: 1, maximum: 1000000000}
+        concurrent_queries: {type: integer, format: int32, description: 'Queries that run or have an open cursor, on each node.', minimum: 1, maximum: 1000000000}
+    QuotaLimits:
+      type: object
+      description: The limits of a namespace. What is absent is not limited.
+      properties:
+        stored_bytes: {type: integer, format: int64, description: 'Bytes of documents and time series points, counted once however many replicas they have.', minimum: 0, maximum: 9007199254740991}
+        collections: {type: integer, format: int32, description: The number of collections., minimum: 0, maximum: 1000000000}
+        requests_per_s: {type: integer, format: int32, description: 'Requests a second, on each node.', minimum: 1, maximum: 1000000000}
+        concurrent_queries: {type: integer, format: int32, description: 'Queries that run or have an open cursor, on each node.', minimum: 1, maximum: 1000000000}
+    QuotaUsage:
+      type: object
+      description: What a namespace uses now.
+      required: [stored_bytes, collections, concurrent_queries]
+      properties:
+        stored_bytes: {description: Bytes of documents and time series points., $ref: '#/components/schemas/Count'}
+        collections: {description: The number of collections., $ref: '#/components/schemas/Count'}
+        requests_per_s: {description: 'Requests in the last second, on the busiest node; counted only with a quota.', $ref: '#/components/schemas/Count'}
+        concurrent_queries: {description: 'Queries, on the busiest node.', $ref: '#/components/schemas/Count'}
+    Quota:
+      type: object
+      description: The quota of a namespace.
+      required: [namespace, limits, usage, missing]
+      properties:
+        namespace: {description: The namespace., $ref: '#/components/schemas/Name'}
+        limits: {description: Its limits., $ref: '#/components/schemas/QuotaLimits'}
+        usage: {description: Its usage., $ref: '#/components/schemas/QuotaUsage'}
+        missing:
+          type: array
+          description: 'The nodes and shards that the usage leaves out, because they could not be measured.'
+          items: {type: string, description: The id of a node or a shard.}
+    QuotaList:
+      type: object
+      description: Quotas.
+      required: [items]
+      properties:
+        items:
+          type: array
+          description: 'The quotas, by namespace.'
+          items: {$ref: '#/components/schemas/Quota'}
+    AuditKind:
+      type: string
+      description: |
+        What an audit event records. `would_refuse` is a refusal in the mode `observe`. `notice` is about the log itself:
+        events were dropped, old ones were deleted, or a line was torn.
+      enum: [administration, login, login_failed, refused, would_refuse, data, notice]
+    AuditLogName:
+      type: string
+      description: One of the four hash chains of a node. Each has its own size limit.
+      enum: [administration, logins, refusals, data]
+    AuditEvent:
+      type: object
+      description: An event of the audit log. Members after `kind` are present where they apply.
+      required: [time, node_id, log, sequence, kind]
+      properties:
+        time: {type: string, format: date-time, description: 'When it happened, by the clock of its node (RFC 3339).'}
+        node_id: {description: The node that recorded it., $ref: '#/components/schemas/NodeId'}
+        log: {description: The chain that has it., $ref: '#/components/schemas/AuditLogName'}
+        sequence: {description: 'Its number in that chain, from 1.', $ref: '#/components/schemas/Count'}
+        kind: {description: What it records., $ref: '#/components/schemas/AuditKind'}
+        user: {type: string, description: The caller; absent if it was not identified.}
+        token_id: {type: string, description: The id of the caller's session or API token.}
+        address: {type: string, description: The address of the client.}
+        request_id: {type: string, description: The id of the request.}
+        operation: {type: string, description: The id of the operation.}
+        namespace: {type: string, description: 'The namespace, or `*` for all.'}
+        target: {type: string, description: The path of the request.}
+        status: {type: integer, format: int32, description: The HTTP status of the response., minimum: 100, maximum: 599}
+        role: {type: string, description: 'For a refusal, the missing role; absent if it was the credentials.'}
+        details: {type: object, description: 'The names and settings in the request, the `error` code, or the `message` of a notice. All values are strings.', additionalProperties: {}}
+        urns:
+          type: array
+          description: 'For data access, the entities that the request named; a large batch has several events.'
+          items: {type: string, description: A URN.}
+    AuditPage:
+      type: object
+      description: A page of the audit log.
+      required: [items, missing, warnings]
+      properties:
+        items:
+          type: array
+          description: 'The events, the latest first.'
+          items: {$ref: '#/components/schemas/AuditEvent'}
+        next_page: {type: string, description: Where the next page begins; absent on the last.}
+        missing:
+          type: array
+          description: 'The nodes that did not respond. Their events are not in this page.'
+          items: {$ref: '#/components/schemas/NodeId'}
+        warnings:
+          type: array
+          description: 'Why other events are lacking, such as a full disk or unreadable lines.'
+          items: {type: string, description: A sentence.}
+    AuditChain:
+      type: object
+      description: The result of verifying one hash chain.
+      required: [node_id, log, events, problems, notes]
+      properties:
+        node_id: {description: Its node., $ref: '#/components/schemas/NodeId'}
+        log: {description: Its name., $ref: '#/components/schemas/AuditLogName'}
+        events: {description: How many events its files have., $ref: '#/components/schemas/Count'}
+        head: {type: string, description: 'Its last event, as `NODE:LOG:SEQUENCE:HASH`; absent if it is empty.'}
+        problems:
+          type: array
+          description: 'Lines that were edited, removed or reordered, and files that cannot be read or written; the first 20.'
+          items: {type: string, description: A sentence.}
+        notes:
+          type: array
+          description: 'Losses that the chain itself records: dropped events, deleted old files and torn lines.'
+          items: {type: string, description: A sentence.}
+    AuditVerification:
+      type: object
+      description: The result of verifying the audit log.
+      required: [intact, items, missing]
+      properties:
+        intact: {type: boolean, description: 'Whether every node responded, and no chain has a problem.'}
+        items:
+          type: array
+          description: 'The chains, by node.'
+          items: {$ref: '#/components/schemas/AuditChain'}
+        missing:
+          type: array
+          description: 'The nodes that did not respond.'
+          items: {$ref: '#/components/schemas/NodeId'}
     JoinTokenCreate:
       type: object
       description: A join token to create.
@@ -7864,3 +8219,5 @@ components:
           description: With unique_violation, the duplicate value of each field.
           items: {description: 'A JSON value; one of more than 256 characters is cut, and given as a string.'}
         existing_key: {type: string, description: 'With unique_violation, the key of the document that has the value.'}
+        quota: {type: string, description: 'With quota_exceeded and rate_limited, the name of the limit, as in QuotaLimits.'}
+        usage: {description: 'With `quota`, how much of `limit` is used.', $ref: '#/components/schemas/Count'}

@@ -134,6 +134,12 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("logins waiting on a node", "admin.passwords:WAITING_MAX"),
         Limit("distinct refusals that a node remembers", "admin.refusals:REFUSALS_MAX"),
     ),
+    "Audit log": (
+        Limit("size of each of a node's four logs", "audit.log_bytes_max", "bytes"),
+        Limit("events that wait for the disk, for each log", "admin.audit.recorder:QUEUED_MAX"),
+        Limit("refusals that a node records a second", "admin.audit.recorder:REFUSALS_PER_S_MAX"),
+        Limit("of these, from one address", "admin.audit.recorder:ADDRESS_REFUSALS_PER_S_MAX"),
+    ),
     "Change feed": (
         Limit("age of a position", "storage.change_feed_retention_s", "s"),
         Limit("size at which a batch of changes ends", "gateway.feed.batch:BATCH_BYTES_MAX", "bytes"),

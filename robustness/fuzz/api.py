@@ -105,6 +105,7 @@ def _run(node: Node, schema: Path, examples: int, seed: int, options: list[str])
     command += ["--suppress-health-check", "all", "--no-shrink", "--no-color", "--continue-on-failure"]
     command += ["--generation-database", "none"]
     command += ["--exclude-operation-id", "setAccessMode"]  # it would lock the fuzzer out
+    command += ["--exclude-operation-id", "setQuota"]  # and this would throttle it
     hooks = {"SCHEMATHESIS_HOOKS": "robustness.fuzz.hooks", "PYTHONPATH": str(_ROOT)}
     done = subprocess.run(
         command,

@@ -419,7 +419,7 @@ export class SessionNotReachedError extends UnavailableError {}
 /** 504: the write was accepted, but not confirmed in time: it may or may not have happened. */
 export class OutcomeUnknownError extends ServerError {}
 
-/** 507: the node takes no writes until there is space. */
+/** 507: no space on the node (disk_full, retried) or in the namespace (quota_exceeded, not retried). */
 export class DiskFullError extends ServerError {}
 
 /** Some items of a batch failed; the others are done. */

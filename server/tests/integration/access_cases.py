@@ -58,6 +58,7 @@ def _one_grant_too_many(stage: Stage) -> Call:
 ACCESS_ELSEWHERE = {
     "logIn": {"password_change_required"},
     "startImport": {"namespace_not_found"},
+    "listAuditEvents": {"namespace_not_found"},
     "createUser": {"access_limit"},
     "removeUser": {"admin_required"},
     "grantRole": {"namespace_not_found"},
@@ -102,6 +103,21 @@ ACCESS_CASES = [
     Case("setAccessMode", 200, lambda _: call({"mode": "open"})),
     Case("setAccessMode", "admin_required", lambda _: call({"mode": "enforced"})),
     Case("listRefusals", 200, lambda _: call()),
+    Case("setQuota", 200, lambda _: call({"collections": 100_000}, namespace="spec")),
+    Case("setQuota", "invalid_body", lambda _: call({"requests_per_s": 0}, namespace="spec")),
+    Case("setQuota", "namespace_not_found", lambda _: call({}, namespace="nowhere")),
+    Case("listQuotas", 200, lambda _: call()),
+    Case("getQuota", 200, lambda _: call(namespace="spec")),
+    Case("getQuota", "namespace_not_found", lambda _: call(namespace="nowhere")),
+    Case("clearQuota", 200, lambda _: call(namespace="spec")),
+    Case("clearQuota", "namespace_not_found", lambda _: call(namespace="nowhere")),
+    Case("listAuditEvents", 200, lambda _: call(query="limit=5&since=2020-01-01T00:00:00Z")),
+    Case("listAuditEvents", "invalid_parameter", lambda _: call(query="since=2020-01-01T00:00:00")),
+    Case("listAuditEvents", "invalid_parameter", lambda _: call(query="operation=dropEverything")),
+    Case("listAuditEvents", "invalid_parameter", lambda _: call(query="kind=gossip")),
+    Case("listAuditEvents", "invalid_cursor", lambda _: call(query="page=abc")),
+    Case("verifyAuditLog", 200, lambda _: call()),
+    Case("verifyAuditLog", "invalid_parameter", lambda _: call(query="heads=abc")),
 ]
 
 
@@ -116,5 +132,5 @@ def access_writes(stage: Stage) -> dict[str, Callable[[SpecClient], Reply]]:
     return {
         case.operation_id: sender(case.operation_id, case.make(stage))
         for case in ACCESS_CASES
-        if isinstance(case.expect, int) and not case.operation_id.startswith(("list", "who"))
+        if isinstance(case.expect, int) and not case.operation_id.startswith(("list", "who", "get", "verify"))
     }

@@ -411,6 +411,7 @@ BODIES: dict[str, tuple[Any, dict[str, str]]] = {
     "setPassword": ({"password": "long enough"}, {"user": "nobody"}),
     "createToken": ({"user": "nobody"}, {}),
     "setAccessMode": ({"mode": "open"}, {}),
+    "setQuota": ({}, {"namespace": "spec"}),
     "alterNamespace": ({"options": {}}, {"namespace": "spec"}),
     "createCollection": ({"name": "x", "model": "document"}, {"namespace": "spec"}),
     "alterCollection": ({"options": {}}, {"namespace": "spec", "collection": "docs"}),

@@ -75,6 +75,8 @@ NOT_PROVOKED = {
     "internal": "there is no request that is known to make the server fail, and there is to be none",
     "unauthenticated": "needs the mode enforced; see test_access.py",
     "forbidden": "needs the mode enforced; see test_access.py",
+    "rate_limited": "needs a quota; test_quotas.py provokes it for every operation that declares it",
+    "quota_exceeded": "needs a quota; test_quotas.py provokes it for every operation that declares it",
     "not_ready": "a node listens only when it is ready; the code is for a node that lags behind after a start",
     "shutting_down": "connections are closed when a node begins to stop; test_life.py shows what is answered then",
     "no_leader": "a node that is alone leads all its shards",

@@ -600,6 +600,14 @@ export const ErrorCode = {
    */
   TOO_MANY_CONNECTIONS: "too_many_connections",
   /**
+   * 429: The namespace is at its quota of requests per second or of concurrent
+   * queries. The request was not executed.
+   *
+   * What to do: Retry after `retry_after_s`; send batches, close cursors, or
+   * ask an operator to raise the quota.
+   */
+  RATE_LIMITED: "rate_limited",
+  /**
    * 431: The request has too many header fields, or one that is too long;
    * `limit` is the exceeded limit.
    *
@@ -715,6 +723,14 @@ export const ErrorCode = {
    * What to do: Free or add space; writes resume automatically.
    */
   DISK_FULL: "disk_full",
+  /**
+   * 507: The write would take the namespace over its quota of stored bytes or
+   * of collections. Reads and deletes continue.
+   *
+   * What to do: Delete data or drop a collection, or ask an operator to raise
+   * the quota; `themis-admin quota show` has the usage.
+   */
+  QUOTA_EXCEEDED: "quota_exceeded",
 } as const;
 
 /** The stable error codes, which programs may switch on. */
@@ -1338,6 +1354,13 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     retryable: "yes",
     itemOnly: false,
   },
+  rate_limited: {
+    code: "rate_limited",
+    status: 429,
+    title: "Rate limited",
+    retryable: "yes",
+    itemOnly: false,
+  },
   headers_too_large: {
     code: "headers_too_large",
     status: 431,
@@ -1448,6 +1471,13 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     status: 507,
     title: "Disk full",
     retryable: "yes",
+    itemOnly: false,
+  },
+  quota_exceeded: {
+    code: "quota_exceeded",
+    status: 507,
+    title: "Quota exceeded",
+    retryable: "no",
     itemOnly: false,
   },
 };

@@ -21,6 +21,8 @@ import {
   type AdminHistory,
   type AdminMetrics,
   type AdminTopology,
+  type AuditPage,
+  type AuditVerification,
   type Caller,
   type ClusterNodeDetail,
   type ClusterNodeList,
@@ -57,6 +59,7 @@ import {
   type QueryOptimizer,
   type QueryStopped,
   QueryView,
+  type Quota,
   type RejectedRow,
   type ReplicasSet,
   type SavedQuery,
@@ -77,6 +80,8 @@ import {
   isAdminHistory,
   isAdminMetrics,
   isAdminTopology,
+  isAuditPage,
+  isAuditVerification,
   isCaller,
   isClusterNodeDetail,
   isClusterNodeList,
@@ -112,6 +117,8 @@ import {
   isQueryLanguage,
   isQueryList,
   isQueryStopped,
+  isQuota,
+  isQuotaList,
   isRejectList,
   isReplicasSet,
   isSavedQuery,
@@ -132,6 +139,10 @@ export type {
   AdminMetrics,
   AdminShard,
   AdminTopology,
+  AuditChain,
+  AuditEvent,
+  AuditPage,
+  AuditVerification,
   Caller,
   ClusterNode,
   ClusterNodeDetail,
@@ -196,6 +207,9 @@ export type {
   QueryStep,
   QueryStopped,
   QueryWarning,
+  Quota,
+  QuotaLimits,
+  QuotaUsage,
   Referrer,
   RejectedRow,
   Replica,
@@ -873,6 +887,59 @@ export interface CreateTokenOptions extends CallOptions {
 export interface SetAccessModeOptions extends CallOptions {
   /** The mode. */
   readonly mode: AccessMode;
+}
+
+/** Options of `setQuota`. */
+export interface SetQuotaOptions extends CallOptions {
+  /**
+   * Bytes of documents and time series points, counted once however many
+   * replicas they have.
+   */
+  readonly storedBytes?: number;
+
+  /** The number of collections. */
+  readonly collections?: number;
+
+  /** Requests a second, on each node. */
+  readonly requestsPerS?: number;
+
+  /** Queries that run or have an open cursor, on each node. */
+  readonly concurrentQueries?: number;
+}
+
+/** Options of `listAuditEvents`. */
+export interface ListAuditEventsOptions extends CallOptions {
+  /** Only the events of this namespace. */
+  readonly namespace?: string;
+
+  /** Only the events of this user. */
+  readonly user?: string;
+
+  /** Only events of this AuditKind. */
+  readonly kind?: string;
+
+  /** Only the events of the operation with this id. */
+  readonly operation?: string;
+
+  /** Only events at or after this time (RFC 3339). */
+  readonly since?: string;
+
+  /** Only events before this time (RFC 3339). */
+  readonly until?: string;
+
+  /**
+   * The previous page's `next_page`, as received. Repeat the filters with it.
+   */
+  readonly page?: string;
+}
+
+/** Options of `verifyAuditLog`. */
+export interface VerifyAuditLogOptions extends CallOptions {
+  /**
+   * Heads of an earlier verification that the chains must still contain,
+   * separated by commas.
+   */
+  readonly heads?: string;
 }
 
 /** Options of `adminCreateJoinToken`. */
@@ -2429,6 +2496,102 @@ export abstract class OperationMethods {
    */
   async listRefusals(options: CallOptions = {}): Promise<AccessRefusalList> {
     return ask(this.#core, "listRefusals", isAccessRefusalList, options);
+  }
+
+  /**
+   * List the quotas, with their usage.
+   *
+   * Lists the namespaces that have a quota, by name: all for an operator,
+   * otherwise those that the caller may read.
+   */
+  async listQuotas(options: CallOptions = {}): Promise<Quota[]> {
+    const answer = await ask(this.#core, "listQuotas", isQuotaList, options);
+    return [...answer.items];
+  }
+
+  /**
+   * Show the quota and the usage of a namespace.
+   *
+   * For operators, and for users who may read the namespace. Without a quota,
+   * `limits` is empty.
+   *
+   * @param namespace The name of the namespace.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   */
+  async getQuota(namespace: string, options: CallOptions = {}): Promise<Quota> {
+    return ask(this.#core, "getQuota", isQuota, options, {
+      path: { namespace: checkName(namespace, "namespace") },
+    });
+  }
+
+  /**
+   * Set the quota of a namespace.
+   *
+   * Replaces all its limits; one that is left out is removed. A limit below the
+   * usage deletes nothing.
+   *
+   * @param namespace The name of the namespace.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   */
+  async setQuota(namespace: string, options: SetQuotaOptions = {}): Promise<Quota> {
+    return ask(this.#core, "setQuota", isQuota, options, {
+      path: { namespace: checkName(namespace, "namespace") },
+      body: {
+        stored_bytes: options.storedBytes,
+        collections: options.collections,
+        requests_per_s: options.requestsPerS,
+        concurrent_queries: options.concurrentQueries,
+      },
+    });
+  }
+
+  /**
+   * Remove the quota of a namespace.
+   *
+   * It also succeeds if the namespace has none.
+   *
+   * @param namespace The name of the namespace.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   */
+  async clearQuota(namespace: string, options: CallOptions = {}): Promise<string> {
+    const answer = await ask(this.#core, "clearQuota", isDropped, options, {
+      path: { namespace: checkName(namespace, "namespace") },
+    });
+    return answer.dropped;
+  }
+
+  /**
+   * Read the audit log.
+   *
+   * Merges the logs of all nodes, the latest event first. An admin of a
+   * namespace gets only the events of that namespace.
+   *
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   */
+  async listAuditEvents(options: ListAuditEventsOptions = {}): Promise<AuditPage> {
+    return ask(this.#core, "listAuditEvents", isAuditPage, options, {
+      query: {
+        namespace: ifGiven(checkName, options.namespace, "namespace"),
+        user: options.user,
+        kind: options.kind,
+        operation: options.operation,
+        since: options.since,
+        until: options.until,
+        page: ifGiven(checkText, options.page, "page", /^[A-Za-z0-9_=-]+$/, "letters, digits, _ = and - only"),
+      },
+    });
+  }
+
+  /**
+   * Verify the hash chains of the audit log.
+   *
+   * Each node reads all its audit files. Whoever can write them can also
+   * compute a new chain, so keep the heads elsewhere, and pass them in later.
+   */
+  async verifyAuditLog(options: VerifyAuditLogOptions = {}): Promise<AuditVerification> {
+    return ask(this.#core, "verifyAuditLog", isAuditVerification, options, {
+      query: { heads: options.heads },
+    });
   }
 
   /**

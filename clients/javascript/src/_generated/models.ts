@@ -357,6 +357,50 @@ export const AccessMode = {
  */
 export type AccessMode = (typeof AccessMode)[keyof typeof AccessMode];
 
+/**
+ * What an audit event records. `would_refuse` is a refusal in the mode
+ * `observe`. `notice` is about the log itself: events were dropped, old ones
+ * were deleted, or a line was torn.
+ */
+export const AuditKind = {
+  /** `administration`. */
+  ADMINISTRATION: "administration",
+  /** `login`. */
+  LOGIN: "login",
+  /** `login_failed`. */
+  LOGIN_FAILED: "login_failed",
+  /** `refused`. */
+  REFUSED: "refused",
+  /** `would_refuse`. */
+  WOULD_REFUSE: "would_refuse",
+  /** `data`. */
+  DATA: "data",
+  /** `notice`. */
+  NOTICE: "notice",
+} as const;
+
+/**
+ * What an audit event records. `would_refuse` is a refusal in the mode
+ * `observe`. `notice` is about the log itself: events were dropped, old ones
+ * were deleted, or a line was torn.
+ */
+export type AuditKind = (typeof AuditKind)[keyof typeof AuditKind];
+
+/** One of the four hash chains of a node. Each has its own size limit. */
+export const AuditLogName = {
+  /** `administration`. */
+  ADMINISTRATION: "administration",
+  /** `logins`. */
+  LOGINS: "logins",
+  /** `refusals`. */
+  REFUSALS: "refusals",
+  /** `data`. */
+  DATA: "data",
+} as const;
+
+/** One of the four hash chains of a node. Each has its own size limit. */
+export type AuditLogName = (typeof AuditLogName)[keyof typeof AuditLogName];
+
 /** The outcome of a write. */
 export interface WriteResult {
   /** The URN, normalized. */
@@ -3503,6 +3547,197 @@ export interface AccessRefusalList {
   readonly missing: readonly string[];
 }
 
+/** The limits to set. */
+export interface QuotaSetting {
+  /**
+   * Bytes of documents and time series points, counted once however many
+   * replicas they have.
+   */
+  readonly stored_bytes?: number;
+
+  /** The number of collections. */
+  readonly collections?: number;
+
+  /** Requests a second, on each node. */
+  readonly requests_per_s?: number;
+
+  /** Queries that run or have an open cursor, on each node. */
+  readonly concurrent_queries?: number;
+}
+
+/** The limits of a namespace. What is absent is not limited. */
+export interface QuotaLimits {
+  /**
+   * Bytes of documents and time series points, counted once however many
+   * replicas they have.
+   */
+  readonly stored_bytes?: number;
+
+  /** The number of collections. */
+  readonly collections?: number;
+
+  /** Requests a second, on each node. */
+  readonly requests_per_s?: number;
+
+  /** Queries that run or have an open cursor, on each node. */
+  readonly concurrent_queries?: number;
+}
+
+/** What a namespace uses now. */
+export interface QuotaUsage {
+  /** Bytes of documents and time series points. */
+  readonly stored_bytes: number;
+
+  /** The number of collections. */
+  readonly collections: number;
+
+  /**
+   * Requests in the last second, on the busiest node; counted only with a
+   * quota.
+   */
+  readonly requests_per_s?: number;
+
+  /** Queries, on the busiest node. */
+  readonly concurrent_queries: number;
+}
+
+/** The quota of a namespace. */
+export interface Quota {
+  /** The namespace. */
+  readonly namespace: string;
+
+  /** Its limits. */
+  readonly limits: QuotaLimits;
+
+  /** Its usage. */
+  readonly usage: QuotaUsage;
+
+  /**
+   * The nodes and shards that the usage leaves out, because they could not be
+   * measured.
+   */
+  readonly missing: readonly string[];
+}
+
+/** Quotas. */
+export interface QuotaList {
+  /** The quotas, by namespace. */
+  readonly items: readonly Quota[];
+}
+
+/**
+ * An event of the audit log. Members after `kind` are present where they apply.
+ */
+export interface AuditEvent {
+  /** When it happened, by the clock of its node (RFC 3339). */
+  readonly time: string;
+
+  /** The node that recorded it. */
+  readonly node_id: string;
+
+  /** The chain that has it. */
+  readonly log: string;
+
+  /** Its number in that chain, from 1. */
+  readonly sequence: number;
+
+  /** What it records. */
+  readonly kind: string;
+
+  /** The caller; absent if it was not identified. */
+  readonly user?: string;
+
+  /** The id of the caller's session or API token. */
+  readonly token_id?: string;
+
+  /** The address of the client. */
+  readonly address?: string;
+
+  /** The id of the request. */
+  readonly request_id?: string;
+
+  /** The id of the operation. */
+  readonly operation?: string;
+
+  /** The namespace, or `*` for all. */
+  readonly namespace?: string;
+
+  /** The path of the request. */
+  readonly target?: string;
+
+  /** The HTTP status of the response. */
+  readonly status?: number;
+
+  /** For a refusal, the missing role; absent if it was the credentials. */
+  readonly role?: string;
+
+  /**
+   * The names and settings in the request, the `error` code, or the `message`
+   * of a notice. All values are strings.
+   */
+  readonly details?: Record<string, unknown>;
+
+  /**
+   * For data access, the entities that the request named; a large batch has
+   * several events.
+   */
+  readonly urns?: readonly string[];
+}
+
+/** A page of the audit log. */
+export interface AuditPage {
+  /** The events, the latest first. */
+  readonly items: readonly AuditEvent[];
+
+  /** Where the next page begins; absent on the last. */
+  readonly next_page?: string;
+
+  /** The nodes that did not respond. Their events are not in this page. */
+  readonly missing: readonly string[];
+
+  /** Why other events are lacking, such as a full disk or unreadable lines. */
+  readonly warnings: readonly string[];
+}
+
+/** The result of verifying one hash chain. */
+export interface AuditChain {
+  /** Its node. */
+  readonly node_id: string;
+
+  /** Its name. */
+  readonly log: string;
+
+  /** How many events its files have. */
+  readonly events: number;
+
+  /** Its last event, as `NODE:LOG:SEQUENCE:HASH`; absent if it is empty. */
+  readonly head?: string;
+
+  /**
+   * Lines that were edited, removed or reordered, and files that cannot be read
+   * or written; the first 20.
+   */
+  readonly problems: readonly string[];
+
+  /**
+   * Losses that the chain itself records: dropped events, deleted old files and
+   * torn lines.
+   */
+  readonly notes: readonly string[];
+}
+
+/** The result of verifying the audit log. */
+export interface AuditVerification {
+  /** Whether every node responded, and no chain has a problem. */
+  readonly intact: boolean;
+
+  /** The chains, by node. */
+  readonly items: readonly AuditChain[];
+
+  /** The nodes that did not respond. */
+  readonly missing: readonly string[];
+}
+
 /** A join token to create. */
 export interface JoinTokenCreate {
   /** Its lifetime in seconds. Default: one day. */
@@ -3724,4 +3959,13 @@ export interface Problem {
 
   /** With unique_violation, the key of the document that has the value. */
   readonly existing_key?: string;
+
+  /**
+   * With quota_exceeded and rate_limited, the name of the limit, as in
+   * QuotaLimits.
+   */
+  readonly quota?: string;
+
+  /** With `quota`, how much of `limit` is used. */
+  readonly usage?: number;
 }

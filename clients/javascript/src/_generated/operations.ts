@@ -99,6 +99,12 @@ export type OperationId =
   | "revokeToken"
   | "setAccessMode"
   | "listRefusals"
+  | "listQuotas"
+  | "getQuota"
+  | "setQuota"
+  | "clearQuota"
+  | "listAuditEvents"
+  | "verifyAuditLog"
   | "adminJoinTokens"
   | "adminCreateJoinToken"
   | "adminRevokeJoinToken";
@@ -874,6 +880,54 @@ export const OPERATIONS: Readonly<Record<OperationId, Operation>> = {
     operationId: "listRefusals",
     method: "GET",
     path: "/access/refusals",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  listQuotas: {
+    operationId: "listQuotas",
+    method: "GET",
+    path: "/access/quotas",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  getQuota: {
+    operationId: "getQuota",
+    method: "GET",
+    path: "/access/quotas/{namespace}",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  setQuota: {
+    operationId: "setQuota",
+    method: "PUT",
+    path: "/access/quotas/{namespace}",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  clearQuota: {
+    operationId: "clearQuota",
+    method: "DELETE",
+    path: "/access/quotas/{namespace}",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  listAuditEvents: {
+    operationId: "listAuditEvents",
+    method: "GET",
+    path: "/access/audit",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  verifyAuditLog: {
+    operationId: "verifyAuditLog",
+    method: "GET",
+    path: "/access/audit/verification",
     idempotent: true,
     isKeyed: false,
     isRead: false,

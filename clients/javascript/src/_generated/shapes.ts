@@ -26,6 +26,10 @@ import type {
   AdminMetrics,
   AdminShard,
   AdminTopology,
+  AuditChain,
+  AuditEvent,
+  AuditPage,
+  AuditVerification,
   BatchItem,
   BatchResponse,
   Caller,
@@ -107,6 +111,10 @@ import type {
   QueryStep,
   QueryStopped,
   QueryWarning,
+  Quota,
+  QuotaLimits,
+  QuotaList,
+  QuotaUsage,
   Referrer,
   RejectedRow,
   RejectList,
@@ -949,6 +957,72 @@ export const isAccessRefusal: Shape<AccessRefusal> = record<AccessRefusal>({
 
 export const isAccessRefusalList: Shape<AccessRefusalList> = record<AccessRefusalList>({
   items: list(isAccessRefusal),
+  missing: list(text),
+});
+
+export const isQuotaLimits: Shape<QuotaLimits> = record<QuotaLimits>({
+  stored_bytes: optional(integer),
+  collections: optional(integer),
+  requests_per_s: optional(integer),
+  concurrent_queries: optional(integer),
+});
+
+export const isQuotaUsage: Shape<QuotaUsage> = record<QuotaUsage>({
+  stored_bytes: integer,
+  collections: integer,
+  requests_per_s: optional(integer),
+  concurrent_queries: integer,
+});
+
+export const isQuota: Shape<Quota> = record<Quota>({
+  namespace: text,
+  limits: isQuotaLimits,
+  usage: isQuotaUsage,
+  missing: list(text),
+});
+
+export const isQuotaList: Shape<QuotaList> = record<QuotaList>({
+  items: list(isQuota),
+});
+
+export const isAuditEvent: Shape<AuditEvent> = record<AuditEvent>({
+  time: text,
+  node_id: text,
+  log: text,
+  sequence: integer,
+  kind: text,
+  user: optional(text),
+  token_id: optional(text),
+  address: optional(text),
+  request_id: optional(text),
+  operation: optional(text),
+  namespace: optional(text),
+  target: optional(text),
+  status: optional(integer),
+  role: optional(text),
+  details: optional(isObject),
+  urns: optional(list(text)),
+});
+
+export const isAuditPage: Shape<AuditPage> = record<AuditPage>({
+  items: list(isAuditEvent),
+  next_page: optional(text),
+  missing: list(text),
+  warnings: list(text),
+});
+
+export const isAuditChain: Shape<AuditChain> = record<AuditChain>({
+  node_id: text,
+  log: text,
+  events: integer,
+  head: optional(text),
+  problems: list(text),
+  notes: list(text),
+});
+
+export const isAuditVerification: Shape<AuditVerification> = record<AuditVerification>({
+  intact: flag,
+  items: list(isAuditChain),
   missing: list(text),
 });
 

@@ -462,7 +462,7 @@ class OutcomeUnknown(ServerError):
 
 
 class DiskFull(ServerError):
-    """507: the node takes no writes until there is space."""
+    """507: no space on the node (disk_full, retried) or in the namespace (quota_exceeded, not retried)."""
 
 
 class BatchError(ThemisError):

@@ -28,6 +28,12 @@ __all__ = [
     "AdminMetrics",
     "AdminShard",
     "AdminTopology",
+    "AuditChain",
+    "AuditEvent",
+    "AuditKind",
+    "AuditLogName",
+    "AuditPage",
+    "AuditVerification",
     "BackupSchedule",
     "BatchDeleteRequest",
     "BatchGetRequest",
@@ -167,6 +173,11 @@ __all__ = [
     "QueryToSave",
     "QueryView",
     "QueryWarning",
+    "Quota",
+    "QuotaLimits",
+    "QuotaList",
+    "QuotaSetting",
+    "QuotaUsage",
     "ReadLevel",
     "Rebalance",
     "RebalanceMeasure",
@@ -307,6 +318,14 @@ backups, and is an operator.
 
 AccessMode: TypeAlias = Literal["open", "observe", "enforced"]
 """`open` allows everything; `observe` too, but lists what `enforced` would refuse."""
+
+AuditKind: TypeAlias = Literal["administration", "login", "login_failed", "refused", "would_refuse", "data", "notice"]
+"""What an audit event records. `would_refuse` is a refusal in the mode `observe`. `notice` is about the log
+itself: events were dropped, old ones were deleted, or a line was torn.
+"""
+
+AuditLogName: TypeAlias = Literal["administration", "logins", "refusals", "data"]
+"""One of the four hash chains of a node. Each has its own size limit."""
 
 
 class WriteResult(msgspec.Struct, kw_only=True, frozen=True, gc=False):
@@ -3425,6 +3444,180 @@ class AccessRefusalList(msgspec.Struct, kw_only=True, frozen=True):
     """The nodes that did not respond."""
 
 
+class QuotaSetting(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False):
+    """The limits to set."""
+
+    stored_bytes: Annotated[int, msgspec.Meta(ge=0, le=9007199254740991)] | msgspec.UnsetType = msgspec.UNSET
+    """Bytes of documents and time series points, counted once however many replicas they have."""
+
+    collections: Annotated[int, msgspec.Meta(ge=0, le=1000000000)] | msgspec.UnsetType = msgspec.UNSET
+    """The number of collections."""
+
+    requests_per_s: Annotated[int, msgspec.Meta(ge=1, le=1000000000)] | msgspec.UnsetType = msgspec.UNSET
+    """Requests a second, on each node."""
+
+    concurrent_queries: Annotated[int, msgspec.Meta(ge=1, le=1000000000)] | msgspec.UnsetType = msgspec.UNSET
+    """Queries that run or have an open cursor, on each node."""
+
+
+class QuotaLimits(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
+    """The limits of a namespace. What is absent is not limited."""
+
+    stored_bytes: int | None = None
+    """Bytes of documents and time series points, counted once however many replicas they have."""
+
+    collections: int | None = None
+    """The number of collections."""
+
+    requests_per_s: int | None = None
+    """Requests a second, on each node."""
+
+    concurrent_queries: int | None = None
+    """Queries that run or have an open cursor, on each node."""
+
+
+class QuotaUsage(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
+    """What a namespace uses now."""
+
+    stored_bytes: int
+    """Bytes of documents and time series points."""
+
+    collections: int
+    """The number of collections."""
+
+    requests_per_s: int | None = None
+    """Requests in the last second, on the busiest node; counted only with a quota."""
+
+    concurrent_queries: int
+    """Queries, on the busiest node."""
+
+
+class Quota(msgspec.Struct, kw_only=True, frozen=True):
+    """The quota of a namespace."""
+
+    namespace: str
+    """The namespace."""
+
+    limits: QuotaLimits
+    """Its limits."""
+
+    usage: QuotaUsage
+    """Its usage."""
+
+    missing: list[str]
+    """The nodes and shards that the usage leaves out, because they could not be measured."""
+
+
+class QuotaList(msgspec.Struct, kw_only=True, frozen=True):
+    """Quotas."""
+
+    items: list[Quota]
+    """The quotas, by namespace."""
+
+
+class AuditEvent(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """An event of the audit log. Members after `kind` are present where they apply."""
+
+    time: datetime.datetime
+    """When it happened, by the clock of its node (RFC 3339)."""
+
+    node_id: str
+    """The node that recorded it."""
+
+    log: AuditLogName
+    """The chain that has it."""
+
+    sequence: int
+    """Its number in that chain, from 1."""
+
+    kind: AuditKind
+    """What it records."""
+
+    user: str | None = None
+    """The caller; absent if it was not identified."""
+
+    token_id: str | None = None
+    """The id of the caller's session or API token."""
+
+    address: str | None = None
+    """The address of the client."""
+
+    request_id: str | None = None
+    """The id of the request."""
+
+    operation: str | None = None
+    """The id of the operation."""
+
+    namespace: str | None = None
+    """The namespace, or `*` for all."""
+
+    target: str | None = None
+    """The path of the request."""
+
+    status: int | None = None
+    """The HTTP status of the response."""
+
+    role: str | None = None
+    """For a refusal, the missing role; absent if it was the credentials."""
+
+    details: msgspec.Raw | None = None
+    """The names and settings in the request, the `error` code, or the `message` of a notice. All values are strings."""
+
+    urns: list[str] | None = None
+    """For data access, the entities that the request named; a large batch has several events."""
+
+
+class AuditPage(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """A page of the audit log."""
+
+    items: list[AuditEvent]
+    """The events, the latest first."""
+
+    next_page: str | None = None
+    """Where the next page begins; absent on the last."""
+
+    missing: list[str]
+    """The nodes that did not respond. Their events are not in this page."""
+
+    warnings: list[str]
+    """Why other events are lacking, such as a full disk or unreadable lines."""
+
+
+class AuditChain(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """The result of verifying one hash chain."""
+
+    node_id: str
+    """Its node."""
+
+    log: AuditLogName
+    """Its name."""
+
+    events: int
+    """How many events its files have."""
+
+    head: str | None = None
+    """Its last event, as `NODE:LOG:SEQUENCE:HASH`; absent if it is empty."""
+
+    problems: list[str]
+    """Lines that were edited, removed or reordered, and files that cannot be read or written; the first 20."""
+
+    notes: list[str]
+    """Losses that the chain itself records: dropped events, deleted old files and torn lines."""
+
+
+class AuditVerification(msgspec.Struct, kw_only=True, frozen=True):
+    """The result of verifying the audit log."""
+
+    intact: bool
+    """Whether every node responded, and no chain has a problem."""
+
+    items: list[AuditChain]
+    """The chains, by node."""
+
+    missing: list[str]
+    """The nodes that did not respond."""
+
+
 class JoinTokenCreate(
     msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False
 ):
@@ -3642,3 +3835,9 @@ class Problem(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     existing_key: str | None = None
     """With unique_violation, the key of the document that has the value."""
+
+    quota: str | None = None
+    """With quota_exceeded and rate_limited, the name of the limit, as in QuotaLimits."""
+
+    usage: int | None = None
+    """With `quota`, how much of `limit` is used."""

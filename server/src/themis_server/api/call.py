@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import re
 from collections.abc import Coroutine, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from typing import TYPE_CHECKING, Any, Final, TypeVar
 from urllib.parse import unquote
 
@@ -16,6 +16,7 @@ from themis_server._generated.errors import ErrorCode
 from themis_server._generated.operations import Operation, Param
 from themis_server._generated.patterns import rule_of
 from themis_server._generated.urn import InvalidUrn, split_urn
+from themis_server.api.metering import Meter, namespace_of
 from themis_server.api.request import Request
 from themis_server.config import Limits
 from themis_server.errors import ThemisServerError, body_too_large
@@ -34,6 +35,8 @@ _IDEMPOTENCY_KEY: Final = re.compile(r"[\x21-\x7e]{1,255}")
 _INTEGER: Final = re.compile(r"-?[0-9]{1,19}")
 _WIDE_CHARSET: Final = re.compile(r'charset="?utf-(?:16|32)', re.IGNORECASE)
 _ESCAPE: Final = re.compile(r"%(?![0-9A-Fa-f]{2})")
+
+_NO_DETAILS: Final[Mapping[str, str]] = {}
 
 QueryValue = str | int | bool
 T = TypeVar("T")
@@ -75,14 +78,19 @@ class Call:
         "_defaults",
         "_gate",
         "_limits",
+        "_meter",
         "_query",
+        "details",
         "headers",
+        "namespaces",
         "operation",
         "path",
         "principal",
         "raw_path_values",
+        "received",
         "request",
         "request_id",
+        "urns",
     )
 
     def __init__(
@@ -98,10 +106,17 @@ class Call:
         budget: BodyBudget,
         request_id: str,
         gate: Gate,
+        meter: Meter,
     ) -> None:
         self.principal = NOBODY
         """The caller, once the gate has admitted the call."""
+        self.namespaces: Sequence[str] = ()
+        """For the audit log, like the next three: the namespaces that it names outside its path."""
+        self.urns: Sequence[str] = ()
+        self.details: Mapping[str, str] = _NO_DETAILS
+        self.received = b""
         self._gate = gate
+        self._meter = meter
         self.request = request
         self.request_id = request_id
         self.operation = operation
@@ -196,6 +211,33 @@ class Call:
         finally:
             self._budget.release(len(body))
 
+    def use(self, namespace: str) -> None:
+        """Declare the namespace that the body or the query names, and charge its quota; raises rate_limited."""
+        self.namespaces = (namespace,)
+        if self._meter.limits:
+            self._meter.charge(self, self.namespaces)
+
+    def use_for_query(self, namespace: str) -> None:
+        """Like `use`, for the namespace in which a query runs."""
+        self.namespaces = (namespace,)
+        if self._meter.limits:
+            self._meter.charge(self, self._meter.quotas.namespaces_of_query(self.principal, namespace))
+
+    def use_urns(self, urns: Sequence[str], *, deletes: bool = False) -> None:
+        """Like `use`, for the namespaces of URNs. A call that only `deletes` is not refused."""
+        self.urns = urns
+        if self._meter.limits:
+            self._meter.charge(self, set(map(namespace_of, urns)), deletes=deletes)
+
+    def as_query(self, namespace: str) -> AbstractContextManager[None]:
+        """Like `use`, for a query that needs no worker: inside the context it counts as a concurrent query."""
+        self.use(namespace)
+        return self._meter.query(self, namespace)
+
+    def count_refusal(self, error: ThemisServerError) -> None:
+        """Count the refusal of some items by a quota in the metrics."""
+        self._meter.count_refusal(error)
+
     async def recheck(self) -> None:
         """Raise `ThemisServerError` if the caller has lost the right to this call."""
         await self._gate.recheck(self)
@@ -256,6 +298,7 @@ class Call:
         if raw is not None:
             if len(raw) > limit:
                 raise body_too_large(limit)
+            self.received = raw
             return raw
         length = headers.get("Content-Length")
         if length is not None and int(length) > limit:
@@ -263,7 +306,7 @@ class Call:
         # Only check, do not reserve: a client that declares a large body and sends nothing would block other writers.
         self._budget.check(limit if length is None else int(length))
         self._send_continue()
-        raw = await self._read_body(limit)
+        self.received = raw = await self._read_body(limit)
         await self.recheck()  # a client could hold back its body until after a revocation
         return raw
 

@@ -12,6 +12,7 @@ from time import perf_counter
 from typing import Final
 
 from themis_server._generated.errors import ErrorCode
+from themis_server.api.auditor import Auditor
 from themis_server.api.call import ANY_MEDIA_TYPE, BodyBudget, Call
 from themis_server.api.connection import ConnectionCounter, Server, TooManyHeaders
 from themis_server.api.consistency import with_table_epoch
@@ -20,6 +21,7 @@ from themis_server.api.cors import Cors
 from themis_server.api.gate import ADMINISTRATION, Gate
 from themis_server.api.hosts import LocalHosts
 from themis_server.api.listener import Listener
+from themis_server.api.metering import Meter
 from themis_server.api.problems import problem
 from themis_server.api.request import Request
 from themis_server.api.response import Response
@@ -54,7 +56,11 @@ class Edge:
         instruments: Instruments,
         topology: TopologyView,
         gate: Gate,
+        meter: Meter,
+        auditor: Auditor,
     ) -> None:
+        self._meter = meter
+        self._auditor = auditor
         self._gate = gate
         self._limits = config.limits
         self._slow_s = config.log.slow_request_ms / 1000 or math.inf
@@ -154,7 +160,7 @@ class Edge:
         given_id = headers.get("X-Request-Id")
         request_id = self._ids.next() if given_id is None or not _REQUEST_ID.fullmatch(given_id) else given_id
         path, _, query = request.target.partition("?")
-        metrics = admitted = None
+        metrics = admitted = failure = None
         try:
             if path[:1] != "/":
                 path = self._absolute_form(request)
@@ -186,23 +192,31 @@ class Edge:
                     self._budget,
                     request_id,
                     self._gate,
+                    self._meter,
                 )
                 if not self._gate.passes(call):
                     await self._gate.admit(call)
                 admitted = call
+                if self._meter.limits:
+                    self._meter.charge_path(call)
                 response = await route.handler(call)
                 size = len(response.body)
                 if size >= _LARGE_RESPONSE_BYTES and route.operation.idempotent:  # a write's result is never dropped
                     self._response_budget.reserve(size)
                     response.reserved_bytes = size
         except ThemisServerError as error:
-            response = self._problem(error, request, path, request_id)
+            failure, response = error.code, self._problem(error, request, path, request_id)
+            self._meter.count_refusal(error)
         except Exception as error:
             response = self._internal(error, request, path, request_id)
         if self._topology.table_epoch > FIRST_EPOCH:
             response.head = with_table_epoch(response.head, self._topology.table_epoch)
-        if admitted is not None and admitted.operation.operation_id in ADMINISTRATION:
-            self._gate.conclude(admitted, response.status)
+        if admitted is not None and (
+            failure is not None or admitted.operation.operation_id in self._auditor.operations
+        ):
+            self._auditor.conclude(admitted, response, failure)
+            if admitted.operation.operation_id in ADMINISTRATION:
+                self._gate.conclude(admitted, response.status)
         response.head += f"X-Request-Id: {request_id}\r\nThemis-Topology-Epoch: {self._topology.epoch}\r\n"
         if self._cors.enabled:
             response.head += self._cors.head(request)

@@ -52,7 +52,7 @@ class Definitions(msgspec.Struct, frozen=True):
 
 
 def describe(catalog: Catalog) -> Definitions:
-    """Return the definitions in a catalog, except the staging collections of unfinished restores."""
+    """Return the definitions in a catalog, except quotas and the staging collections of unfinished restores."""
     collections = [
         CollectionDefinition(
             collection.namespace,
@@ -64,7 +64,9 @@ def describe(catalog: Catalog) -> Definitions:
         for number, collection in sorted(catalog.by_id.items())
         if not collection.record.staged_for
     ]
-    namespaces = {name: namespace.record for name, namespace in sorted(catalog.namespaces.items())}
+    namespaces = {
+        name: msgspec.structs.replace(one.record, quota=None) for name, one in sorted(catalog.namespaces.items())
+    }
     return Definitions(namespaces, collections, _records(catalog, catalog.graphs), _records(catalog, catalog.queries))
 
 

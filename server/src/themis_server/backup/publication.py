@@ -107,7 +107,7 @@ async def publish(
         record = namespace.record
         if not plan.is_partial and record.options != definitions.namespaces[name].options:
             if overwrite:
-                record = definitions.namespaces[name]
+                record = replace(definitions.namespaces[name], quota=record.quota)
             else:
                 notes.append(f"the namespace {name} existed with other options, and keeps them")
         # Changes of foreign keys compare this record, so none can commit on a check that this restore outdates.

@@ -10,6 +10,7 @@ from themis_server.config.errors import ConfigError
 from themis_server.config.load import LoadedConfig, load, load_with_origins
 from themis_server.config.render import render_reference, render_toml
 from themis_server.config.sections import (
+    Audit,
     Backup,
     Catalog,
     Cluster,
@@ -30,6 +31,7 @@ from themis_server.config.sections import (
 )
 
 __all__ = [
+    "Audit",
     "Backup",
     "Catalog",
     "Cluster",

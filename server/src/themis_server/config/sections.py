@@ -13,12 +13,14 @@ from typing import Annotated, Final, Literal, TypeAlias
 
 from msgspec import Meta, Struct, field
 
+from themis_server.config.audit_sections import Audit
 from themis_server.config.backup_sections import Backup
 from themis_server.config.cluster_sections import PATH, Cluster, Metadata, Peer
 from themis_server.config.file_sections import Files
 from themis_server.config.query_sections import Query
 
 __all__ = [
+    "Audit",
     "Backup",
     "Catalog",
     "Cluster",
@@ -498,4 +500,5 @@ class Config(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     query: Query = field(default_factory=Query)
     files: Files = field(default_factory=Files)
     backup: Backup = field(default_factory=Backup)
+    audit: Audit = field(default_factory=Audit)
     log: Log = field(default_factory=Log)

@@ -172,7 +172,11 @@ class QueryManager:
         request = msgspec.structs.replace(
             request, consistency=lease.snapshot.consistency, use_cache=False, idempotency_key=None
         )
-        query = self._start(request, token, self._reads(request))
+        try:
+            query = self._start(request, token, self._reads(request))
+        except ThemisServerError:
+            lease.release()
+            raise
         query.data.lease = lease
         return FirstResponse((await query.first()).body, await self._session_of(query))
 
@@ -180,6 +184,8 @@ class QueryManager:
         if request.atomic:
             self._data.gateway.require(Feature.TRANSACTIONS)
         query = RunningQuery(request, token, QueryDataService(self._data, request, reads, self.runner), self._services)
+        if not request.fragment_shards:
+            self._data.gateway.request_quotas.begin_query(token, request.principal, request.namespace)
         self._active[query.token] = query
         if self._memory_monitor is None:
             self._memory_monitor = asyncio.create_task(self._monitor_memory(), name="query-memory")
@@ -287,6 +293,7 @@ class QueryManager:
 
     def _on_finished(self, query: RunningQuery) -> None:
         del self._active[query.token]
+        self._data.gateway.request_quotas.end_query(query.token)
         if not query.request.fragment_shards and not query.request.is_index_build:
             self._slow.record(self._info(query))
             self._metrics.count_finished(query)

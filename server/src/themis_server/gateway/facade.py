@@ -15,6 +15,8 @@ from themis_server.gateway.features import Feature
 from themis_server.gateway.feed.reader import FeedReader
 from themis_server.gateway.foreign_keys.constraint import ForeignKeyConstraint
 from themis_server.gateway.foreign_keys.validation import ReferenceValidator
+from themis_server.gateway.quotas.requests import RequestQuotas
+from themis_server.gateway.quotas.storage import StorageQuotas
 from themis_server.gateway.read_session import ReadSession
 from themis_server.gateway.records import Records
 from themis_server.gateway.resolve import Action, CollectionHandle, CollectionName, Resolver
@@ -53,13 +55,15 @@ class Gateway:
         self.router = router = Router(shards.routing.topology)
         self.access = AccessControl(catalog_sync, clock)
         self.resolver = resolver = Resolver(catalog_sync, self.access, clock)
+        self.request_quotas = RequestQuotas(catalog_sync.catalog, self.access, clock)
+        self.storage_quotas = quotas = StorageQuotas(catalog_sync, shards.routing.topology, clock)
         commands = CommandBuilder(clock, limits)
-        self.transaction_service = service = TransactionService(resolver, router, shards, commands, clock)
+        self.transaction_service = service = TransactionService(resolver, router, shards, commands, quotas, clock)
         service.constraints.append(ForeignKeyConstraint(catalog_sync, shards, limits.document_bytes_max))
         self.references = ReferenceValidator(catalog_sync.catalog, router, shards, service, clock)
         self.transactions = Transactions(resolver, service, shards.routing.me)
         self.transaction_recovery = TransactionRecovery(shards, service.driver, clock)
-        self.writes = WritePath(resolver, router, shards, commands, service, clock)
+        self.writes = WritePath(resolver, router, shards, commands, service, quotas, clock)
         self.entities = Entities(resolver, router, shards, self.writes)
         self.batches = Batches(resolver, router, shards, self.writes, clock, response_bytes_max=response_bytes_max)
         self.scanner = Scanner(resolver, shards, page_bytes_max=response_bytes_max)

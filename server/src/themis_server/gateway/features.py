@@ -34,6 +34,8 @@ class Feature(Enum):
     UNIQUE_INDEXES = "unique indexes", "0.4"
     RESHARDING = "new shards and rebalancing", "0.4"
     ACCESS = "users and access control", "0.4"
+    QUOTAS = "quotas", "0.4"
+    AUDIT = "reads of the audit log", "0.4"
 
 
 def is_enabled(feature: Feature, topology: Topology) -> bool:

@@ -13,7 +13,7 @@ import msgspec
 from themis_server._generated.urn import parse_prefix
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.access import AccessControl
+from themis_server.gateway.access import AccessControl, AccessEvent
 from themis_server.gateway.catalog_sync import STALE_CATALOG_ERRORS, CatalogSync
 from themis_server.gateway.context import RequestContext
 from themis_server.metadata.catalog import Collection
@@ -111,12 +111,12 @@ class Resolver:
             await self.require_namespace(context.principal, parsed.namespace)
         revision = self._catalog.revision
         try:
-            collection = await self._look_up(name, action)
+            collection = await self._look_up(context.principal, name, action)
         except ThemisServerError as error:
             if error.code not in STALE_CATALOG_ERRORS or not self.may_be_stale:
                 raise
             await self._catalog_sync.confirm(parsed.namespace, parsed.collection)
-            collection = await self._look_up(name, action)
+            collection = await self._look_up(context.principal, name, action)
         return CollectionHandle(context, name, action, collection, revision)
 
     async def require_namespace(self, principal: Principal, namespace: str) -> None:
@@ -159,9 +159,14 @@ class Resolver:
         current = self._catalog.by_prefix.get(collection.prefix.text)
         return current is not None and current.id == collection.id
 
-    async def _look_up(self, name: CollectionName, action: Action) -> Collection:
+    async def _look_up(self, principal: Principal, name: CollectionName, action: Action) -> Collection:
         if not isinstance(name, str):
             return self._catalog.collection(*name)
-        if action is Action.CREATE_OR_WRITE:
-            return await self._catalog.ensure(parse_prefix(name), self._clock.unix_ms())
-        return self._catalog.resolve(parse_prefix(name))
+        if action is not Action.CREATE_OR_WRITE:
+            return self._catalog.resolve(parse_prefix(name))
+        now_ms = self._clock.unix_ms()
+        collection = await self._catalog.ensure(parse_prefix(name), now_ms)
+        if collection.record.created_ms == now_ms:  # rather than by a concurrent write
+            event = AccessEvent("administration", principal.user, principal.token_id, namespace=collection.namespace)
+            self._access.report(event._replace(operation="createCollection", target=name))
+        return collection

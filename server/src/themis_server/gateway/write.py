@@ -14,6 +14,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
+from functools import partial
 from typing import Final, NamedTuple, Protocol, TypeVar
 
 from themis_server._generated.urn import uuid_from_bytes
@@ -22,6 +23,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, key_reused
 from themis_server.gateway.commands import CommandBuilder, batch_fingerprint, key_in_collection, outcome_error
 from themis_server.gateway.features import Feature
 from themis_server.gateway.provenance import Provenance
+from themis_server.gateway.quotas.storage import StorageQuotas, sizes_of
 from themis_server.gateway.rerouting import has_moved
 from themis_server.gateway.resolve import CollectionHandle, Resolver
 from themis_server.gateway.router import Router
@@ -128,6 +130,7 @@ class WritePath:
         shards: Shards,
         commands: CommandBuilder,
         constrained: ConstrainedWrites,
+        quotas: StorageQuotas,
         clock: Clock,
     ) -> None:
         self._resolver = resolver
@@ -135,6 +138,7 @@ class WritePath:
         self._shards = shards
         self.commands = commands
         self.constrained = constrained
+        self._quotas = quotas
         self._now_s = clock.monotonic_s
 
     async def retry(self, handle: CollectionHandle, attempt: Attempt[T]) -> tuple[T, ThemisServerError | None]:
@@ -174,16 +178,34 @@ class WritePath:
     async def propose_one(self, shard_id: str, command: Mutate) -> Proposed:
         """Propose a command to the leader of a shard."""
         try:
+            if self._quotas.limits:
+                return await self._quotas.admit(sizes_of([command]), partial(self._propose_one, shard_id, command))
+            return _proposed(await self._shards.mutate(shard_id, command))
+        except ThemisServerError as error:
+            return error
+
+    async def _propose_one(self, shard_id: str, command: Mutate) -> Proposed:
+        try:
             return _proposed(await self._shards.mutate(shard_id, command))
         except ThemisServerError as error:
             return error
 
     async def propose(self, commands: Sequence[tuple[str, Mutate]]) -> list[Proposed]:
-        """Propose commands to distinct shards concurrently, with few requests to each node; results are in order."""
+        """Propose commands to distinct shards concurrently, with few requests to each node; results are in order.
+
+        A quota admits all of them or none.
+        """
+        try:
+            sizes = sizes_of([command for _, command in commands])
+            return await self._quotas.admit(sizes, partial(self._propose, commands))
+        except ThemisServerError as error:
+            return [error] * len(commands)
+
+    async def _propose(self, commands: Sequence[tuple[str, Mutate]]) -> list[Proposed]:
         is_local = [self._shards.leads(shard_id) for shard_id, _ in commands]
         pairs = list(zip(commands, is_local, strict=True))
         local, remote = await asyncio.gather(
-            asyncio.gather(*[self.propose_one(*command) for command, here in pairs if here]),
+            asyncio.gather(*[self._propose_one(*command) for command, here in pairs if here]),
             self._shards.mutate_many([command for command, here in pairs if not here]),
         )
         from_local, from_remote = iter(local), map(_proposed, remote)

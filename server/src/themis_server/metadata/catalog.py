@@ -30,13 +30,16 @@ from themis_server.metadata import access
 from themis_server.metadata.catalog_records import (
     CollectionOptions,
     CollectionRecord,
+    Indexes,
     IndexesRecord,
     IndexRecord,
     NamespaceOptions,
     NamespaceRecord,
+    Quota,
 )
 from themis_server.metadata.foreign_keys import ForeignKeys, collect_keys
 from themis_server.metadata.graphs import graph_registry
+from themis_server.metadata.quotas import check_collections
 from themis_server.metadata.saved_queries import query_registry
 from themis_server.metadata.schemas import SCHEMAS, Schema, SchemaRecord, decode
 from themis_server.metadata.store import Compacted, Delete, MetadataStore, Put
@@ -85,13 +88,6 @@ class Collection(NamedTuple):
         return UrnPrefix(self.record.model, self.namespace, self.name)
 
 
-class Indexes(NamedTuple):
-    """The cached indexes of a collection."""
-
-    record: IndexesRecord
-    revision: int
-
-
 class TransactionExtras(NamedTuple):
     """Extra comparisons and puts to include in a catalog transaction; used to store idempotency records."""
 
@@ -130,6 +126,7 @@ class Catalog:
         self.graphs = graph_registry()
         self.queries = query_registry()
         self.access = access.AccessRecords()
+        self.quotas: dict[str, Quota] = {}
         self._foreign_keys: ForeignKeys | None = None
 
     @property
@@ -156,6 +153,7 @@ class Catalog:
         self.schemas, self._foreign_keys = {}, None
         self.graphs, self.queries = graph_registry(), query_registry()
         self.access.clear()
+        self.quotas.clear()  # others hold this object
         for key, value in listing.values.items():
             self._apply(key, value.data, value.revision)
         self._advance(listing.revision)
@@ -257,10 +255,13 @@ class Catalog:
             self._foreign_keys = None
         if key.startswith(_NAMESPACES):
             name = key.removeprefix(_NAMESPACES)
+            self.quotas.pop(name, None)
             if data is None:
                 self.namespaces.pop(name, None)
             else:
-                self.namespaces[name] = Namespace(name, _namespace_decoder.decode(data), revision)
+                self.namespaces[name] = Namespace(name, record := _namespace_decoder.decode(data), revision)
+                if record.quota is not None:
+                    self.quotas[name] = record.quota
         elif key.startswith(_COLLECTIONS):
             namespace, _, name = key.removeprefix(_COLLECTIONS).partition("/")
             self._apply_collection(namespace, name, data, revision)
@@ -434,6 +435,11 @@ class Catalog:
         if namespace is None:
             ops.append(
                 Put(_NAMESPACES + prefix.namespace, msgspec.json.encode(NamespaceRecord(NamespaceOptions(), now_ms)))
+            )
+        elif namespace.record.quota is not None:  # the comparisons fail if a collection or the quota comes between
+            siblings = f"{_COLLECTIONS}{namespace.name}/"
+            await check_collections(
+                self._store, _NAMESPACES + namespace.name, siblings, staged_for or prefix.collection
             )
         await self.commit(compares, ops, extras(record), lambda: self._check_collection_absent(prefix))
         return self.collection(prefix.namespace, prefix.collection)

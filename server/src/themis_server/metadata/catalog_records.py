@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from enum import StrEnum
-from typing import Any
+from typing import Any, NamedTuple
 
 import msgspec
 
@@ -29,11 +29,22 @@ class CollectionOptions(msgspec.Struct, frozen=True):
     """Time-series points expire after this many days; 0 keeps them forever."""
 
 
-class NamespaceRecord(msgspec.Struct, frozen=True):
+class Quota(msgspec.Struct, frozen=True, omit_defaults=True):
+    """The limits of a namespace; None is unlimited."""
+
+    stored_bytes: int | None = None
+    collections: int | None = None
+    requests_per_s: int | None = None
+    concurrent_queries: int | None = None
+
+
+class NamespaceRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """A namespace as stored."""
 
     options: NamespaceOptions
     created_ms: int
+    quota: Quota | None = None
+    """Backups leave it out."""
 
 
 class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -105,3 +116,10 @@ class IndexesRecord(msgspec.Struct, frozen=True):
 
     next_number: int = 1
     indexes: tuple[IndexRecord, ...] = ()
+
+
+class Indexes(NamedTuple):
+    """The cached indexes of a collection."""
+
+    record: IndexesRecord
+    revision: int

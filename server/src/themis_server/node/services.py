@@ -79,6 +79,7 @@ from themis_server.metadata.store import MetadataStore
 from themis_server.metadata.topology import TopologyView
 from themis_server.metadata.topology_manager import TopologyManager
 from themis_server.node.access import AccessServices, build_access
+from themis_server.node.governance import build_governance
 from themis_server.node.moves import move_service
 from themis_server.node.resharding import build_resharding
 from themis_server.node.transaction_metrics import watch_transactions
@@ -233,7 +234,9 @@ def build_services(components: Components) -> Services:
     feeds = ChangeHandlers(gateway.feeds)
     resharding = build_resharding(components, gateway, moves)
     access = build_access(config, gateway, components.node_calls, clock)
+    governance = build_governance(components, gateway, changes)
     families = (
+        *governance.handlers,
         resharding.handlers,
         access.handlers,
         feeds,
@@ -281,7 +284,9 @@ def build_services(components: Components) -> Services:
         ClusterHandlers(me, config.node.cluster, operations, components.tokens, strict_json=limits.strict_json),
     )
     handlers = {operation: handler for family in families for operation, handler in family.handlers().items()}
-    edge = Edge(config, handlers, components.instruments, components.topology, access.gate)
+    edge = Edge(
+        config, handlers, components.instruments, components.topology, access.gate, governance.meter, governance.auditor
+    )
     methods = {
         **components.status.handlers(metrics=admin.local_metrics),
         **cluster_queries.handlers(),
@@ -290,11 +295,13 @@ def build_services(components: Components) -> Services:
         **imports.handlers(),
         **resharding.methods,
         **access.refusals.handlers(),
+        **governance.methods,
     }
     jobs: dict[str, Callable[[], Awaitable[None]]] = {
         "foreign-key-validation": gateway.references.run,
         **resharding.jobs,
         "moves": moves.run,
+        "audit": governance.recorder.run,
         "revoked-queries": queries.stop_revoked,
         "token-sweep": partial(access.credentials.sweep, lambda: components.coordinator() == me),
         "import-sweep": imports.sweep,

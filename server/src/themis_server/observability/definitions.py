@@ -131,6 +131,17 @@ TTL_REFUSED: Final = MetricSpec(
     Kind.COUNTER,
     "Attempts to delete an expired document that a constraint refused. The document stays and is tried again.",
 )
+QUOTA_REFUSALS: Final = MetricSpec(
+    "themis_quota_refusals_total", Kind.COUNTER, "Requests that a quota refused, in whole or in part.", ("quota",)
+)
+AUDIT_EVENTS: Final = MetricSpec("themis_audit_events_total", Kind.COUNTER, "Events queued for an audit log.", ("log",))
+AUDIT_DROPPED: Final = MetricSpec(
+    "themis_audit_events_dropped_total",
+    Kind.COUNTER,
+    "Events that an audit log only counted, because too many came or its disk took none.",
+    ("log",),
+)
+AUDIT_FAILING: Final = MetricSpec("themis_audit_failing", Kind.GAUGE, "1 while an audit log cannot be written.")
 QUERIES: Final = MetricSpec(
     "themis_queries_total",
     Kind.COUNTER,

@@ -64,6 +64,7 @@ class PointCompactor:
         before = bucket_of(retained_from(days, now_ms))
         if oldest is not None and oldest < before:
             await replica.propose(encode_command(ExpirePoints(collection.id, before)))
+            replica.rewrites[collection.id] += 1
 
     async def _compact(self, replica: Replica, collection: Collection, now_ms: int) -> None:
         for bucket in list(_buckets(replica.engine, replica.group, collection.id)):
@@ -78,6 +79,7 @@ class PointCompactor:
             for step in due:
                 command = CompactPoints(collection.id, bucket, step.replaced, step.blocks, move.id)
                 await replica.propose(encode_command(command))
+                replica.rewrites[collection.id] += 1
 
 
 def _buckets(reader: Reader, group: int, collection: int) -> Iterator[int]:

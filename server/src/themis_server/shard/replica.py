@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import copy
+from collections import Counter
 from collections.abc import Callable, Iterable
 from functools import partial
 from typing import Final, NamedTuple, TypeVar
@@ -41,6 +42,7 @@ from themis_server.statemachine.command import (
     Prepare,
     Result,
     StaleSchema,
+    Status,
     StepResult,
     TransactionCommand,
     TransactionResult,
@@ -110,6 +112,10 @@ class Replica:
         """All stored rows, including those of a range that the shard is importing or has given away."""
         self.view = view
         self.applied = pending.applied
+        self.appended_bytes = Counter[int]()
+        """By collection: the bytes of the points that were appended through this replica (see `point_sizes`)."""
+        self.rewrites = Counter[int]()
+        """By collection: how often this replica has compacted or expired points."""
         self._pending = pending
         self._now_s = clock.monotonic_s
         self._raft_id = raft_id
@@ -135,6 +141,9 @@ class Replica:
             result = await self._propose_after_cutover(encoded, result)
         if isinstance(result, Locked):
             result = await self._lock_queue.propose_when_free(command, partial(self.propose, encoded))
+        if command.points and isinstance(result, MutateResult) and result.outcomes[-1].status == Status.APPENDED:
+            for row in () if result.replayed else command.points:
+                self.appended_bytes[row.collection] += len(row.row)
         if isinstance(result, MutateResult | KeyReused):
             return result
         raise self._write_error(result)

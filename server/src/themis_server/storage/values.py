@@ -31,7 +31,7 @@ NAME_BYTES_MAX: Final = 254
 _PLAIN: Final = 1
 _SECTIONED: Final = 2
 _KNOWN: Final = NAMED | CLEAR | DEFLATED | ENCRYPTED
-_HEADER_BYTES: Final = 12
+HEADER_BYTES: Final = 12
 _HEADER: Final = struct.Struct(">BBHQ")
 _version = struct.Struct(">4xQ").unpack_from
 
@@ -59,7 +59,7 @@ def version_of(value: bytes) -> int:
 def document_of(value: bytes) -> bytes:
     """Return the JSON of a stored entity; raises `UnreadableValue`."""
     if value[0] == _PLAIN and not value[1]:
-        return value[_HEADER_BYTES:]
+        return value[HEADER_BYTES:]
     flags, _, document_at = _sections(value)
     if flags & (DEFLATED | ENCRYPTED):
         raise _unreadable(flags)
@@ -77,7 +77,7 @@ def name_of(value: bytes) -> str:
 def parse_header(value: bytes) -> tuple[int, str, int]:
     """Return the version, name and document offset without copying; raises `UnreadableValue`."""
     if value[0] == _PLAIN and not value[1]:
-        return _version(value)[0], "", _HEADER_BYTES
+        return _version(value)[0], "", HEADER_BYTES
     flags, name, document_at = _sections(value)
     if flags & (DEFLATED | ENCRYPTED):
         raise _unreadable(flags)
@@ -87,7 +87,7 @@ def parse_header(value: bytes) -> tuple[int, str, int]:
 def unpack_all(pairs: Iterable[tuple[bytes, bytes]]) -> list[tuple[bytes, str, bytes]]:
     """Return (key, name, document) for each (key, stored form); raises `UnreadableValue`."""
     return [
-        (key, "", value[_HEADER_BYTES:]) if value[0] == _PLAIN and not value[1] else _unpack(key, value)
+        (key, "", value[HEADER_BYTES:]) if value[0] == _PLAIN and not value[1] else _unpack(key, value)
         for key, value in pairs
     ]
 
@@ -106,7 +106,7 @@ def _sections(value: bytes) -> tuple[int, bytes, int]:
     flags = value[1]
     if value[0] != _SECTIONED or flags & ~_KNOWN:
         raise UnreadableValue(f"a stored value has unknown format {value[0]} or flags {flags:#04x}")
-    at, name = _HEADER_BYTES, b""
+    at, name = HEADER_BYTES, b""
     if flags & NAMED:
         end = at + 1 + value[at]
         name, at = value[at + 1 : end], end

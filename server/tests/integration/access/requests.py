@@ -160,6 +160,12 @@ def _slow(stage: Stage) -> Request:
     return Request()
 
 
+def _quota(stage: Stage, body: object = None) -> Request:
+    stage.made("PUT", "/access/quotas/shop", {"collections": 1000})
+    stage.removed("/access/quotas/shop")
+    return Request(body)
+
+
 def _fixed(body: object = None, error: str = "") -> Callable[[Stage], Request]:
     return lambda _: Request(body, error=error)
 
@@ -258,4 +264,8 @@ REQUESTS: dict[str, Callable[[Stage], Request]] = {
     "createToken": lambda s: Request({"user": s.new_user().name}),
     "revokeToken": lambda s: Request(at={"token_id": s.new_user().token_id if s.exists else "0" * 16}),
     "setAccessMode": _fixed({"mode": "enforced"}),
+    "listQuotas": _quota,
+    "setQuota": lambda s: _quota(s, {"collections": 2000}),
+    "clearQuota": _quota,
+    "listAuditEvents": lambda s: Request(query=f"namespace={s.namespace}"),
 }

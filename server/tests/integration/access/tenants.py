@@ -85,6 +85,7 @@ class Tenants:
             # Their states change in the background.
             state["indexes"] = indexes if isinstance(indexes, str) else [one["name"] for one in indexes["items"]]
             state["schema"] = schema if isinstance(schema, str) else schema["schema"]
+            state["quotas"] = [quota["limits"] for quota in read("/access/quotas")["items"]]
             state["mode"] = read("/access/caller")["mode"]
         return state
 

@@ -20,6 +20,7 @@ from server.tests.unit.request import request
 from themis_server._generated.operations import OPERATIONS, Operation, Param
 from themis_server.api.call import BodyBudget, Call, decode_percent
 from themis_server.api.gate import Gate
+from themis_server.api.metering import Meter
 from themis_server.config import Limits
 from themis_server.errors import ErrorCode, ThemisServerError
 
@@ -53,6 +54,7 @@ def call(
         budget or BodyBudget(1 << 20),
         "request-1",
         create_autospec(Gate, instance=True),
+        create_autospec(Meter, instance=True),
     )
 
 

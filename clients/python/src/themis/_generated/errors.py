@@ -267,6 +267,9 @@ class ErrorCode(StrEnum):
     TOO_MANY_CONNECTIONS = "too_many_connections"
     """429: Too many connections"""
 
+    RATE_LIMITED = "rate_limited"
+    """429: Rate limited"""
+
     HEADERS_TOO_LARGE = "headers_too_large"
     """431: Headers too large"""
 
@@ -314,6 +317,9 @@ class ErrorCode(StrEnum):
 
     DISK_FULL = "disk_full"
     """507: Disk full"""
+
+    QUOTA_EXCEEDED = "quota_exceeded"
+    """507: Quota exceeded"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -1097,6 +1103,15 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         remedy="Reuse connections; raise limits.connections_per_address_max if the address is shared, or the node's limit of open files.",
         retryable="yes",
     ),
+    ErrorCode.RATE_LIMITED: ErrorInfo(
+        code=ErrorCode.RATE_LIMITED,
+        status=429,
+        title="Rate limited",
+        meaning="The namespace is at its quota of requests per second or of concurrent queries. The request was not executed.",
+        cause="A burst of requests, slow queries, or cursors that were left open.",
+        remedy="Retry after `retry_after_s`; send batches, close cursors, or ask an operator to raise the quota.",
+        retryable="yes",
+    ),
     ErrorCode.HEADERS_TOO_LARGE: ErrorInfo(
         code=ErrorCode.HEADERS_TOO_LARGE,
         status=431,
@@ -1240,5 +1255,14 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         cause="The free space fell below storage.disk_reserve_bytes.",
         remedy="Free or add space; writes resume automatically.",
         retryable="yes",
+    ),
+    ErrorCode.QUOTA_EXCEEDED: ErrorInfo(
+        code=ErrorCode.QUOTA_EXCEEDED,
+        status=507,
+        title="Quota exceeded",
+        meaning="The write would take the namespace over its quota of stored bytes or of collections. Reads and deletes continue.",
+        cause="The namespace is full, or its quota was lowered.",
+        remedy="Delete data or drop a collection, or ask an operator to raise the quota; `themis-admin quota show` has the usage.",
+        retryable="no",
     ),
 }

@@ -20,6 +20,8 @@ from themis._generated.models import (
     AdminHistory,
     AdminMetrics,
     AdminTopology,
+    AuditPage,
+    AuditVerification,
     Caller,
     ClusterNodeDetail,
     ClusterNodeList,
@@ -72,7 +74,6 @@ from themis._generated.models import (
     JoinTokenRevoked,
     LeaderTransfer,
     LeaderTransferred,
-    Login,
     Model,
     Namespace,
     NamespaceAlter,
@@ -91,6 +92,9 @@ from themis._generated.models import (
     QueryStopped,
     QueryToSave,
     QueryView,
+    Quota,
+    QuotaList,
+    QuotaSetting,
     RejectedRow,
     RejectList,
     ReplicaReplacement,
@@ -2026,42 +2030,6 @@ class OperationMethods(Methods):
             call_operation(self._core, "adminSetReplicas", ReplicasSet, timeout, body=ReplicasTarget(replicas=replicas))
         )
 
-    def log_in(
-        self, user: str, password: str, *, new_password: str | None = None, timeout: float | None = None
-    ) -> AccessTokenCreated:
-        """Log in with a password.
-
-        Returns a session: a token that lasts 12 hours, and ends earlier with a logout or a new password. Wrong
-        passwords are limited per client address. A one-time password, such as that of a new cluster's `admin`, needs
-        `new_password`. An SDK client does not adopt the session: to use one, create the client with a user and a
-        password.
-
-        Args:
-            user: The name.
-            password: The password.
-            new_password: Replaces the password, which ends the earlier sessions. The request can be repeated.
-        """
-        return self._run(
-            call_operation(
-                self._core,
-                "logIn",
-                AccessTokenCreated,
-                timeout,
-                body=Login(user=check_name(user, "user"), password=password, new_password=new_password),
-            )
-        )
-
-    def log_out(self, *, timeout: float | None = None) -> str:
-        """End the session of this request.
-
-        Without a session, also with an API token, it returns token_not_found.
-
-        Raises:
-            NotFound: The caller manages no valid session or API token with this id.
-        """
-        answer = self._run(call_operation(self._core, "logOut", AccessTokenRevoked, timeout))
-        return answer.revoked
-
     def who_am_i(self, *, timeout: float | None = None) -> Caller:
         """Describe the caller and its rights.
 
@@ -2341,6 +2309,145 @@ class OperationMethods(Methods):
         In the mode `observe` this shows whom `enforced` would lock out. Each node counts in memory, since its start.
         """
         return self._run(call_operation(self._core, "listRefusals", AccessRefusalList, timeout))
+
+    def list_quotas(self, *, timeout: float | None = None) -> list[Quota]:
+        """List the quotas, with their usage.
+
+        Lists the namespaces that have a quota, by name: all for an operator, otherwise those that the caller may read.
+        """
+        answer = self._run(call_operation(self._core, "listQuotas", QuotaList, timeout))
+        return answer.items
+
+    def get_quota(self, name: str, *, timeout: float | None = None) -> Quota:
+        """Show the quota and the usage of a namespace.
+
+        For operators, and for users who may read the namespace. Without a quota, `limits` is empty.
+
+        Args:
+            name: The name of the namespace.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+        """
+        return self._run(
+            call_operation(self._core, "getQuota", Quota, timeout, path={"namespace": check_name(name, "name")})
+        )
+
+    def set_quota(
+        self,
+        name: str,
+        *,
+        stored_bytes: int | None = None,
+        collections: int | None = None,
+        requests_per_s: int | None = None,
+        concurrent_queries: int | None = None,
+        timeout: float | None = None,
+    ) -> Quota:
+        """Set the quota of a namespace.
+
+        Replaces all its limits; one that is left out is removed. A limit below the usage deletes nothing.
+
+        Args:
+            name: The name of the namespace.
+            stored_bytes: Bytes of documents and time series points, counted once however many replicas they have.
+            collections: The number of collections.
+            requests_per_s: Requests a second, on each node.
+            concurrent_queries: Queries that run or have an open cursor, on each node.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+        """
+        return self._run(
+            call_operation(
+                self._core,
+                "setQuota",
+                Quota,
+                timeout,
+                path={"namespace": check_name(name, "name")},
+                body=QuotaSetting(
+                    stored_bytes=stored_bytes,
+                    collections=collections,
+                    requests_per_s=requests_per_s,
+                    concurrent_queries=concurrent_queries,
+                ),
+            )
+        )
+
+    def clear_quota(self, name: str, *, timeout: float | None = None) -> str:
+        """Remove the quota of a namespace.
+
+        It also succeeds if the namespace has none.
+
+        Args:
+            name: The name of the namespace.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+        """
+        answer = self._run(
+            call_operation(self._core, "clearQuota", Dropped, timeout, path={"namespace": check_name(name, "name")})
+        )
+        return answer.dropped
+
+    def list_audit_events(
+        self,
+        *,
+        namespace: str | None = None,
+        user: str | None = None,
+        kind: str | None = None,
+        operation: str | None = None,
+        since: str | None = None,
+        until: str | None = None,
+        page: str | None = None,
+        timeout: float | None = None,
+    ) -> AuditPage:
+        """Read the audit log.
+
+        Merges the logs of all nodes, the latest event first. An admin of a namespace gets only the events of that
+        namespace.
+
+        Args:
+            namespace: Only the events of this namespace.
+            user: Only the events of this user.
+            kind: Only events of this AuditKind.
+            operation: Only the events of the operation with this id.
+            since: Only events at or after this time (RFC 3339).
+            until: Only events before this time (RFC 3339).
+            page: The previous page's `next_page`, as received. Repeat the filters with it.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+        """
+        return self._run(
+            call_operation(
+                self._core,
+                "listAuditEvents",
+                AuditPage,
+                timeout,
+                query={
+                    "namespace": None if namespace is None else check_name(namespace, "namespace"),
+                    "user": user,
+                    "kind": kind,
+                    "operation": operation,
+                    "since": since,
+                    "until": until,
+                    "page": None if page is None else check_text(page, "page", r"^[A-Za-z0-9_=-]+\Z"),
+                },
+            )
+        )
+
+    def verify_audit_log(self, *, heads: str | None = None, timeout: float | None = None) -> AuditVerification:
+        """Verify the hash chains of the audit log.
+
+        Each node reads all its audit files. Whoever can write them can also compute a new chain, so keep the heads
+        elsewhere, and pass them in later.
+
+        Args:
+            heads: Heads of an earlier verification that the chains must still contain, separated by commas.
+        """
+        return self._run(
+            call_operation(self._core, "verifyAuditLog", AuditVerification, timeout, query={"heads": heads})
+        )
 
     def admin_join_tokens(self, *, timeout: float | None = None) -> list[JoinToken]:
         """List the join tokens.

@@ -99,6 +99,10 @@ class AgentHandlers:
         return await self._write_lines(call, str(query["db"]), str(query["precision"]))
 
     async def _write_lines(self, call: Call, namespace: str, precision: str) -> Response:
+        try:
+            call.use(namespace)
+        except ThemisServerError as error:
+            raise for_influxdb(error) from None
         body = await call.body(encodings=("gzip", "identity"))
         if call.headers.get("Content-Encoding", "").lower() == "gzip":
             body = await asyncio.to_thread(gunzip, body, call.body_limit())
@@ -156,6 +160,7 @@ class AgentHandlers:
     async def prometheus_write(self, call: Call) -> Response:
         """Handle remote write. A partial write returns an error that the sender does not retry."""
         query = call.query()
+        call.use(str(query["namespace"]))
         body = await call.body(encodings=("snappy",))
         read = _write_request(call.headers["Content-Type"])
         try:
@@ -193,9 +198,10 @@ class AgentHandlers:
         except InvalidMessage as error:
             raise _unreadable(f"the body is not a valid ReadRequest: {error}") from None
         results = []
-        for read_query in read_queries:
-            found = self._find(call.principal, str(query["namespace"]), str(query["collection"]), read_query)
-            results.append(await call.cancel_on_disconnect(found))
+        with call.as_query(str(query["namespace"])):
+            for read_query in read_queries:
+                found = self._find(call.principal, str(query["namespace"]), str(query["collection"]), read_query)
+                results.append(await call.cancel_on_disconnect(found))
         encoded = await asyncio.to_thread(prometheus.encode_read_response, results)
         return Response(200, encoded, "Content-Encoding: snappy\r\n", "application/x-protobuf")
 

@@ -99,7 +99,9 @@ class BackupHandlers:
         raw = await call.body()
         with _checking_body():
             plan = await asyncio.to_thread(decode_json, raw, Plan)
+            call.namespaces = list(plan.definitions.namespaces)
             status = await self._restorer.advance(plan, overwrite=overwrite, is_first=is_first)
+        call.details = {"backup": plan.backup, "namespaces": ", ".join(call.namespaces), "state": status.state}
         body = models.RestoreStatus(
             restore_id=plan.id, state=status.state, chunks=status.chunks, indexed=status.indexed, notes=[*status.notes]
         )

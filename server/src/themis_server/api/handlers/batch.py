@@ -19,7 +19,6 @@ from themis_server.config import Limits
 from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit, too_many_items
 from themis_server.gateway.batch import SLICE, ItemResult, WriteItem
 from themis_server.gateway.facade import Gateway
-from themis_server.security.rights import Principal
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 
@@ -50,6 +49,7 @@ class BatchHandlers:
         consistency = consistency_of(call, call.query())
         request = decode_body(_get_decoder, await call.body(), strict=self._rules.strict)
         self._check_count(request.urns)
+        call.use_urns(request.urns)
         async with self._snapshots.for_reads(consistency) as consistency:
             results, sources = await self._batches.read(self._context(consistency, call.principal), request.urns)
         parts: list[bytes] = []
@@ -78,11 +78,12 @@ class BatchHandlers:
         key = call.idempotency_key()
         request = decode_body(_put_decoder, await call.body(), strict=self._rules.strict, by_item=True)
         self._check_count(request.items)
+        call.use_urns([item.urn for item in request.items])
         writes: list[WriteItem] = []
         for start in range(0, len(request.items), SLICE):
             writes += [self._put_item(item) for item in request.items[start : start + SLICE]]
             await asyncio.sleep(0)
-        return await self._write(call.principal, WriteOp.PUT, writes, key)
+        return await self._write(call, WriteOp.PUT, writes, key)
 
     async def delete(self, call: Call) -> Response:
         """Delete many entities."""
@@ -100,7 +101,8 @@ class BatchHandlers:
             assert not isinstance(items, msgspec.UnsetType)
             writes = [WriteItem(item.urn, b"", _expected_versions(item.if_match)) for item in items]
         self._check_count(writes)
-        return await self._write(call.principal, WriteOp.DELETE, writes, key)
+        call.use_urns([item.urn for item in writes], deletes=True)
+        return await self._write(call, WriteOp.DELETE, writes, key)
 
     def _check_count(self, items: Sequence[object]) -> None:
         if len(items) > self._items_max:
@@ -118,8 +120,11 @@ class BatchHandlers:
             return WriteItem(item.urn, error=error)
         return WriteItem(item.urn, document, _expected_versions(item.if_match), name=name)
 
-    async def _write(self, principal: Principal, op: WriteOp, items: list[WriteItem], key: str | None) -> Response:
-        results, replayed, sources = await self._batches.write(self._context(principal=principal), op, items, key)
+    async def _write(self, call: Call, op: WriteOp, items: list[WriteItem], key: str | None) -> Response:
+        results, replayed, sources = await self._batches.write(self._context(principal=call.principal), op, items, key)
+        refusals = (one.error for one in results if one.error is not None and "quota" in one.error.fields)
+        if (refusal := next(refusals, None)) is not None:
+            call.count_refusal(refusal)
         with_key = key is not None
         body = b",".join([self._encode_result(result, with_key) for result in results])
         head = multi_shard_headers(sources, read=False)

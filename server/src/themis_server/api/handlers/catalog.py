@@ -89,6 +89,7 @@ class CatalogHandlers:
         call.query()
         raw = await call.body()
         body = decode_body(_create_namespace, raw, strict=self._strict_json)
+        call.namespaces = (body.name,)
         options = _merge_options(self._namespace_defaults, body.options)
 
         async def create(record_outcome: ResponseRecorder) -> tuple[int, bytes]:

@@ -66,6 +66,7 @@ class ExportHandlers:
         )
         target = _export_target(request, "export")
         parsed = msgspec.structs.replace(self._parser.from_model(query, raw, None), principal=call.principal)
+        call.use_for_query(parsed.namespace)
         export = await call.cancel_on_disconnect(self._exports.create(parsed, target))
         location = models.FileExport(query_id=export.query_id, **self._address(export))
         return Response(201, msgspec.json.encode(location))

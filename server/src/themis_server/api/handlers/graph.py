@@ -11,6 +11,7 @@ from themis_server._generated import models
 from themis_server.api.call import Call
 from themis_server.api.catalog import page_by_name, run_idempotent, time_of
 from themis_server.api.codec import decode_body
+from themis_server.api.metering import namespace_of
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
@@ -130,7 +131,7 @@ class GraphHandlers:
         nodes = self._graph_search.traverse(
             call.principal,
             body.start,
-            namespace=_NAMESPACE if body.namespace is msgspec.UNSET else body.namespace,
+            namespace=_use_namespace(call, body.start, body.namespace),
             edges=None if body.edge_type is msgspec.UNSET else body.edge_type,
             direction="outbound" if body.direction is msgspec.UNSET else body.direction,
             depth_min=1 if body.min_depth is msgspec.UNSET else body.min_depth,
@@ -148,13 +149,20 @@ class GraphHandlers:
             call.principal,
             body.start,
             body.target,
-            namespace=_NAMESPACE if body.namespace is msgspec.UNSET else body.namespace,
+            namespace=_use_namespace(call, body.start, body.namespace),
             edges=None if body.edge_type is msgspec.UNSET else body.edge_type,
             direction="outbound" if body.direction is msgspec.UNSET else body.direction,
             weight=None if body.weight is msgspec.UNSET else body.weight,
             limit=1 if body.k is msgspec.UNSET else body.k,
         )
         return Response(200, _encode({"paths": await call.cancel_on_disconnect(paths)}))
+
+
+def _use_namespace(call: Call, start: str, given: str | msgspec.UnsetType) -> str:
+    """Return the namespace of a search, and charge the one that it runs in: a URN names its own."""
+    namespace = _NAMESPACE if given is msgspec.UNSET else given
+    call.use(namespace_of(start) if start[:4].lower() == "urn:" else namespace)
+    return namespace
 
 
 def _check_enforceable(edges: Sequence[EdgeDefinition]) -> None:

@@ -82,6 +82,7 @@ class ImportHandlers:
         command = StartImport(
             _validate_options(request.options), or_default(request.namespace, "default"), request.collection
         )
+        call.use(command.namespace)
         return await self._execute(call, command, 202)
 
     async def cancel(self, call: Call) -> Response:

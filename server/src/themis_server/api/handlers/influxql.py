@@ -52,6 +52,7 @@ class InfluxqlHandlers:
             return await self._show(call, statement)
         name = create[2] or create[1]
         check_database(name, "q")
+        call.namespaces, call.details = (name,), {"name": name}
         await self._freshness.confirm(name)
         try:
             if name not in self._freshness.catalog.namespaces:

@@ -56,6 +56,7 @@ class QueryHandlers:
         raw, token = await call.body(), call.header_list(session.HEADER)
         key = call.idempotency_key()
         request, first = msgspec.structs.replace(self._parser.parse(raw, token), principal=call.principal), None
+        call.use_for_query(request.namespace)
         if key is None:
             first = self._local.try_inline(request)
         else:
@@ -92,6 +93,7 @@ class QueryHandlers:
         raw = await call.body()
         request = self._parser.parse_uncached(raw, call.header_list(session.HEADER), explain=True)
         request = msgspec.structs.replace(request, principal=call.principal)
+        call.use_for_query(request.namespace)
         with call.reserve_body(raw):
             return Response(200, (await call.cancel_on_disconnect(self._local.run(request))).body)
 

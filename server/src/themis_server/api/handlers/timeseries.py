@@ -69,6 +69,7 @@ class TimeSeriesHandlers:
         call.query()
         raw = await call.body()
         body = decode_body(_append, raw, strict=self._strict_json)
+        call.use(body.namespace)
         samples = parse_samples(bytes(body.series), body.unit, _SLICE_OF_SAMPLES)
         try:
             found = await self._read_all(raw) if samples is None else SamplesInput(*samples)
@@ -112,9 +113,10 @@ class TimeSeriesHandlers:
             by=None if body.by is msgspec.UNSET else tuple(body.by),
             zone=body.zone,
         )
-        found, sources = await call.cancel_on_disconnect(
-            self._asking.run(self._context(principal=call.principal), query)
-        )
+        with call.as_query(body.namespace):
+            found, sources = await call.cancel_on_disconnect(
+                self._asking.run(self._context(principal=call.principal), query)
+            )
         return Response(200, await asyncio.to_thread(as_json, found, body.unit), multi_shard_headers(sources))
 
     async def downsample(self, call: Call) -> Response:
@@ -132,10 +134,9 @@ class TimeSeriesHandlers:
             by=None if body.by is msgspec.UNSET else body.by,
             zone=body.zone,
         )
-        return Response(
-            200,
-            b'{"points":%d}' % await self._downsampling.run(self._context(principal=call.principal), query, body.into),
-        )
+        with call.as_query(body.namespace):
+            written = await self._downsampling.run(self._context(principal=call.principal), query, body.into)
+        return Response(200, b'{"points":%d}' % written)
 
     def _time(self, value: Any, name: str, unit: Unit, default: int) -> int:
         if value is msgspec.UNSET:

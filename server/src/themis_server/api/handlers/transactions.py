@@ -49,6 +49,8 @@ class TransactionHandlers:
         call.query()
         key = call.idempotency_key()
         request = decode_body(_decoder, await call.body(), strict=self._rules.strict, by_item=True)
+        deletes = {operation.op for operation in request.operations} - {"check"} == {"delete"}
+        call.use_urns([operation.urn for operation in request.operations], deletes=deletes)
         items: list[TransactionItem] = []
         for index, operation in enumerate(request.operations):
             with _located(f"/operations/{index}"):

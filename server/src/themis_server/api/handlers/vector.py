@@ -52,12 +52,14 @@ class VectorHandlers:
         where = decode_body(_filter_decoder, raw, strict=False).filter
         check_integers(raw)
         check_count(body.embedding, "/embedding", _DIMENSION_MAX)
+        namespace = _NAMESPACE if body.namespace is msgspec.UNSET else body.namespace
+        call.use(namespace)
         found = self._vector_search.nearest(
             call.principal,
             body.embedding,
             k=_NEAREST if body.k is msgspec.UNSET else body.k,
             where=where,
-            namespace=_NAMESPACE if body.namespace is msgspec.UNSET else body.namespace,
+            namespace=namespace,
             collection=None if body.collection is msgspec.UNSET else body.collection,
             attribute=_ATTRIBUTE if body.attribute is msgspec.UNSET else body.attribute,
             metric="cosine" if body.metric is msgspec.UNSET else body.metric,

@@ -21,6 +21,7 @@ from themis_server.gateway.commands import CommandBuilder, digest, fingerprint, 
 from themis_server.gateway.context import BACKGROUND, RequestContext
 from themis_server.gateway.features import Feature
 from themis_server.gateway.provenance import Provenance
+from themis_server.gateway.quotas.storage import StorageQuotas, size_of_write
 from themis_server.gateway.resolve import CollectionHandle, Resolver
 from themis_server.gateway.router import Router
 from themis_server.gateway.routing import Placement
@@ -134,11 +135,18 @@ class TransactionService:
     """Runs the transactions of a node. Event loop only."""
 
     def __init__(
-        self, resolver: Resolver, router: Router, shards: Shards, commands: CommandBuilder, clock: Clock
+        self,
+        resolver: Resolver,
+        router: Router,
+        shards: Shards,
+        commands: CommandBuilder,
+        quotas: StorageQuotas,
+        clock: Clock,
     ) -> None:
         self._resolver = resolver
         self._router = router
         self._shards = shards
+        self._quotas = quotas
         self._now_s = clock.monotonic_s
         self.limits = commands.limits
         self.driver = Driver(shards, clock)
@@ -195,6 +203,16 @@ class TransactionService:
         """
         request = _Request(items, options)
         attempts = Attempts(begun or self.begin(context, request.anchor), self._now_s, _RETRY_S)
+        sizes = ((handle.collection.id, size_of_write(one.op, one.document, one.name)) for handle, one in items)
+        try:
+            return await self._quotas.admit(sizes, lambda: self._run(request, attempts, provenance))
+        except ThemisServerError as error:
+            if error.code == ErrorCode.QUOTA_EXCEEDED:
+                await self.driver.release(attempts.current.coordinator)
+            raise
+
+    async def _run(self, request: _Request, attempts: Attempts, provenance: Provenance) -> Report:
+        options = request.options
         has_key = options.idempotency_key is not None or options.identity is not None
         doubt: ThemisServerError | None = None
         stale = 0

@@ -1,6 +1,6 @@
 package dev.themisdb.client.errors;
 
-/** 507: the node takes no writes until there is space. */
+/** 507: no space on the node (disk_full), or in the namespace (quota_exceeded). */
 public class DiskFullException extends ServerException {
 
   private static final long serialVersionUID = 1L;

@@ -669,6 +669,15 @@ public enum ErrorCode {
   TOO_MANY_CONNECTIONS("too_many_connections", 429, "Too many connections", Retryable.YES, false),
 
   /**
+   * 429: The namespace is at its quota of requests per second or of concurrent queries. The request
+   * was not executed.
+   *
+   * <p>What to do: Retry after {@code retry_after_s}; send batches, close cursors, or ask an
+   * operator to raise the quota.
+   */
+  RATE_LIMITED("rate_limited", 429, "Rate limited", Retryable.YES, false),
+
+  /**
    * 431: The request has too many header fields, or one that is too long; {@code limit} is the
    * exceeded limit.
    *
@@ -791,7 +800,16 @@ public enum ErrorCode {
    *
    * <p>What to do: Free or add space; writes resume automatically.
    */
-  DISK_FULL("disk_full", 507, "Disk full", Retryable.YES, false);
+  DISK_FULL("disk_full", 507, "Disk full", Retryable.YES, false),
+
+  /**
+   * 507: The write would take the namespace over its quota of stored bytes or of collections. Reads
+   * and deletes continue.
+   *
+   * <p>What to do: Delete data or drop a collection, or ask an operator to raise the quota; {@code
+   * themis-admin quota show} has the usage.
+   */
+  QUOTA_EXCEEDED("quota_exceeded", 507, "Quota exceeded", Retryable.NO, false);
 
   private static final Map<String, ErrorCode> BY_CODE =
       Stream.of(values()).collect(Collectors.toUnmodifiableMap(ErrorCode::code, each -> each));

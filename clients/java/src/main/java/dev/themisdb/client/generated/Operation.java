@@ -1828,6 +1828,90 @@ public enum Operation {
       Routing.ANY,
       true),
 
+  /** List the quotas, with their usage. */
+  LIST_QUOTAS(
+      "listQuotas",
+      "GET",
+      "/access/quotas",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Show the quota and the usage of a namespace. */
+  GET_QUOTA(
+      "getQuota",
+      "GET",
+      "/access/quotas/{namespace}",
+      List.of("namespace"),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Set the quota of a namespace. */
+  SET_QUOTA(
+      "setQuota",
+      "PUT",
+      "/access/quotas/{namespace}",
+      List.of("namespace"),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      true),
+
+  /** Remove the quota of a namespace. */
+  CLEAR_QUOTA(
+      "clearQuota",
+      "DELETE",
+      "/access/quotas/{namespace}",
+      List.of("namespace"),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      true),
+
+  /** Read the audit log. */
+  LIST_AUDIT_EVENTS(
+      "listAuditEvents",
+      "GET",
+      "/access/audit",
+      List.of(),
+      List.of("namespace", "user", "kind", "operation", "since", "until", "limit", "page"),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Verify the hash chains of the audit log. */
+  VERIFY_AUDIT_LOG(
+      "verifyAuditLog",
+      "GET",
+      "/access/audit/verification",
+      List.of(),
+      List.of("heads"),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
   /** List the join tokens. */
   ADMIN_JOIN_TOKENS(
       "adminJoinTokens",

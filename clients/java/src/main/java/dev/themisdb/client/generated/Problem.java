@@ -55,6 +55,9 @@ import org.jspecify.annotations.Nullable;
  * @param values with unique_violation, the duplicate value of each field; null if absent
  * @param existingKey with unique_violation, the key of the document that has the value; null if
  *     absent
+ * @param quota with quota_exceeded and rate_limited, the name of the limit, as in QuotaLimits; null
+ *     if absent
+ * @param usage with {@code quota}, how much of {@code limit} is used; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -92,7 +95,9 @@ public record Problem(
     @Nullable String index,
     @Nullable List<String> fields,
     @Nullable List<JsonNode> values,
-    @JsonProperty("existing_key") @Nullable String existingKey) {
+    @JsonProperty("existing_key") @Nullable String existingKey,
+    @Nullable String quota,
+    @Nullable Long usage) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -138,6 +143,9 @@ public record Problem(
    * @param values with unique_violation, the duplicate value of each field; null if absent
    * @param existingKey with unique_violation, the key of the document that has the value; null if
    *     absent
+   * @param quota with quota_exceeded and rate_limited, the name of the limit, as in QuotaLimits;
+   *     null if absent
+   * @param usage with {@code quota}, how much of {@code limit} is used; null if absent
    */
   public Problem {
     Objects.requireNonNull(type, "type");
@@ -218,6 +226,8 @@ public record Problem(
         allowed,
         expected,
         lagMs,
+        null,
+        null,
         null,
         null,
         null,
@@ -327,6 +337,8 @@ public record Problem(
         line,
         column,
         writesExecuted,
+        null,
+        null,
         null,
         null,
         null,

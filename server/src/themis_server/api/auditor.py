@@ -1,0 +1,168 @@
+"""Turns requests and access events into audit records. No document, query text or secret gets into one."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Iterator
+from contextlib import suppress
+from typing import Any, Final
+
+import msgspec
+import orjson
+
+from themis_server._generated.operations import OPERATIONS
+from themis_server._generated.urn import InvalidUrn, split_urn
+from themis_server.admin.audit.recorder import Recorder
+from themis_server.admin.audit.records import Record, time_of
+from themis_server.api.call import Call, decode_percent
+from themis_server.api.gate import ADMINISTRATION
+from themis_server.api.metering import namespace_of
+from themis_server.api.response import JSON, Response
+from themis_server.clock import Clock
+from themis_server.config import Audit
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.access import AccessControl, AccessEvent
+from themis_server.observability.redaction import HIDDEN, redact_fields, redact_text
+
+_DATA: Final = [one for one in OPERATIONS if one.access[1] == "namespace" and one.operation_id not in ADMINISTRATION]
+_DATA_ACCESS: Final = {
+    "none": [],
+    "writes": [one.operation_id for one in _DATA if one.method != "GET" and one.access[0] == "writer"] + ["queryAql"],
+    "all": [one.operation_id for one in _DATA],
+}
+_REFUSALS: Final = (ErrorCode.FORBIDDEN, ErrorCode.NAMESPACE_NOT_FOUND, ErrorCode.LOGIN_FAILED)
+_URNS_MAX: Final = 20
+_DETAILS_MAX: Final = 16
+_TEXT_MAX: Final = 200
+_PARSED_BYTES_MAX: Final = 64 << 10
+
+
+class Auditor:
+    """Records what the edge and access control report. Event loop only."""
+
+    def __init__(self, recorder: Recorder, access: AccessControl, config: Audit, clock: Clock) -> None:
+        self._recorder = recorder
+        self._now_ms = clock.unix_ms
+        self._held: Record | None = None
+        """An event from below the HTTP layer, until its request has had the chance to say more about it."""
+        self.operations = ADMINISTRATION | {"logIn", *_DATA_ACCESS[config.data_access]}
+        """Those that must be passed to `conclude` even if they succeed."""
+        access.listeners.append(self._on_event)
+
+    def _on_event(self, event: AccessEvent) -> None:
+        if event.kind == "administration" and event.request_id:
+            return  # `conclude` records it, with its details
+        fields: dict[str, Any] = {name: _text(value) for name, value in event._asdict().items() if name != "status"}
+        record = Record(time_of(self._now_ms()), status=event.status, **fields)
+        self._release()
+        if event.operation:
+            self._recorder.record(record)
+        else:
+            self._held = record
+            asyncio.get_running_loop().call_soon(self._release)
+
+    def _release(self) -> None:
+        held, self._held = self._held, None
+        if held is not None:
+            self._recorder.record(held)
+
+    def conclude(self, call: Call, response: Response, error: ErrorCode | None) -> None:
+        """Record the outcome of an admitted call that has failed, or is one of `operations`."""
+        operation = call.operation.operation_id
+        held = self._held if self._has_caused_held(call, error) else None
+        if held is None and operation not in self.operations:
+            return
+        record = Record(
+            time_of(self._now_ms()),
+            "administration",
+            user=call.principal.user,
+            token_id=call.principal.token_id,
+            address=call.request.origin.address,
+            request_id=call.request_id,
+            operation=operation,
+            target=_text(call.redacted_target(), 2 * _TEXT_MAX),
+            status=response.status,
+            details={} if error is None else {"error": error},
+        )
+        replace = msgspec.structs.replace
+        if held is not None:
+            self._held = None
+            about = {name: getattr(held, name) for name in ("kind", "user", "token_id", "role", "namespace")}
+            self._recorder.record(replace(record, **about))
+        elif operation in ADMINISTRATION:
+            # A rejected body may hold anything, such as a password under a misspelled name.
+            details = record.details or _details(call, response)
+            self._recorder.record(replace(record, namespace=_text(_namespace(call)), details=details))
+        elif operation == "logIn":
+            self._recorder.record(replace(record, kind="login_failed" if error else "login"))
+        else:
+            for namespace, urns in _accessed(call):
+                self._recorder.record(replace(record, kind="data", namespace=_text(namespace), urns=urns))
+
+    def _has_caused_held(self, call: Call, error: ErrorCode | None) -> bool:
+        """Whether the held event is that of a call, which then has ended without waiting since."""
+        held = self._held
+        if held is None or held.kind == "would_refuse":
+            return False
+        if held.kind == "login":
+            return error is None and call.operation.operation_id == "logIn"
+        if error not in _REFUSALS:
+            return False
+        if held.kind == "login_failed":
+            return held.address == call.request.origin.address
+        return (held.user, held.token_id) == (call.principal.user, call.principal.token_id)
+
+
+def _text(text: str, length_max: int = _TEXT_MAX) -> str:
+    return redact_text(text, length_max).encode("utf-8", "backslashreplace").decode()
+
+
+def _namespace(call: Call) -> str:
+    """Return the one namespace that an administrative call is about; "" if there is none."""
+    if len(call.namespaces) == 1:
+        return call.namespaces[0]
+    with suppress(ThemisServerError):  # the call was rejected for that
+        for param, raw in zip(call.operation.path_params, call.raw_path_values, strict=True):
+            if param.name == "namespace":
+                return decode_percent(raw)
+        return str(call.query().get("namespace", ""))
+    return ""
+
+
+def _details(call: Call, response: Response) -> dict[str, str]:
+    """Return the names and settings of a successful call: the plain members of its body, and the token that it made."""
+    members = _members(call.received) if JSON in call.operation.request_media_types else {}
+    if isinstance(options := members.get("options"), dict):
+        members |= options
+    if "token_id" in (made := _members(response.body)):
+        members["token_id"] = made["token_id"]
+    details = {}
+    for name, value in redact_fields({**members, **call.details}).items():
+        values = value if isinstance(value, list) else [value]
+        if value != HIDDEN and not any([isinstance(one, dict | list) for one in values]):
+            text = ", ".join([one if isinstance(one, str) else orjson.dumps(one).decode() for one in values])
+            details[_text(name)] = _text(text)
+    return dict(list(details.items())[:_DETAILS_MAX])
+
+
+def _members(raw: bytes) -> dict[str, object]:
+    try:
+        parsed = orjson.loads(raw) if len(raw) <= _PARSED_BYTES_MAX else None
+    except orjson.JSONDecodeError:
+        return {}
+    return parsed if isinstance(parsed, dict) else {}
+
+
+def _accessed(call: Call) -> Iterator[tuple[str, tuple[str, ...]]]:
+    """Yield each namespace that a call has named, with some of its URNs in it."""
+    urns = call.urns
+    if call.operation.path.startswith("/entity/"):
+        with suppress(ThemisServerError):
+            urns = ["".join(call.urn())]
+    by_namespace: dict[str, list[str]] = {name: [] for name in call.namespaces or filter(None, [_namespace(call)])}
+    for urn in urns:
+        with suppress(InvalidUrn):  # such a text could be anything
+            by_namespace.setdefault(namespace_of(valid := "".join(split_urn(urn))), []).append(valid)
+    for namespace, named in by_namespace.items():
+        for start in range(0, len(named) or 1, _URNS_MAX):
+            yield namespace, tuple(named[start : start + _URNS_MAX])

@@ -1,0 +1,73 @@
+"""Charges each request to the rate quotas of the namespaces that it names, once.
+
+The edge charges a request whose path names its namespace; any other handler of data calls `Call.use` or a sibling.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from contextlib import AbstractContextManager, nullcontext
+from functools import lru_cache
+from typing import TYPE_CHECKING, Final
+from urllib.parse import unquote
+
+from themis_server._generated.operations import OPERATIONS
+from themis_server.errors import ThemisServerError
+from themis_server.gateway.quotas.requests import RequestQuotas
+from themis_server.observability.metrics import Counter, Family
+
+if TYPE_CHECKING:
+    from themis_server.api.call import Call
+
+_BY_URN: Final = frozenset([one.operation_id for one in OPERATIONS if one.path.startswith("/entity/")])
+_BY_NAME: Final = frozenset([one.operation_id for one in OPERATIONS if one.path.startswith("/namespaces/{")])
+_UUID_LENGTH: Final = 36
+_PREFIX_LENGTH_MAX: Final = 512
+_NAMESPACE_PART: Final = 3
+
+
+class Meter:
+    """Applies the quotas of requests and queries to calls. Event loop only."""
+
+    def __init__(self, quotas: RequestQuotas, refusals: Family[Counter]) -> None:
+        self.quotas = quotas
+        self.limits = quotas.limits
+        """While it is empty, nothing needs to be charged."""
+        self._refusals = refusals
+
+    def charge_path(self, call: Call) -> None:
+        """Charge a call to the namespace in its path, if there is one; raises rate_limited."""
+        operation = call.operation.operation_id
+        if operation in _BY_URN:
+            namespace = namespace_of(call.raw_path_values[0])
+        elif operation in _BY_NAME:
+            namespace = unquote(call.raw_path_values[0])
+        else:
+            return
+        if namespace in self.limits:
+            self.charge(call, (namespace,), deletes=call.operation.method == "DELETE")
+
+    def charge(self, call: Call, namespaces: Iterable[str], *, deletes: bool = False) -> None:
+        """Charge a call to distinct namespaces; raises rate_limited, unless it only `deletes`."""
+        if call.request.origin.delegate is None:  # an import or an export was charged when it began
+            self.quotas.charge(call.principal, namespaces, may_refuse=not deletes)
+
+    def query(self, call: Call, namespace: str) -> AbstractContextManager[None]:
+        """Count a call as a concurrent query inside the context; raises rate_limited."""
+        return self.quotas.query(call.principal, namespace) if call.request.origin.delegate is None else nullcontext()
+
+    def count_refusal(self, error: ThemisServerError) -> None:
+        """Count an error in the metrics, if it is the refusal by a quota."""
+        if (quota := error.fields.get("quota")) is not None:
+            self._refusals.labels(str(quota)).inc()
+
+
+def namespace_of(urn: str) -> str:
+    """Return the namespace of a URN, which may be percent-encoded; anything if it is not valid."""
+    return _namespace_of_prefix(urn[:-_UUID_LENGTH][:_PREFIX_LENGTH_MAX])
+
+
+@lru_cache(4096)
+def _namespace_of_prefix(prefix: str) -> str:
+    parts = unquote(prefix).split(":")
+    return parts[_NAMESPACE_PART] if len(parts) > _NAMESPACE_PART else ""

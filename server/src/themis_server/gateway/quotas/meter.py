@@ -1,0 +1,152 @@
+"""Measures what namespaces use in the whole cluster. The leader of each shard reports its bytes.
+
+Peer method (MessagePack; fields may be added, with defaults):
+
+    quota.usage     the collection ids by namespace; returns a `NodeUsage` for each namespace
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Mapping, Sequence
+from typing import Final, NamedTuple
+
+import msgspec
+
+from themis_server.gateway.cluster_health import ClusterHealth
+from themis_server.gateway.node_calls import NodeCalls
+from themis_server.gateway.quotas.requests import RequestQuotas
+from themis_server.gateway.routing import Routing
+from themis_server.gateway.series.writer import MODEL
+from themis_server.metadata.catalog import Catalog
+from themis_server.peer import Handler
+from themis_server.peer.identity import Identity
+from themis_server.shard.point_sizes import PointSizes
+from themis_server.shard.replica import Replica
+from themis_server.storage.keys import METADATA_GROUP
+
+METHOD: Final = "quota.usage"
+_SCAN_WAIT_S: Final = 1.0
+_YIELD_EVERY: Final = 500
+
+
+class _Wanted(msgspec.Struct, frozen=True):
+    """The collections of a namespace; the called node's catalog may not have them yet."""
+
+    collections: list[int]
+    time_series: list[int]
+
+
+class NodeUsage(msgspec.Struct, frozen=True):
+    """What a namespace uses on one node."""
+
+    stored_bytes: dict[str, int]
+    """By shard, for those that the node leads."""
+    unscanned: list[str]
+    """The shards whose points are not included yet."""
+    requests: int
+    queries: int
+
+
+class Usage(NamedTuple):
+    """What a namespace uses; requests and queries are those of the busiest node."""
+
+    stored_bytes: dict[str, int | None]
+    """By shard; None for one that no node has reported."""
+    requests: int
+    queries: int
+    missing: list[str]
+    """The nodes that did not respond, and the shards that are not or not fully measured."""
+
+
+_decode_wanted: Final = msgspec.msgpack.Decoder(dict[str, _Wanted]).decode
+_decode_usage: Final = msgspec.msgpack.Decoder(dict[str, NodeUsage]).decode
+
+
+class QuotaMeter:
+    """Asks all nodes for the usage of namespaces. Event loop only."""
+
+    def __init__(
+        self,
+        routing: Routing,
+        catalog: Catalog,
+        requests: RequestQuotas,
+        points: PointSizes,
+        health: ClusterHealth,
+        calls: NodeCalls,
+    ) -> None:
+        self._routing = routing
+        self._catalog = catalog
+        self._requests = requests
+        self._points = points
+        self._health = health
+        self._calls = calls
+
+    def handlers(self) -> dict[str, Handler]:
+        """Return the peer methods."""
+
+        async def usage(_: Identity, payload: bytes) -> bytes:
+            return msgspec.msgpack.encode(await self._of_node(_decode_wanted(payload)))
+
+        return {METHOD: usage}
+
+    async def stored_bytes(self, namespace: str) -> Mapping[str, int | None]:
+        """Return `Usage.stored_bytes` of a namespace."""
+        return (await self.measure([namespace]))[namespace].stored_bytes
+
+    async def measure(self, namespaces: Sequence[str]) -> dict[str, Usage]:
+        """Return the usage of namespaces."""
+        wanted = {name: self._wanted(name) for name in namespaces}
+        topology = self._routing.topology.current
+        others = [node for node in topology.nodes if node.node_id != self._routing.me]
+        running = [node for node in others if self._health.health(node.node_id).health != "down"]
+        local, remote = await asyncio.gather(
+            self._of_node(wanted), self._calls.read_each(running, METHOD, msgspec.msgpack.encode(wanted), _decode_usage)
+        )
+        responses = [local, *[response for response in remote.values() if response is not None]]
+        silent = [node.node_id for node in others if remote.get(node.node_id) is None]
+        shards = [shard.shard_id for shard in topology.shards]
+        return {name: _merged([response[name] for response in responses], shards, silent) for name in namespaces}
+
+    def _wanted(self, namespace: str) -> _Wanted:
+        collections = self._catalog.collections.get(namespace, {}).values()
+        return _Wanted([one.id for one in collections], [one.id for one in collections if one.record.model == MODEL])
+
+    async def _of_node(self, wanted: Mapping[str, _Wanted]) -> dict[str, NodeUsage]:
+        hosted = self._routing.replicas.by_group
+        led = [replica for group, replica in hosted.items() if group != METADATA_GROUP and replica.view.is_leader]
+        self._points.retain(hosted, self._catalog.by_id)
+        series = [number for one in wanted.values() for number in one.time_series]
+        scans = [scan for replica in led for number in series if (scan := self._points.refresh(replica, number))]
+        if scans:
+            await asyncio.wait(scans, timeout=_SCAN_WAIT_S)
+        usage = {}
+        for name, one in wanted.items():
+            sizes, unscanned = {}, []
+            for replica in led:
+                points = [self._points.size(replica, number) for number in one.time_series]
+                sizes[replica.shard_id] = await _entity_bytes(replica, one.collections) + sum(filter(None, points))
+                if None in points:
+                    unscanned.append(replica.shard_id)
+            usage[name] = NodeUsage(sizes, unscanned, *self._requests.usage(name))
+        return usage
+
+
+async def _entity_bytes(replica: Replica, collections: Sequence[int]) -> int:
+    size = 0
+    for count, number in enumerate(collections, 1):
+        size += max(replica.stats(number).size_bytes, 0)  # it can be negative until `size_backfill` has run
+        if count % _YIELD_EVERY == 0:
+            await asyncio.sleep(0)
+    return size
+
+
+def _merged(nodes: Sequence[NodeUsage], shards: Sequence[str], silent: Sequence[str]) -> Usage:
+    # During an election two nodes may report a shard.
+    sizes = {
+        shard: max([node.stored_bytes[shard] for node in nodes if shard in node.stored_bytes], default=None)
+        for shard in shards
+    }
+    unscanned = {shard for node in nodes for shard in node.unscanned}
+    missing = [*silent, *[shard for shard, size in sizes.items() if size is None or shard in unscanned]]
+    return Usage(sizes, max([node.requests for node in nodes]), max([node.queries for node in nodes]), missing)

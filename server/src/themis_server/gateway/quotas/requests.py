@@ -1,0 +1,108 @@
+"""The quotas of requests per second and of concurrent queries. Each node counts for itself."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Hashable, Iterable, Iterator
+from contextlib import contextmanager
+
+from themis_server.clock import Clock
+from themis_server.gateway.access import AccessControl
+from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.quotas import quota_error
+from themis_server.security.rights import ALL, Principal
+
+
+class _Bucket:
+    """A token bucket that holds one second's requests, and the counts of this second and the last."""
+
+    __slots__ = ("count", "last_count", "spent", "time_s")
+
+    def __init__(self, now_s: float) -> None:
+        self.time_s = now_s
+        self.spent = 0.0
+        self.count = self.last_count = 0
+
+    def advance(self, now_s: float, rate: int | None) -> None:
+        self.spent = 0.0 if rate is None else max(min(self.spent, rate) - (now_s - self.time_s) * rate, 0.0)
+        if seconds := int(now_s) - int(self.time_s):
+            self.count, self.last_count = 0, self.count if seconds == 1 else 0
+        self.time_s = now_s
+
+
+class RequestQuotas:
+    """Counts the requests and queries of namespaces, and refuses those over a quota. Event loop only."""
+
+    def __init__(self, catalog: Catalog, access: AccessControl, clock: Clock) -> None:
+        self._catalog = catalog
+        self._access = access
+        self._now_s = clock.monotonic_s
+        self.limits = catalog.quotas
+        """The quotas by namespace; always the same object."""
+        self._buckets: dict[str, _Bucket] = {}
+        self._queries: dict[Hashable, list[str]] = {}
+        self._query_counts = Counter[str]()
+
+    def charge(self, principal: Principal, namespaces: Iterable[str], *, may_refuse: bool = True) -> None:
+        """Count a request in those of some distinct namespaces that its caller may read, or raise rate_limited."""
+        buckets = []
+        for name in namespaces:
+            quota = self.limits.get(name)
+            if quota is None or not self._access.allows(principal, "reader", name):
+                continue
+            bucket, rate = self._bucket(name), quota.requests_per_s
+            if may_refuse and rate is not None and bucket.spent + 1 > rate:
+                raise quota_error(name, "requests_per_s", rate, rate)
+            buckets.append(bucket)
+        for bucket in buckets:
+            bucket.spent += 1
+            bucket.count += 1
+
+    def _bucket(self, name: str) -> _Bucket:
+        now_s = self._now_s()
+        bucket = self._buckets.get(name)
+        if bucket is None:
+            if len(self._buckets) > 2 * len(self.limits):
+                self._buckets = {known: one for known, one in self._buckets.items() if known in self.limits}
+            bucket = self._buckets[name] = _Bucket(now_s)
+        bucket.advance(now_s, self.limits[name].requests_per_s)
+        return bucket
+
+    def namespaces_of_query(self, principal: Principal, namespace: str) -> list[str]:
+        """Return where a query counts. One that runs elsewhere still reaches its caller's namespaces through URNs."""
+        readable = self._access.readable(principal)
+        if ALL in readable or (namespace in readable and namespace in self._catalog.namespaces):
+            return [namespace]
+        return sorted(readable)
+
+    def begin_query(self, key: Hashable, principal: Principal, namespace: str) -> None:
+        """Count a query until `end_query`, or raise rate_limited."""
+        namespaces = self.namespaces_of_query(principal, namespace)
+        for name in namespaces:
+            limit = self.limits[name].concurrent_queries if name in self.limits else None
+            if limit is not None and self._query_counts[name] >= limit:
+                raise quota_error(name, "concurrent_queries", self._query_counts[name], limit)
+        self._queries[key] = namespaces
+        self._query_counts.update(namespaces)
+
+    def end_query(self, key: Hashable) -> None:
+        """Stop counting a query, if it was counted."""
+        for name in self._queries.pop(key, ()):
+            self._query_counts[name] -= 1
+            if not self._query_counts[name]:
+                del self._query_counts[name]
+
+    @contextmanager
+    def query(self, principal: Principal, namespace: str) -> Iterator[None]:
+        """Count a query inside the context, or raise rate_limited."""
+        key = object()
+        self.begin_query(key, principal, namespace)
+        try:
+            yield
+        finally:
+            self.end_query(key)
+
+    def usage(self, namespace: str) -> tuple[int, int]:
+        """Return the requests of a namespace with a quota in the last second, and the queries of any."""
+        bucket = self._bucket(namespace) if namespace in self.limits else None
+        return 0 if bucket is None else max(bucket.count, bucket.last_count), self._query_counts[namespace]

@@ -1,0 +1,50 @@
+"""Builds the quotas and the audit log of a node."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from themis_server.admin.audit.cluster import ClusterAudit
+from themis_server.admin.audit.recorder import Recorder
+from themis_server.api.auditor import Auditor
+from themis_server.api.handlers.audit import AuditHandlers
+from themis_server.api.handlers.quotas import QuotaHandlers
+from themis_server.api.metering import Meter
+from themis_server.gateway.catalog import CatalogChanges
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.quotas.meter import QuotaMeter
+from themis_server.peer import Handler
+from themis_server.shard.point_sizes import PointSizes
+
+if TYPE_CHECKING:
+    from themis_server.node.services import Components
+
+
+@dataclass(frozen=True)
+class Governance:
+    """The parts of quotas and auditing above the gateway."""
+
+    meter: Meter
+    auditor: Auditor
+    recorder: Recorder
+    handlers: tuple[QuotaHandlers, AuditHandlers]
+    methods: Mapping[str, Handler]
+
+
+def build_governance(components: Components, gateway: Gateway, changes: CatalogChanges) -> Governance:
+    """Build the measurement of quotas, the audit log, and their handlers."""
+    config, clock, calls = components.config, components.clock, components.node_calls
+    points = PointSizes(components.take_view, clock)
+    usage = QuotaMeter(gateway.routing, components.catalog, gateway.request_quotas, points, components.standing, calls)
+    gateway.storage_quotas.measure = usage.stored_bytes
+    recorder = Recorder(config.node.data_path / "audit", config.audit.log_bytes_max, clock, components.instruments)
+    audit = ClusterAudit(config.node.id, recorder, components.topology, calls)
+    return Governance(
+        Meter(gateway.request_quotas, components.instruments.quota_refusals),
+        Auditor(recorder, gateway.access, config.audit, clock),
+        recorder,
+        (QuotaHandlers(gateway, changes, usage, strict_json=config.limits.strict_json), AuditHandlers(gateway, audit)),
+        usage.handlers() | audit.handlers(),
+    )
