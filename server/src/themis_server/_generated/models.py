@@ -8,7 +8,7 @@ UNSET, never empty: empty bytes would be written as they are.
 from __future__ import annotations
 
 import datetime
-from typing import Annotated, Literal, TypeAlias
+from typing import Annotated, Any, Literal, TypeAlias
 
 import msgspec
 

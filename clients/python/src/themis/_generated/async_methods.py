@@ -5,8 +5,6 @@ Generated from its sync twin by `python -m tools.codegen`: do not edit.
 
 from __future__ import annotations
 
-from typing import Any
-
 from themis._generated.models import (
     AccessMode,
     AccessRefusalList,
@@ -74,6 +72,7 @@ from themis._generated.models import (
     JoinTokenRevoked,
     LeaderTransfer,
     LeaderTransferred,
+    Login,
     Model,
     Namespace,
     NamespaceAlter,
@@ -95,8 +94,8 @@ from themis._generated.models import (
     Quota,
     QuotaList,
     QuotaSetting,
-    RejectedRow,
     RejectList,
+    RejectedRow,
     ReplicaReplacement,
     ReplicasSet,
     ReplicasTarget,
@@ -114,14 +113,15 @@ from themis._generated.models import (
     VectorSearch,
     VersionInfo,
 )
-from themis.arguments import encode_values, namespace_of, read_options
+from typing import Any
 from themis.arrays import Array, as_builtin
 from themis.calls import call_operation, fetch_all_pages
 from themis.methods import AsyncMethods
 from themis.options import Consistency, IdempotencyKey, check_choice, check_name, check_text
-from themis.points import decode_series, resolve_collection_arguments
+from themis.points import resolve_collection_arguments, decode_series
 from themis.provisioning import or_existing, until_ready
 from themis.schemas import Shape, to_json_schema
+from themis.arguments import encode_values, namespace_of, read_options
 
 __all__ = ["AsyncOperationMethods"]
 
@@ -2039,6 +2039,42 @@ class AsyncOperationMethods(AsyncMethods):
         return await self._run(
             call_operation(self._core, "adminSetReplicas", ReplicasSet, timeout, body=ReplicasTarget(replicas=replicas))
         )
+
+    async def log_in(
+        self, user: str, password: str, *, new_password: str | None = None, timeout: float | None = None
+    ) -> AccessTokenCreated:
+        """Log in with a password.
+
+        Returns a session: a token that lasts 12 hours, and ends earlier with a logout or a new password. Wrong
+        passwords are limited per client address. A one-time password, such as that of a new cluster's `admin`, needs
+        `new_password`. An SDK client does not adopt the session: to use one, create the client with a user and a
+        password.
+
+        Args:
+            user: The name.
+            password: The password.
+            new_password: Replaces the password, which ends the earlier sessions. The request can be repeated.
+        """
+        return await self._run(
+            call_operation(
+                self._core,
+                "logIn",
+                AccessTokenCreated,
+                timeout,
+                body=Login(user=check_name(user, "user"), password=password, new_password=new_password),
+            )
+        )
+
+    async def log_out(self, *, timeout: float | None = None) -> str:
+        """End the session of this request.
+
+        Without a session, also with an API token, it returns token_not_found.
+
+        Raises:
+            NotFound: The caller manages no valid session or API token with this id.
+        """
+        answer = await self._run(call_operation(self._core, "logOut", AccessTokenRevoked, timeout))
+        return answer.revoked
 
     async def who_am_i(self, *, timeout: float | None = None) -> Caller:
         """Describe the caller and its rights.

@@ -6,7 +6,7 @@ Unknown members of an answer are ignored, and its values are not checked: a newe
 from __future__ import annotations
 
 import datetime
-from typing import Any, Literal, TypeAlias
+from typing import Annotated, Any, Literal, TypeAlias
 
 import msgspec
 
