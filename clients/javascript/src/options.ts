@@ -17,7 +17,7 @@ export type IdempotencyKey = string | false;
 
 /** How https endpoints are verified, and who we are. Node only: browsers know by themselves. Files are PEM. */
 export interface TlsOptions {
-  /** File of the authorities to trust instead of the system's. */
+  /** File of the authorities to trust instead of the system's; by default THEMIS_CA. */
   readonly caFile?: string;
   /** File of the client's own certificate chain, for mutual TLS. */
   readonly certFile?: string;

@@ -293,6 +293,13 @@ test("node: TLS with an authority of one's own, and with certificates on both si
   assert.deepEqual(await texts.get("document", "users", uuid), { a: 1 });
   const distrusting = connect(t, server.urls, { maxRetries: 0 });
   await assert.rejects(distrusting.get("document", "users", uuid), { name: "TransportError", kind: "connect" });
+  process.env.THEMIS_CA = file("cert.pem");
+  t.after(() => delete process.env.THEMIS_CA);
+  assert.deepEqual(await connect(t, server.urls, { tls: { cert, key } }).get("document", "users", uuid), { a: 1 });
+  process.env.THEMIS_CA = file("nowhere");
+  assert.throws(() => connect(t, server.urls), { name: "ConfigurationError", message: /THEMIS_CA/ });
+  assert.deepEqual(await connect(t, server.urls, { tls: files }).get("document", "users", uuid), { a: 1 });
+  delete process.env.THEMIS_CA;
   for (const tls of [{ caFile: file("nowhere") }, { cert, key: "s3cret" }]) {
     assert.throws(
       () => connect(t, server.urls, { tls }),

@@ -69,6 +69,16 @@ def test_mutual_tls(tls_server: ScriptedServer, connect: Connect, certificate: P
     assert tls_server.connections == 1
 
 
+def test_the_environment_names_the_authority_unless_an_option_does(
+    certificate: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    for variable, ca_file in ((certificate, None), ("nowhere.pem", certificate)):
+        monkeypatch.setenv("THEMIS_CA", str(variable))
+        assert TlsOptions(ca_file=ca_file).context().cert_store_stats()["x509"] == 1
+    with pytest.raises(ConfigurationError, match=r"nowhere\.pem"):
+        TlsOptions().context()
+
+
 def test_an_unknown_authority_is_rejected(tls_server: ScriptedServer, connect: Connect) -> None:
     with pytest.raises(TransportError, match=r"(?i)certificate") as caught:
         connect(tls_server.urls, max_retries=0).get("document", "users", str(uuid4()))

@@ -21,7 +21,7 @@ import {
   type TransportRequest,
   type TransportResponse,
 } from "./message.js";
-import { tlsContext } from "./tls.js";
+import { tlsContext, usualCaFile } from "./tls.js";
 
 const HEADER_BYTES_MAX = 64 * 1024;
 const RESPONSE_BYTES_MAX = 256 * 1024 * 1024;
@@ -58,7 +58,7 @@ export class NodeTransport implements Transport {
   constructor({ tls, poolSize = 32, connectTimeout = 5000 }: NodeTransportOptions = {}) {
     this.#poolSize = checkCount(poolSize, "poolSize");
     this.#connectTimeoutMs = checkTimeout(connectTimeout);
-    this.#tls = tls === undefined ? undefined : tlsContext(tls);
+    this.#tls = tls === undefined && usualCaFile() === undefined ? undefined : tlsContext(tls);
   }
 
   /** Carry out one exchange. */

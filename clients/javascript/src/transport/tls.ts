@@ -8,9 +8,9 @@ import { ConfigurationError } from "../errors.js";
 import { checkObject, type TlsOptions } from "../options.js";
 
 /** Read the files and check that keys fit certificates; throws ConfigurationError, which repeats no key. */
-export function tlsContext(tls: TlsOptions): AgentOptions {
+export function tlsContext(tls: TlsOptions = {}): AgentOptions {
   checkObject(tls, "tls", '{ caFile: "ca.pem" }');
-  const ca = tls.ca ?? read(tls.caFile, "caFile");
+  const ca = tls.ca ?? read(tls.caFile, "caFile") ?? read(usualCaFile(), "caFile (THEMIS_CA)");
   const cert = tls.cert ?? read(tls.certFile, "certFile");
   // A key may stand in the same file as its certificate.
   const key = tls.key ?? read(tls.keyFile, "keyFile") ?? cert;
@@ -43,4 +43,10 @@ function read(path: string | undefined, option: string): string | undefined {
   } catch (error) {
     throw new ConfigurationError(`tls.${option} cannot be read: ${(error as Error).message}`);
   }
+}
+
+/** The file of the authorities for a client that is given none: what THEMIS_CA says, if anything. */
+export function usualCaFile(): string | undefined {
+  const file = process.env["THEMIS_CA"];
+  return file === "" ? undefined : file;
 }

@@ -14,6 +14,7 @@ import dev.themisdb.client.transport.Endpoint;
 import dev.themisdb.client.transport.HttpTransport;
 import dev.themisdb.client.transport.TlsOptions;
 import dev.themisdb.client.transport.Transport;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -221,7 +222,8 @@ public final class ClientBuilder<C> {
   }
 
   /**
-   * How to verify https endpoints, and the client's own certificate.
+   * How to verify https endpoints, and the client's own certificate. Without authorities of its
+   * own, the client trusts the file in the environment variable THEMIS_CA, else the system's.
    *
    * @param options the options
    * @return this
@@ -427,7 +429,7 @@ public final class ClientBuilder<C> {
         user == null && password == null ? null : new PasswordLogin(user, password);
     boolean hasCredentials = token != null || tokenSource != null || login != null;
     return new Options(
-        endpoints == null ? usual(System.getenv("THEMIS_URL")) : parsed(endpoints),
+        endpoints == null ? usual(urlVariable()) : parsed(endpoints),
         namespace,
         timeout,
         policy(),
@@ -449,7 +451,28 @@ public final class ClientBuilder<C> {
   }
 
   Transport chosenTransport() {
-    return transport == null ? new HttpTransport(tls, poolSize, connectTimeout) : transport;
+    if (transport != null) {
+      return transport;
+    }
+    return new HttpTransport(trusting(tls, System.getenv("THEMIS_CA")), poolSize, connectTimeout);
+  }
+
+  /** The options with the authorities of THEMIS_CA, unless they name their own. */
+  static @Nullable TlsOptions trusting(@Nullable TlsOptions given, @Nullable String variable) {
+    if (variable == null || variable.isEmpty() || (given != null && given.caFile() != null)) {
+      return given;
+    }
+    Path file = Path.of(variable);
+    return given == null
+        ? TlsOptions.trusting(file)
+        : new TlsOptions(
+            file, given.certFile(), given.keyFile(), given.keyPassword(), given.verify());
+  }
+
+  /** THEMIS_URL, else THEMIS_ENDPOINT, as in the other SDKs. */
+  static @Nullable String urlVariable() {
+    String urls = System.getenv("THEMIS_URL");
+    return urls == null || urls.isBlank() ? System.getenv("THEMIS_ENDPOINT") : urls;
   }
 
   private RetryPolicy policy() {

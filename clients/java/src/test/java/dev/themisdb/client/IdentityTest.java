@@ -11,7 +11,9 @@ import dev.themisdb.client.testing.FakeTransport;
 import dev.themisdb.client.testing.Responses;
 import dev.themisdb.client.transport.Request;
 import dev.themisdb.client.transport.Response;
+import dev.themisdb.client.transport.TlsOptions;
 import dev.themisdb.client.transport.TransportFailure;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -223,9 +225,19 @@ class IdentityTest {
     assertThrows(
         ConfigurationException.class, () -> ThemisClient.builder().endpoints(List.of()).build());
     try (ThemisClient client = new ThemisClient()) {
-      assertEquals(
-          ClientBuilder.usual(System.getenv("THEMIS_URL")).toString(),
-          client.endpoints().toString());
+      String expected = ClientBuilder.usual(ClientBuilder.urlVariable()).toString();
+      assertEquals(expected, client.endpoints().toString());
     }
+  }
+
+  @Test
+  void theEnvironmentNamesTheAuthoritiesUnlessAnOptionDoes() {
+    TlsOptions own = TlsOptions.trusting(Path.of("own.pem"));
+    Path file = Path.of("client.pem");
+    assertEquals(own, ClientBuilder.trusting(null, "own.pem"));
+    assertEquals(own, ClientBuilder.trusting(own, "other.pem"));
+    assertEquals(
+        own.withCertificate(file, file),
+        ClientBuilder.trusting(new TlsOptions(null, file, file, null, true), "own.pem"));
   }
 }
