@@ -29,7 +29,8 @@ info:
 
     **Access.** A cluster in the mode `enforced` needs `Authorization: Bearer TOKEN` or the client certificate of a user.
     InfluxDB's clients may send the token as `Token` or as the password of `Basic`. `x-themis-access` names the role that an
-    operation needs. A namespace in which the caller has no role looks absent.
+    operation needs. A namespace in which the caller has no role looks absent. A node that requires a login, and whose
+    certificate is from its cluster's CA, serves that CA to anybody as the file `/ca.pem`.
 
     **HEAD** is supported wherever GET is, with the same status and headers and no body.
 

@@ -1,9 +1,12 @@
 # An image of one node, built from the source tree: docker build -f deploy/compose/Dockerfile -t themis-server .
 # NOT BUILT where this tree is tested: there is no container engine there. What it runs is run there without one.
 #
-# A node without certificates listens on loopback only, so it needs the network of the machine:
+# By default a node is open and listens on loopback only, so it needs the network of the machine:
 #   docker run --network host -v themis:/var/lib/themis themis-server
-# With certificates for the machine's name it can have one of its own:
+# On a network of its own it generates a certificate and a one-time password, and prints how to log in:
+#   docker run -e THEMIS_HTTP_HOST=0.0.0.0 -e THEMIS_HTTP_ADVERTISE=https://db1.example.org:8080 -p 8080:8080 -v themis:/var/lib/themis themis-server
+#   docker exec CONTAINER cat data/first-login
+# Or with client certificates:
 #   docker run --rm -v themis:/var/lib/themis themis-server certs dev --host db1.example.org
 #   docker run -e CONFIGURATION_DIRECTORY=/var/lib/themis/certs/server -p 8080:8080 -v themis:/var/lib/themis themis-server
 # Settings come from THEMIS_... variables and /etc/themis/themis.toml: then the health check knows them, too.

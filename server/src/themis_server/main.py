@@ -12,8 +12,10 @@ from contextlib import suppress
 import uvloop
 
 from themis_server.cli import systemd
+from themis_server.cli.output import print_text
 from themis_server.config import Config, warnings
 from themis_server.node import Node
+from themis_server.node.first_start import instructions
 from themis_server.observability import log
 
 _log = log.get_logger(__name__)
@@ -53,6 +55,8 @@ async def _serve(config: Config, handler: log.LogHandler, reload_config: Callabl
     node.watch_log(handler)
     if not await _start_unless_stopped(node, stop_requested):
         return False
+    if text := instructions(node.config, node.endpoint):
+        print_text(text)
     gc.collect()
     gc.freeze()
     gc.set_threshold(*_GC_THRESHOLDS)

@@ -159,18 +159,6 @@ def test_tls_files_that_do_not_fit_are_refused(fleet: Fleet, authority: Authorit
         assert "tls" in refused.value.output.lower()
 
 
-@pytest.mark.parametrize("host", ["0.0.0.0", "::", "192.0.2.1", "example.org", ""])
-@pytest.mark.parametrize("tls", [False, True])
-def test_other_binds_than_loopback_are_refused(fleet: Fleet, authority: Authority, host: str, tls: bool) -> None:
-    settings: dict[str, object] = {"http.host": host, "http.allow_insecure": True}
-    if tls:
-        settings["http.tls_cert"], settings["http.tls_key"] = authority.issue("server")
-    with pytest.raises(StartFailed) as refused:
-        fleet.start(settings=settings)
-    assert refused.value.code == 1
-    assert "http.host" in refused.value.output
-
-
 @pytest.mark.parametrize("host", ["localhost", "::1", "127.0.0.2"])
 def test_loopback_by_other_names(fleet: Fleet, host: str) -> None:
     node = fleet.node(settings={"http.host": host})

@@ -18,6 +18,7 @@ from themis_server.gateway.features import Feature
 from themis_server.metadata.access import CHANGED, MODE, USERS, AccessRecords, Mode, UserRecord
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.store import Delete, Put
+from themis_server.security.admin_files import ADMIN
 from themis_server.security.passwords import PasswordHash
 from themis_server.security.rights import ALL, CLUSTER_ADMIN, UNSCOPED, Grant, Principal
 
@@ -116,6 +117,20 @@ class Users:
 
         await self._change(plan)
         return hashed
+
+    async def reset_admin(self, password: str, *, enforce: bool) -> None:
+        """Make `admin` an admin of all namespaces with a one-time password, for the owner of a data directory."""
+        hashed = await self._hasher.hash(password)
+        new = UserRecord(secrets.token_hex(_ID_BYTES), self._clock.unix_ms())
+
+        def plan() -> list[Put | Delete]:
+            user = self._records.users.get(ADMIN, new)
+            grants = tuple(sorted({*user.grants, CLUSTER_ADMIN}))
+            user = msgspec.structs.replace(user, password=hashed, grants=grants, must_change_password=True)
+            return [Put(USERS + ADMIN, _encode(user))]
+
+        await self._change(plan, "enforced" if enforce else None)
+        self._access.report(AccessEvent("administration", ADMIN, operation="resetAdmin", status=200))
 
     def _with_password(self, name: str, hashed: PasswordHash) -> Put:
         user = msgspec.structs.replace(self.get(name), password=hashed, must_change_password=False)

@@ -32,6 +32,7 @@ from themis_server.ids import RequestIds
 from themis_server.metadata.topology import TopologyView
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
+from themis_server.security.default_tls import AUTHORITY_PATH, authority_file, read_authority
 from themis_server.security.rights import Principal
 from themis_server.storage.ownership import FIRST_EPOCH
 
@@ -80,6 +81,8 @@ class Edge:
         self._budget = BodyBudget(config.limits.bodies_bytes_max)
         self._response_budget = BodyBudget(_RESPONSE_BUDGET_RATIO * config.limits.bodies_bytes_max, "responses")
         self._hosts = None if config.http.tls else LocalHosts(config.http)
+        self._authority = authority_file(config)
+        self._watches_for_proxy = not config.http.tls_client_ca
         self._drained = asyncio.Event()
 
     # Lifecycle
@@ -164,6 +167,8 @@ class Edge:
         try:
             if path[:1] != "/":
                 path = self._absolute_form(request)
+            if self._watches_for_proxy and ("X-Forwarded-For" in headers or "Forwarded" in headers):
+                self._warn_of_proxy(request)
             if self._hosts is not None:
                 self._hosts.check(headers)
             if request.method not in _SAFE_METHODS:
@@ -174,6 +179,9 @@ class Edge:
                 metrics = self._console_metrics
                 metrics.begin()
                 response = await self._serve_console(request, path, request_id)
+            elif path == AUTHORITY_PATH and self._authority is not None and request.method in ("GET", "HEAD"):
+                pem = await asyncio.to_thread(read_authority, self._authority)
+                response = Response(200, pem, media_type="application/x-pem-file")
             else:
                 route, parameters = self._routes.find(request.method, path)
                 metrics = route.metrics
@@ -234,6 +242,16 @@ class Edge:
                 duration_ms=round(duration_s * 1000, 1),
             )
         return response
+
+    def _warn_of_proxy(self, request: Request) -> None:
+        if not self._gate.is_enforced:
+            self._watches_for_proxy = False
+            _log.warning(
+                "access.open.proxied",
+                why="a proxy forwards requests to this node, and whoever reaches it has full access; "
+                "see themis-admin access enforce",
+                proxy=request.origin.address,
+            )
 
     async def _serve_console(self, request: Request, path: str, request_id: str) -> Response:
         try:

@@ -81,6 +81,11 @@ class Gate:
         self._authenticator = authenticator
         self._now_ms = clock.unix_ms
 
+    @property
+    def is_enforced(self) -> bool:
+        """Whether callers are refused."""
+        return self._access.is_enforced
+
     def passes(self, call: Call) -> bool:
         """Admit a call if that needs no waiting; False: call `admit`."""
         rule = _RULES[call.operation.operation_id]

@@ -1,12 +1,13 @@
 """Protects a node without TLS from DNS rebinding by checking the Host header.
 
-Such a node listens on loopback without authentication. A web page could still reach it by making its own name resolve
-to 127.0.0.1, so that the browser treats the node as same-origin. The Host header reveals this.
+Such a node listens on loopback, or has `http.allow_open`. A web page could reach it by making its own name resolve to
+the node, so that the browser treats the node as same-origin. The Host header reveals this.
 """
 
 from __future__ import annotations
 
 from collections.abc import Mapping
+from ipaddress import ip_address
 from urllib.parse import urlsplit
 
 from themis_server._generated.errors import ErrorCode
@@ -17,11 +18,15 @@ _KNOWN_MAX = 64
 
 
 class LocalHosts:
-    """Accepts loopback names and addresses, with any port (tunnels change it), and the advertised host."""
+    """Accepts loopback names and addresses, with any port (tunnels change it), and the advertised host.
+
+    A node that listens beyond loopback accepts any IP address, since only names can be rebound.
+    """
 
     def __init__(self, http: Http) -> None:
         advertised = urlsplit(http.advertise).hostname if http.advertise else None
         self._allowed = {name for name in (http.host, advertised) if name}
+        self._accepts_addresses = not http.loopback
         self._known: set[str] = set()
 
     def check(self, headers: Mapping[str, str]) -> None:
@@ -33,11 +38,21 @@ class LocalHosts:
             name = urlsplit(f"//{given}").hostname
         except ValueError:
             name = None
-        if name is None or not (is_loopback(name) or name in self._allowed):
+        if name is None or not (
+            is_loopback(name) or name in self._allowed or (self._accepts_addresses and _is_address(name))
+        ):
             raise ThemisServerError(
                 ErrorCode.INVALID_HEADER,
-                "the Host header does not name this node; without TLS only loopback names are accepted",
+                "the Host header does not name this node; without TLS only loopback names and http.advertise do",
                 parameter="Host",
             )
         if len(self._known) < _KNOWN_MAX:
             self._known.add(given)
+
+
+def _is_address(name: str) -> bool:
+    try:
+        ip_address(name)
+    except ValueError:
+        return False
+    return True

@@ -36,7 +36,7 @@ def run(arguments: argparse.Namespace) -> int:
         finally:
             connection.close()
     except (ssl.SSLError, ConnectionResetError, BrokenPipeError) as error:
-        if not arguments.ready and config.tls and _is_tls_rejection(error):
+        if not arguments.ready and _has_tls(config) and _is_tls_rejection(error):
             return print_text(
                 "the node is responding, but does not accept its own certificate as a client certificate\n"
             )
@@ -50,6 +50,10 @@ def run(arguments: argparse.Namespace) -> int:
     return _fail(_detail(body) or f"{path} returned {response.status}")
 
 
+def _has_tls(config: Http) -> bool:
+    return config.tls or config.requires_login
+
+
 def _connection(config: Http) -> http.client.HTTPConnection:
     host = config.host
     try:
@@ -58,7 +62,7 @@ def _connection(config: Http) -> http.client.HTTPConnection:
             host = "127.0.0.1" if address.version == 4 else "::1"
     except ValueError:
         pass  # a name
-    if not config.tls:
+    if not _has_tls(config):
         return http.client.HTTPConnection(host, config.port, timeout=_TIMEOUT_S)
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     # The port is local and nothing secret is sent; an expired certificate is no reason to restart a node.

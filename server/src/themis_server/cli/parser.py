@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Final
 
-from themis_server.cli import certs, configuration, health, metadata, recover, start, version
+from themis_server.cli import certs, configuration, health, metadata, recover, reset_admin, start, version
 
 __all__ = ["main"]
 
@@ -37,6 +37,7 @@ def _parser() -> argparse.ArgumentParser:
     _add_health(commands)
     _add_config(commands)
     _add_certs(commands)
+    _add_reset_admin(commands)
     _add_metadata(commands)
     _add_recover(commands)
     _add_version(commands)
@@ -92,6 +93,14 @@ def _add_certs(commands: argparse._SubParsersAction[argparse.ArgumentParser]) ->
     )
     command.add_argument("--port", metavar="N", type=int, default=8080, help="the node's HTTP port (default: 8080)")
     command.set_defaults(verb=certs.dev)
+
+
+def _add_reset_admin(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
+    summary = "give the user admin a new one-time password, through the data directory of any node"
+    command = commands.add_parser("reset-admin", help=summary, description=summary, epilog=_EPILOG, allow_abbrev=False)
+    command.add_argument("--enforce", action="store_true", help="also refuse all clients that have no grant")
+    _add_source_flags(command)
+    command.set_defaults(verb=reset_admin.run)
 
 
 def _add_metadata(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:

@@ -20,7 +20,6 @@ def check(config: Config) -> list[str]:
     Accesses the file system only to check the configured TLS files.
     """
     return [
-        *_check_bind(config.http),
         *_check_tls(config.http),
         *_check_urls(config.http),
         *_check_limits(config.limits),
@@ -37,7 +36,12 @@ def check(config: Config) -> list[str]:
 def warnings(config: Config) -> list[str]:
     """Return one line for each risky but allowed setting; the node logs them at startup."""
     found = []
-    if not config.http.tls and not config.http.allow_insecure:
+    if config.http.allow_open and not config.http.loopback and not config.http.tls_client_ca:
+        found.append(
+            f"http.allow_open: whoever reaches {config.http.host} can read and drop everything until access is enforced"
+            + ("" if config.http.tls else "; data, passwords and tokens cross the network in clear")
+        )
+    if config.http.loopback and not config.http.tls and not config.http.allow_insecure:
         found.append(
             f"http.host: {config.http.host} is served without TLS or authentication to every user of this machine "
             "(set http.allow_insecure = true to silence this warning)"
@@ -67,16 +71,6 @@ def _verbatim_warnings(config: Config) -> list[str]:
                 f"{setting.name}: {value!r} is used with its surrounding spaces and quotes; it differs from {plain!r}"
             )
     return found
-
-
-def _check_bind(http: Http) -> list[str]:
-    if is_loopback(http.host) or (http.tls and http.tls_client_ca):
-        return []
-    return [
-        f"http.host: {http.host} is not a loopback address. Plain HTTP is accepted on loopback only (127.0.0.1, ::1, "
-        "localhost); for any other bind, set http.tls_cert, http.tls_key and http.tls_client_ca: client certificates "
-        "are the only authentication in this release."
-    ]
 
 
 def _check_tls(http: Http) -> list[str]:

@@ -128,9 +128,8 @@ class Http(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         Meta(
             min_length=1,
             description=(
-                "Address to listen on. A non-loopback address (other than 127.0.0.0/8, ::1, localhost) "
-                "requires tls_cert, tls_key and tls_client_ca: client certificates are the only authentication in this "
-                "release."
+                "Address to listen on. On any but a loopback address (127.0.0.0/8, ::1, localhost) the node uses TLS, "
+                "and a new cluster requires a login, unless tls_client_ca or allow_open is set."
             ),
         ),
     ] = "127.0.0.1"
@@ -152,7 +151,8 @@ class Http(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
             extra=PATH,
             description=(
                 "PEM file with the certificate chain of the client port. Set together with tls_key; the port "
-                "then accepts only HTTPS, TLS 1.2 or newer."
+                "then accepts only HTTPS, TLS 1.2 or newer. Empty, where host requires TLS: peer.tls_cert, else a "
+                "generated certificate."
             ),
         ),
     ] = ""
@@ -187,10 +187,14 @@ class Http(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     ] = ""
     allow_insecure: Annotated[
         bool,
+        Meta(description="Silences the startup warning about plain HTTP on loopback. It opens no other address."),
+    ] = False
+    allow_open: Annotated[
+        bool,
         Meta(
             description=(
-                "Silences the startup warning about plain HTTP without authentication. Plain HTTP remains "
-                "restricted to loopback either way."
+                "Treat any address like loopback: no generated certificate and no first admin. Until access is "
+                "enforced, whoever reaches the port can read and drop everything."
             )
         ),
     ] = False
@@ -204,6 +208,11 @@ class Http(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     def loopback(self) -> bool:
         """Whether the port is reachable from this machine only."""
         return is_loopback(self.host)
+
+    @property
+    def requires_login(self) -> bool:
+        """Whether only TLS and access control can protect the port, and the node must see to both."""
+        return not (self.loopback or self.tls_client_ca or self.allow_open)
 
     def endpoint(self, port: int | None = None) -> str:
         """Return the URL that the topology publishes; `port` is the bound one where the setting is 0."""

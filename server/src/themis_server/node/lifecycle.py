@@ -43,10 +43,12 @@ from themis_server.metadata.topology import KEY, NodeReport, Topology, TopologyV
 from themis_server.metadata.topology import Node as Entry
 from themis_server.metadata.topology_manager import load_or_create
 from themis_server.node import descriptors
+from themis_server.node.admin_reset import AdminReset
 from themis_server.node.catalog_cleanup import clean_catalog
 from themis_server.node.cluster_gauges import ClusterSources
 from themis_server.node.driver_observer import DriverObserver
 from themis_server.node.external_store import check_store_kind, close, metadata_seen, open_external_store
+from themis_server.node.first_start import FirstStart, renew_certificate
 from themis_server.node.gauges import Gauges
 from themis_server.node.group_stats import GroupStatsCollector
 from themis_server.node.health import HealthMonitor
@@ -74,6 +76,7 @@ from themis_server.observability.monitors import Monitors
 from themis_server.replication.group import Group
 from themis_server.replication.log import Log
 from themis_server.replication.snapshot.recover import recover
+from themis_server.security.default_tls import with_defaults
 from themis_server.shard import rules, service
 from themis_server.shard.index_build import IndexBuilder
 from themis_server.shard.local import LocalHost
@@ -95,7 +98,7 @@ class Node:
 
     def __init__(self, config: Config) -> None:
         self.config = config
-        self.port = 0
+        self._bound_host, self.port = "", 0
         self._me = raft_id(config.node.id)
         self._clock = SystemClock()
         self._instruments = Instruments(__version__)
@@ -121,7 +124,8 @@ class Node:
         client_tls(self.config.http)  # fail early on unusable TLS files
         listener = bind(self.config.http.host, self.config.http.port)
         try:
-            self.port = listener.getsockname()[1]
+            self._bound_host, self.port = listener.getsockname()[:2]
+            self.config = with_defaults(self.config, self._bound_host, self.port)
             self.endpoint = self.config.http.endpoint(self.port)
             try:
                 await self._open()
@@ -132,6 +136,8 @@ class Node:
             except ThemisServerError as error:
                 raise StartRefusedError(f"the node's metadata cannot be used: {error.detail}") from error
             self._edge = self._serve()
+            await self._first_start.secure(self._catalog, self._admin, is_alone=len(self._view.current.nodes) == 1)
+            self._spawn("admin-reset", run_forever("admin-reset", self._admin.run))
             try:
                 self._edge.listen(listener, client_tls(self.config.http), connections_max=self._budget.connections)
             except OSError as error:  # another process bound the port concurrently
@@ -158,7 +164,7 @@ class Node:
 
     def reload(self, read: Callable[[], Config]) -> None:
         """Reload the configuration, which `read` returns, and apply what can change at run time."""
-        reload_config(self.config, read, self._edge, self._port)
+        reload_config(self.config, lambda: with_defaults(read(), self._bound_host, self.port), self._edge, self._port)
 
     async def _abort_start(self) -> None:
         """Stop the components already started, after a failed startup."""
@@ -223,6 +229,7 @@ class Node:
         first = self._groups.recover_all()
         self._is_new = not first and self._fence.seen is None
         self._external: MetadataStore | None = open_external_store(config, DiskMetadataCache(self._stores.state))
+        self._first_start = FirstStart(config, DiskMetadataCache(self._stores.state), is_new=self._is_new)
         if self._is_new and not config.cluster.join:
             first = await self._bootstrap()
         self._observer = DriverObserver(self._instruments)
@@ -453,6 +460,7 @@ class Node:
         )
         self._operations: ClusterOperations = services.operations
         self._end_work = services.stop_work
+        self._admin = AdminReset(self.config.node.data_path, services.access.users, self._catalog)
         if self._port is not None:
             self._port.handlers |= services.methods
             self._port.has_all_handlers = True
@@ -465,6 +473,7 @@ class Node:
         )
         jobs = {**maintenance.tasks(), **services.jobs}
         indexing = IndexBuilder(self._replicas, self._catalog, self._groups.step_sizes)
+        jobs["certificate-renewal"] = partial(renew_certificate, self.config, services.edge)
         jobs["indexing"] = partial(build_indexes, indexing, self._clock)
         for name, work in jobs.items():
             self._spawn(name, run_forever(name, work))

@@ -36,6 +36,7 @@ def reload_config(started: Config, read: Callable[[], Config], edge: Edge | None
     """
     try:
         config = read()
+        _check_protection(started, config)
     except ConfigError as error:
         _log.error("config.refused", why=str(error))
         config = started
@@ -52,6 +53,12 @@ def reload_config(started: Config, read: Callable[[], Config], edge: Edge | None
         except StartRefusedError as error:
             _log.error("certificates.refused", port=name, why=str(error))
     _log.info("node.reloaded", certificates=renewed)
+
+
+def _check_protection(started: Config, config: Config) -> None:
+    """Refuse to drop client certificates: only a start checks that something else protects the port."""
+    if started.http.tls_client_ca and not config.http.tls_client_ca and not started.http.loopback:
+        raise ConfigError([f"http.tls_client_ca: protects {started.http.host}; restart the node to remove it"])
 
 
 def _renew_http(config: Config, edge: Edge | None, _port: PeerPort | None) -> bool:

@@ -1,10 +1,10 @@
 """Creates the cluster's certificate authority and issues node and client certificates.
 
 Certificates are X.509 with ECDSA on P-256, which every TLS library supports. The authority is a directory with `ca.pem`
-and `ca-key.pem`. Its key can admit any node, so it must not be stored on one. Private keys are written with mode 0600
-and never overwrite a file.
+and `ca-key.pem`. Its key can admit any node, so it must not be stored on a node with a peer port. Private keys are
+written with mode 0600 and never overwrite a file.
 
-Only operator commands import this module: `cryptography` would cost a node 16 MiB of memory.
+A node imports this module only to generate its certificate: `cryptography` costs it 16 MiB of memory.
 """
 
 from __future__ import annotations
@@ -31,7 +31,9 @@ __all__ = [
     "Authority",
     "CertificateError",
     "CertificateFiles",
+    "expiry_of",
     "hosts_of",
+    "is_host",
     "issue_client",
     "issue_node",
     "load_ca",
@@ -197,6 +199,23 @@ def hosts_of(certificate: Path) -> set[str]:
     except (OSError, ValueError, x509.ExtensionNotFound) as error:
         raise CertificateError(f"{certificate} cannot be read: {error}") from error
     return {*names.get_values_for_type(x509.DNSName), *map(str, names.get_values_for_type(x509.IPAddress))}
+
+
+def expiry_of(certificate: Path) -> datetime:
+    """Return when a certificate expires. Raises CertificateError if it cannot be read."""
+    try:
+        return x509.load_pem_x509_certificate(read_normalized(certificate)).not_valid_after_utc
+    except (OSError, ValueError) as error:
+        raise CertificateError(f"{certificate} cannot be read: {error}") from error
+
+
+def is_host(host: str) -> bool:
+    """Whether a certificate can name this host."""
+    try:
+        _host(host)
+    except CertificateError:
+        return False
+    return True
 
 
 def _issue(

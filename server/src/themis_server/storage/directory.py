@@ -134,6 +134,21 @@ class DataDirectory:
         os.close(self._lock)
 
 
+def is_in_use(path: Path) -> bool:
+    """Whether a process has a data directory open; raises `DataDirectoryError` if it is none, or cannot be read."""
+    try:
+        with (path / "lock").open("rb") as lock:
+            fcntl.flock(lock, fcntl.LOCK_SH | fcntl.LOCK_NB)
+    except BlockingIOError:
+        return True
+    except FileNotFoundError as error:
+        if not (path / _IDENTITY).exists():
+            raise DataDirectoryError(f"{path} is not the data directory of a node; name it with --data") from error
+    except OSError as error:
+        raise DataDirectoryError(f"cannot use the data directory {path}: {error.strerror}") from error
+    return False
+
+
 def _create_durably(path: Path) -> None:
     """Create a directory and its missing parents durably."""
     missing = [folder for folder in (path, *path.parents) if not folder.exists()]

@@ -22,6 +22,8 @@ NOW = datetime.now(UTC)
 class Shop:
     """Answers as a cluster of one node."""
 
+    has_token = False
+
     def get(self, path: str) -> Any:
         if path == "/api/admin/nodes":
             return {"items": [{"node_id": "node-1", "peer": "10.0.0.1:9080", "datacenter": "berlin"}]}

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 from cryptography.hazmat.primitives.serialization import pkcs12
 
-from themis_server.cli import machine, main
-from themis_server.config import load
+from themis_server.cli import main
+from themis_server.config import load, machine
 from themis_server.security.certificates import hosts_of
 from themis_server.security.preflight import check_tls_files
 

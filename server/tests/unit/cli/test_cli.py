@@ -87,10 +87,10 @@ def test_a_wrong_configuration_starts_nothing(
 ) -> None:
     started = node(monkeypatch)
 
-    assert main(["start", "--host", "0.0.0.0"]) == 1
+    assert main(["start", "--set", "http.tls_key=key.pem"]) == 1
 
     assert started.started == []
-    assert "http.host: 0.0.0.0 is not a loopback address" in capsys.readouterr().err
+    assert "http.tls_cert: is empty although http.tls_key is set" in capsys.readouterr().err
 
 
 def test_a_kubernetes_service_variable_is_ignored_with_a_note(

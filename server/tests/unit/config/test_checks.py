@@ -28,17 +28,20 @@ def test_loopback_addresses_are_accepted(host: str) -> None:
 @pytest.mark.parametrize(
     "host", ["0.0.0.0", "::", "10.0.0.1", "db1.example.org", "127.0.0.1.example.org", "[::1]", "0"]
 )
-def test_any_other_bind_is_rejected_with_what_it_waits_for(host: str) -> None:
-    (problem,) = check(Config(http=Http(host=host)))
+def test_any_other_bind_requires_a_login(host: str) -> None:
+    assert Http(host=host).requires_login
+    assert check(Config(http=Http(host=host))) == []
+    assert warnings(Config(http=Http(host=host))) == []
 
-    assert problem.startswith(f"http.host: {host} is not a loopback address")
-    assert "set http.tls_cert, http.tls_key and http.tls_client_ca" in problem
 
+def test_only_client_certificates_or_allow_open_spare_the_login(tmp_path: Path) -> None:
+    http = replace(tls(tmp_path), host="10.0.0.1", allow_insecure=True)
 
-def test_tls_alone_does_not_open_another_bind(tmp_path: Path) -> None:
-    http = replace(tls(tmp_path), host="0.0.0.0", advertise="https://db1.example.org:8080", allow_insecure=True)
-
-    assert len(check(Config(http=http))) == 1
+    assert http.requires_login
+    assert not replace(http, tls_client_ca=http.tls_cert).requires_login
+    assert not replace(http, allow_open=True).requires_login
+    (warning,) = warnings(Config(http=replace(http, allow_open=True)))
+    assert warning.startswith("http.allow_open: whoever reaches 10.0.0.1 can read and drop everything")
 
 
 def test_client_certificates_are_a_login_and_open_any_bind(tmp_path: Path) -> None:
@@ -48,7 +51,7 @@ def test_client_certificates_are_a_login_and_open_any_bind(tmp_path: Path) -> No
 
     assert check(Config(http=replace(others, advertise="https://db1.example.org:8080"))) == []
     assert check(Config(http=others)) == ["http.advertise: must be set, clients cannot connect to http.host = 0.0.0.0"]
-    assert len(check(Config(http=Http(host="0.0.0.0", tls_client_ca=http.tls_cert)))) == 2
+    assert len(check(Config(http=Http(host="0.0.0.0", tls_client_ca=http.tls_cert)))) == 1
 
 
 def test_tls_on_loopback_is_accepted(tmp_path: Path) -> None:

@@ -219,4 +219,4 @@ def test_a_file_that_is_not_there_is_rejected(tmp_path: Path) -> None:
 
 
 def test_combinations_are_checked_after_single_values() -> None:
-    assert "plain http is accepted on loopback only" in problems(None, flags={"http.host": "0.0.0.0"}).lower()
+    assert "TLS needs both" in problems(None, flags={"http.tls_key": "key.pem"})

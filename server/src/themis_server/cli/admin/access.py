@@ -10,7 +10,7 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Final, TypeAlias
 from urllib.parse import quote, urlencode
 
-from themis_server.cli.admin.client import AdminError, Client
+from themis_server.cli.admin.client import AdminError, Client, ResponseError
 from themis_server.cli.admin.output import Column, render, table
 from themis_server.cli.output import print_text
 
@@ -136,8 +136,23 @@ def _seconds(text: str) -> int:
 def log_in(client: Client, options: argparse.Namespace) -> int:
     """Exchange a password for a session."""
     body = {"user": options.user, "password": _password(options, "Password")}
-    response = client.request("POST", "/access/login", body)
+    try:
+        response = client.request("POST", "/access/login", body)
+    except ResponseError as error:
+        if error.code != "password_change_required":
+            raise
+        response = client.request("POST", "/access/login", body | {"new_password": _replacement(options)})
     return _show(response, options, response["token"])
+
+
+def _replacement(options: argparse.Namespace) -> str:
+    """Read the password that replaces a one-time password."""
+    if not options.password_stdin:
+        print("This is a one-time password. Choose your own, with 8 characters or more.", file=sys.stderr)
+    password = _new_password(options)
+    if options.password_stdin and not password:
+        raise AdminError("this is a one-time password; give a new one on the second line of standard input")
+    return password
 
 
 def log_out(client: Client, options: argparse.Namespace) -> int:

@@ -56,6 +56,7 @@ class TlsFiles:
     ca: Path | None = None
     certificate: Path | None = None
     key: Path | None = None
+    verifies: bool = True
 
 
 class Client:
@@ -73,6 +74,7 @@ class Client:
         if not re.fullmatch(r"[!-~]*", token):  # http.client would put it into its error message
             raise AdminError("THEMIS_TOKEN must be a single token, without spaces or line breaks")
         self._headers = {"Authorization": f"Bearer {token}"} if token else {}
+        self.has_token = bool(token)
         self._endpoints = [_parse_endpoint(endpoint) for endpoint in endpoints]
         self._timeout_s = timeout_s
         self._has_certificate = tls.certificate is not None
@@ -98,6 +100,14 @@ class Client:
         """
         with self._response(method, path, body, self._timeout_s) as (endpoint, response):
             return _document(endpoint, response)
+
+    def download(self, path: str, bytes_max: int) -> bytes:
+        """Return the first `bytes_max` bytes of a file. The node may be unverified, so its text is never shown."""
+        with self._response("GET", path, None, self._timeout_s) as (endpoint, response):
+            if response.status not in _OK:
+                kind = NotFoundError if response.status == http.client.NOT_FOUND else ResponseError
+                raise kind(str(response.status), f"{endpoint.geturl()} does not serve {path}", response.status)
+            return response.read(bytes_max)
 
     @contextmanager
     def stream(self, method: str, path: str, body: bytes) -> Iterator[Callable[[int], bytes]]:
@@ -152,7 +162,11 @@ class Client:
         """Return a hint about the TLS flags that may have caused a connection error, or ""."""
         if isinstance(error, ssl.SSLCertVerificationError):
             unknown = error.verify_code in _UNKNOWN_AUTHORITY
-            return "; pass the CA of the nodes' certificates with --ca (or THEMIS_CA)" if unknown else ""
+            return (
+                "; pass the CA of the nodes' certificates with --ca (or THEMIS_CA), or fetch it with `trust`"
+                if unknown
+                else ""
+            )
         # A node that rejects a certificate closes the connection, and the TLS alert may be lost.
         disconnected = isinstance(error, (ssl.SSLError, ConnectionResetError, BrokenPipeError))
         if endpoint.scheme != "https" or not disconnected:
@@ -183,6 +197,8 @@ def _ssl_context(tls: TlsFiles) -> ssl.SSLContext:
         checks, context = context.verify_flags, ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.verify_flags = checks
         load_authorities(context, PemFile("--ca", str(tls.ca)))
+    if not tls.verifies:
+        context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
     if tls.certificate is not None:
         certificate = PemFile("--cert", str(tls.certificate))
         load_pair(context, certificate, certificate if tls.key is None else PemFile("--key", str(tls.key)), prompt=True)

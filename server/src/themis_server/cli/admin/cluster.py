@@ -214,11 +214,13 @@ def add_node(client: Client, options: argparse.Namespace) -> int:
     datacenter = datacenters.pop() if len(datacenters) == 1 else "DATACENTER"
     cluster = client.get("/api/admin/status")["cluster"]
     # Set both hosts: the topology publishes them, and a client port on 127.0.0.1 would send clients to themselves.
-    ports = "".join(
+    peer, http = (
         f" \\\n    --set {port}.host=ADDRESS --set {port}.{authority}=ca.pem"
         f" --set {port}.tls_cert={options.node}.pem --set {port}.tls_key={options.node}-key.pem"
         for port, authority in (("peer", "tls_ca"), ("http", "tls_client_ca"))
     )
+    # Where clients log in instead of presenting certificates, the client port serves the peer certificate.
+    ports = peer + (" --host ADDRESS" if client.has_token and options.cert is None else http)
     text = (
         f"Join token for {options.node}, valid until {response['expires_at']} (shown only once):\n\n"
         f"  {response['token']}\n\n"

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Final, TypeAlias
 
 from themis_server.backup.errors import BackupError
-from themis_server.cli.admin import access, backup, certs, cluster, resharding
+from themis_server.cli.admin import access, backup, certs, cluster, resharding, trust
 from themis_server.cli.admin.client import AdminError, Client, TlsFiles
 from themis_server.config.values import strip_quotes
 from themis_server.security.certificates import CA_DAYS, NODE_DAYS, CertificateError
@@ -38,6 +38,8 @@ def main(argv: Sequence[str] | None = None) -> int:
         if offline is not None:
             return offline(options)
         endpoints = options.endpoint or _endpoints(getattr(options, "node_address", None))
+        if options.verb is None:  # `trust` has no CA to connect with yet
+            return trust.trust(endpoints, options)
         tls = TlsFiles(options.ca, options.cert, options.key)
         client = Client(endpoints, tls, options.request_timeout, _from_environment("THEMIS_TOKEN").strip())
         verb: _Handler = options.verb
@@ -111,6 +113,10 @@ def _parser() -> argparse.ArgumentParser:
 
     _add_resharding(commands)
     _add_backups(commands)
+    summary = f"fetch the cluster's CA into --ca (default: THEMIS_CA, else {trust.DEFAULT_FILE})"
+    _add_api_command(commands, "trust", summary, None).add_argument(
+        "fingerprint", metavar="FINGERPRINT", type=trust.parse_fingerprint, help="as the node printed it: sha256:..."
+    )
     access.add_commands(commands, _add_api_command)
     _add_tokens(commands)
     _add_certs(commands)
@@ -133,7 +139,7 @@ _Actions: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
 
 
 def _add_api_command(
-    commands: _Actions, name: str, summary: str, verb: _Handler, *, places: bool = False
+    commands: _Actions, name: str, summary: str, verb: _Handler | None, *, places: bool = False
 ) -> argparse.ArgumentParser:
     """Add a command that talks to a cluster. In one that `places` a shard, --endpoint names the shard's node."""
     command = commands.add_parser(name, help=summary, description=summary, allow_abbrev=False)

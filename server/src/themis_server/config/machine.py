@@ -1,4 +1,4 @@
-"""Discovers this machine's host names and IP addresses, for development certificates."""
+"""Discovers this machine's host names and IP addresses, for generated certificates."""
 
 from __future__ import annotations
 
@@ -10,11 +10,26 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
-__all__ = ["addresses", "names"]
+__all__ = ["addresses", "hosts", "names", "normalize_host"]
 
 _SIOCGIFADDR: Final = 0x8915
 _NETWORK: Final = Path("/proc/net")
 _GLOBAL: Final = "00"
+_LOCAL: Final = ("localhost", "127.0.0.1", "::1")
+
+
+def hosts() -> list[str]:
+    """Return all addresses and names, normalized; the one that others most likely reach comes first."""
+    return [normalize_host(host) for host in (*addresses(), *names(), *_LOCAL)]
+
+
+def normalize_host(host: str) -> str:
+    """Normalize a host name or address to the form used in certificates and URLs."""
+    with suppress(ValueError):
+        return str(ipaddress.ip_address(host.strip("[]")))
+    with suppress(ValueError):
+        return host.encode("idna").decode().lower()
+    return host
 
 
 def names() -> list[str]:
