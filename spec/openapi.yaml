@@ -7000,6 +7000,7 @@ components:
         memory_bytes_max: {description: 'Its peak memory in bytes, beyond that of an idle worker.', $ref: '#/components/schemas/Count'}
         from_cache: {type: boolean, description: Whether the rows came from the result cache.}
         writes_in_parts: {type: boolean, description: 'Present and true if the query wrote in parts, not as one transaction. The first warning says why.'}
+        spilled_bytes: {description: 'The bytes that it wrote to temporary files, on all nodes; absent if it fitted in memory.', $ref: '#/components/schemas/Count'}
     QueryPlan:
       type: object
       description: A query's execution plan.

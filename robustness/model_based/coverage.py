@@ -84,6 +84,7 @@ PATHS: Final = (
     _rule("nearest-places-first", "nearest_places"),
     _rule("run-at-the-data", "scan", "several"),
     _rule("search-by-words", "text_search"),
+    _rule("sort-by-index", "all_by_index"),
     _rule("sort-for-limit", "top_by_index"),
     _rule("sort-without-constants", "running"),
 )

@@ -28,6 +28,7 @@ SMALL_FAMILIES: Final[Mapping[str, Family]] = {
     "by_value": Family(queries.by_value, (ITEMS,), 2),
     "by_index": Family(queries.by_index, (ITEMS,), 5),
     "covered": Family(queries.covered, (ITEMS,)),
+    "all_by_index": Family(queries.all_by_index, (ITEMS,)),
     "top_by_index": Family(queries.top_by_index, (ITEMS,), 4),
     "scan": Family(queries.scan, _SMALL, 3),
     "count": Family(queries.count, _SMALL),

@@ -117,6 +117,14 @@ def top_by_index(build: Builder) -> Query:
     return build.select(body, build.projection("d", collection), order, build.window())
 
 
+def all_by_index(build: Builder) -> Query:
+    """All rows in the order of an index."""
+    index = build.shape.choice([index for index in _ordered(build.collection) if "[*]" not in "".join(index.fields)])
+    descending = build.chance(0.5)
+    order = [SortKey(field("d", path), descending) for path in index.fields]
+    return build.select([build.scan()], build.projection("d", build.collection), order)
+
+
 def scan(build: Builder) -> Query:
     """Any conditions, with any ending."""
     return _finished(build, [build.scan(), *build.filters("d", build.collection)])

@@ -2215,6 +2215,12 @@ export interface QueryStats {
    * first warning says why.
    */
   readonly writes_in_parts?: boolean;
+
+  /**
+   * The bytes that it wrote to temporary files, on all nodes; absent if it
+   * fitted in memory.
+   */
+  readonly spilled_bytes?: number;
 }
 
 /** A step of a plan. */

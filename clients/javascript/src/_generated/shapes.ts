@@ -466,6 +466,7 @@ export const isQueryStats: Shape<QueryStats> = record<QueryStats>({
   memory_bytes_max: integer,
   from_cache: optional(flag),
   writes_in_parts: optional(flag),
+  spilled_bytes: optional(integer),
 });
 
 export const isQueryStep: Shape<QueryStep> = record<QueryStep>({

@@ -2101,6 +2101,9 @@ class QueryStats(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, 
     writes_in_parts: bool | None = None
     """Present and true if the query wrote in parts, not as one transaction. The first warning says why."""
 
+    spilled_bytes: int | None = None
+    """The bytes that it wrote to temporary files, on all nodes; absent if it fitted in memory."""
+
 
 class QueryStep(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
     """A step of a plan."""

@@ -27,6 +27,8 @@ _NAMESPACE: Final = "default"
 _ROWS: Final = 1000
 _IDLE_TTL_S: Final = 60
 _WARNINGS: Final = 10
+RUNTIME_PER_WRITE_S: Final = 0.001
+"""Extends the default time limit, so that it does not stop a large write halfway while that makes progress."""
 _MS_PER_S: Final = 1000
 _NO_PARAMS: Final = msgspec.Raw(b"{}")
 
@@ -113,6 +115,7 @@ class QueryRequestParser:
             namespace=_or(request.namespace, _NAMESPACE),
             rows_max=_or(request.batch_size, _ROWS),
             runtime_s=_or(options.max_runtime_ms, settings.runtime_max_s * _MS_PER_S) / _MS_PER_S,
+            runtime_per_write_s=0.0 if _or(options.max_runtime_ms, 0) else RUNTIME_PER_WRITE_S,
             memory_bytes_max=_or(options.memory_limit, settings.memory_bytes_max),
             idle_ttl_s=_or(options.idle_ttl_s, _IDLE_TTL_S),
             query_id=_or(request.query_id, ""),

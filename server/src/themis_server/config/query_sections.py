@@ -44,7 +44,7 @@ class Query(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
             le=86_400,
             description=(
                 "Default query timeout; options.max_runtime_ms overrides it. Time spent waiting for the client "
-                "to fetch rows does not count."
+                "to fetch rows does not count, and each document written in parts adds a millisecond."
             ),
         ),
     ] = 30.0
@@ -67,6 +67,17 @@ class Query(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
             ),
         ),
     ] = _GIB
+    spill_bytes_max: Annotated[
+        int,
+        Meta(
+            ge=0,
+            le=65_536 * _GIB,
+            description=(
+                "Disk space for the temporary files of all queries on the node together: sorts, groups, joins and "
+                "writes that do not fit in memory. A query that needs more fails."
+            ),
+        ),
+    ] = 16 * _GIB
     remembered_bytes_max: Annotated[
         int,
         Meta(

@@ -7,6 +7,7 @@ was lost; bind parameter values are never shown or logged. Must not know: HTTP, 
     request, response      a query with its options and limits; the encoding of result batches
     running_query          one query on a worker: state, time limit, cursor; `finished` retains its last batch
     admission              limits concurrent queries and queues the rest
+    spill_quota            limits the temporary files of queries
     statements             the statement cache
     inline                 runs small queries on the event loop, with `inline_store` and `inline_vectors`
     result_cache           results that are valid while their collections are unchanged

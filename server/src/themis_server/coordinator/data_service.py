@@ -15,6 +15,7 @@ from themis_server.coordinator.locks import HeldLocks, LockManager
 from themis_server.coordinator.query_transaction import QueryTransaction
 from themis_server.coordinator.query_writer import QueryWriter
 from themis_server.coordinator.request import QueryRequest
+from themis_server.coordinator.spill_quota import SpillQuota
 from themis_server.derived.registry import DerivedFileRegistry, WatchMarks
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
@@ -58,6 +59,7 @@ from themis_server.worker.messages import (
     ReportDerivedFileBuilt,
     ReportScan,
     Request,
+    ReserveSpill,
     Ring,
     SnapshotInfo,
     SwapRecord,
@@ -95,6 +97,7 @@ class DataServices:
     timeout_s: float
     """How long a local replica may take for a read barrier."""
     locks: LockManager
+    spill: SpillQuota
 
 
 class QueryDataService:
@@ -106,6 +109,7 @@ class QueryDataService:
         self._services = services
         self.reads = reads
         self._namespace = request.namespace
+        self._runtime_per_write_s = request.runtime_per_write_s
         self.readable = services.gateway.access.readable(request.principal)
         """The namespaces that it could read when it began."""
         routing, placements = services.gateway.routing, reads.placements()
@@ -175,6 +179,7 @@ class QueryDataService:
             ApplySchema: self.transaction.apply_schema,
             LockDocuments: self.transaction.lock,
             Gather: self._gather,
+            ReserveSpill: self._reserve_spill,
         }
 
     @property
@@ -183,9 +188,10 @@ class QueryDataService:
         return bool(self._building_columns or self._building)
 
     def close(self) -> None:
-        """Release the query's locks, snapshot, fragments and unfinished builds."""
+        """Release the query's locks, snapshot, disk space, fragments and unfinished builds."""
         self._is_closed = True
         self.transaction.close()
+        self._services.spill.release(self)
         if self.lease is not None:
             self.lease.release()
         if self._held is not None:
@@ -210,6 +216,10 @@ class QueryDataService:
         except Exception as error:
             _log.error("query.data.failed", request=type(request).__name__, exc=error)
             return ErrorReply(request.number, ErrorCode.INTERNAL, "the server failed; the node's log has the cause")
+
+    async def _reserve_spill(self, request: ReserveSpill) -> None:
+        if not self._is_closed:
+            self._services.spill.reserve(self, request.held_bytes, request.written_bytes)
 
     # Catalog
 
@@ -407,6 +417,7 @@ class QueryDataService:
             self.reads.context, request.collection, request.changes, provenance, atomic=request.atomic, key=request.key
         )
         self.written += summary.written
+        self.transaction.extend_time_limit(summary.written * self._runtime_per_write_s)
         if summary.error is not None:
             raise summary.error
         self.reads.advance(provenance)

@@ -77,6 +77,7 @@ class _Warning(msgspec.Struct):
 
 class _Stats(msgspec.Struct):
     documents_scanned: int
+    spilled_bytes: int = 0
 
 
 class _Plan(msgspec.Struct):
@@ -172,7 +173,7 @@ class Fragments:
             for shard_id, version in first.session.items():
                 self._provenance.add(ServedBy(node_id, shard_id, "leader", 0, version))
             body: bytes | None = first.body
-            scanned = warning_count = 0
+            scanned = spilled = warning_count = 0
             while body is not None:
                 result = _decode(body)
                 cursor, extra = result.cursor, result.extra
@@ -180,7 +181,8 @@ class Fragments:
                 count, warning_count, body = extra.stats.documents_scanned - scanned, len(extra.warnings), None
                 scanned += count
                 steps = () if extra.plan is None else extra.plan.steps
-                await self._enqueue(FragmentRows(bytes(result.results), warnings, count, node_id, steps), cursor)
+                size, spilled = extra.stats.spilled_bytes - spilled, extra.stats.spilled_bytes
+                await self._enqueue(FragmentRows(bytes(result.results), warnings, count, node_id, steps, size), cursor)
                 if cursor is not None:
                     body = await self._runner.next(cursor, None, None, self._request.principal)
             await self._ready.put(None)

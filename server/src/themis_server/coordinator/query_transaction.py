@@ -179,6 +179,12 @@ class QueryTransaction:
             if not self.is_committed:
                 self._set_time_limit(when)
 
+    def extend_time_limit(self, more_s: float) -> None:
+        """Give the query more time, unless it has run out."""
+        limit = self.time_limit
+        if limit is not None and not limit.expired() and (when := limit.when()) is not None:
+            limit.reschedule(when + more_s)
+
     def _set_time_limit(self, when: float | None) -> None:
         if self.time_limit is not None:
             self.time_limit.reschedule(when)

@@ -52,6 +52,8 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True):
     atomic: bool = False
     """Whether to fail rather than write in parts."""
     principal: Principal = NOBODY
+    runtime_per_write_s: float = 0.0
+    """What each document written in parts adds to `runtime_s`."""
 
     @property
     def is_snapshot(self) -> bool:

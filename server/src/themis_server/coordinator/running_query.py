@@ -210,6 +210,7 @@ class RunningQuery:
             is_snapshot=request.is_snapshot,
             has_all_shards=self.data.has_all_shards,
             runtime_s=request.runtime_s,
+            runtime_per_write_s=request.runtime_per_write_s,
             idempotency_key=None if request.fragment_shards else request.idempotency_key,
             atomic=request.atomic,
             transaction_limits=self.data.transaction.limits(limits.row_bytes_max),
@@ -272,7 +273,8 @@ class RunningQuery:
         self._executing_since_s = self._services.clock.monotonic_s()
         transaction = self.data.transaction
         # The rows of a committed query are computed already, and a timeout would only hide its success.
-        left_s = None if transaction.is_committed else max(self.request.runtime_s - self.execution_s, 0)
+        runtime_s = self.request.runtime_s + self.data.written * self.request.runtime_per_write_s
+        left_s = None if transaction.is_committed else max(runtime_s - self.execution_s, 0)
         try:
             async with asyncio.timeout(left_s) as transaction.time_limit:
                 if self.worker is None:

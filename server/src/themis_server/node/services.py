@@ -49,6 +49,7 @@ from themis_server.coordinator.locks import LockManager
 from themis_server.coordinator.query_manager import QueryManager
 from themis_server.coordinator.query_writer import QueryWriter
 from themis_server.coordinator.request import QueryLimits
+from themis_server.coordinator.spill_quota import SpillQuota
 from themis_server.coordinator.vector_search import VectorSearch
 from themis_server.derived.recovery import DerivedFileRecovery
 from themis_server.derived.registry import DerivedFileRegistry
@@ -373,6 +374,7 @@ def _build_query_data(
         asking,
         limits.request_timeout_s,
         LockManager(gateway.records.swap),
+        SpillQuota(query.spill_bytes_max, data_path, config.storage.disk_reserve_bytes, components.instruments),
     )
 
 

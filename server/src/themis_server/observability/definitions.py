@@ -168,6 +168,17 @@ QUERY_MEMORY: Final = MetricSpec(
     Kind.GAUGE,
     "Total memory of all queries; above query.memory_total_bytes_max, the largest query is aborted.",
 )
+QUERY_SPILL_BYTES: Final = MetricSpec(
+    "themis_query_spill_bytes",
+    Kind.GAUGE,
+    "Disk space reserved for the temporary files of queries; at most query.spill_bytes_max.",
+)
+QUERY_SPILLED_BYTES: Final = MetricSpec(
+    "themis_query_spilled_bytes_total", Kind.COUNTER, "Bytes that queries wrote to temporary files, in steps of 1 MiB."
+)
+QUERY_SPILLS: Final = MetricSpec(
+    "themis_query_spills_total", Kind.COUNTER, "Queries and fragments that spilled to disk."
+)
 TRANSACTIONS: Final = MetricSpec(
     "themis_transaction_attempts_total",
     Kind.COUNTER,

@@ -16,6 +16,7 @@ the unoptimized one.
     codegen/            plan -> Python function
     execution/          the operators that generated code calls
     write_executor      write queries: conflict retries and idempotency
+    spill               temporary files for the operators, and their memory budget
     explain             EXPLAIN output and row estimates
     store               the data access protocol
     run                 per-execution state: store, time, randomness, warnings

@@ -126,7 +126,7 @@ class AtomicExecutor:
         if journal is not None:
             warnings = [(int(number), detail) for number, detail in run.warnings]
             prefix = buffer.prefix if buffer.prefix in json else b""
-            receipt = journal.receipt(Result(run.stats, warnings, compress_rows(json), placeholder_prefix=prefix))
+            receipt = journal.receipt(Result(run.stats, warnings, compress_rows([json]), placeholder_prefix=prefix))
         self._holds_locks = False
         result = self._store.commit(
             buffer.collections(), buffer.operations(documents), receipt, is_observed=buffer.is_observed

@@ -15,6 +15,7 @@ from themis_server.query.execution.profiling import Profiler
 from themis_server.query.explain import ExplainedStep, explain_steps, format_plan, number_steps
 from themis_server.query.planning import Plan, Statement, plan_query
 from themis_server.query.run import Run, Stats
+from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import Store, WritingStore
 from themis_server.query.vector_check import check_searches, checked_rows
 from themis_server.query.write_executor import SEED_BITS, WriteExecutor, replay_result
@@ -66,9 +67,11 @@ class Explanation(msgspec.Struct):
     warnings: list[tuple[int, str]]
 
 
-def execute_query(statement: Statement, store: Store, *, now_ms: int, random: Random) -> QueryExecution:
+def execute_query(
+    statement: Statement, store: Store, *, now_ms: int, random: Random, spill: SpillSpace | None = None
+) -> QueryExecution:
     """Plan a query and start it; raises `QueryError`."""
-    run = _new_run(statement, store, now_ms, random)
+    run = _new_run(statement, store, now_ms, random, spill)
     journal = _open_journal(statement, run)
     if journal is not None and journal.record.result is not None:
         return QueryExecution(replay_result(journal, run), run, run.stats, changes_data=True)
@@ -113,13 +116,15 @@ def _run_writes(
     yield from WriteExecutor(run, run.store, plan.writes, program, journal, must_be_atomic=atomic).rows()
 
 
-def explain(statement: Statement, store: Store, *, now_ms: int, random: Random) -> Explanation:
+def explain(
+    statement: Statement, store: Store, *, now_ms: int, random: Random, spill: SpillSpace | None = None
+) -> Explanation:
     """Return the plan of a query. With `statement.profile`, also run it and count the rows of each step.
 
     Raises:
         QueryError: the query is invalid, or it is profiled and writes.
     """
-    run = _new_run(statement, store, now_ms, random)
+    run = _new_run(statement, store, now_ms, random, spill)
     plan = plan_query(statement, run)
     if not statement.profile:
         return _explanation(plan, run, None)
@@ -132,13 +137,14 @@ def explain(statement: Statement, store: Store, *, now_ms: int, random: Random) 
     return _explanation(plan, run, profiler)
 
 
-def _new_run(statement: Statement, store: Store, now_ms: int, random: Random) -> Run:
+def _new_run(statement: Statement, store: Store, now_ms: int, random: Random, spill: SpillSpace | None) -> Run:
     return Run(
         store,
         now_ms=now_ms,
         random=random,
         fails_on_warning=statement.fail_on_warning,
         warnings_max=statement.max_warning_count,
+        spill=spill,
     )
 
 

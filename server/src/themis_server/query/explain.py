@@ -102,7 +102,7 @@ def _is_full_scan(step: Step) -> bool:
     if isinstance(step, GraphSearch):
         return any(source.from_index is None and source.to_index is None for source in step.edge_sources)
     return isinstance(step, Scan) and all(
-        method is None for method in (step.key, step.index_range, step.knn, step.fulltext)
+        method is None for method in (step.key, step.index_range, step.order, step.knn, step.fulltext)
     )
 
 
@@ -224,6 +224,8 @@ class _Explainer:
             if alternatives := " or ".join([alternative.index.name for alternative in step.index_range.alternatives]):
                 note += f"; or using {alternatives} if far more selective"
             return rows * max(count * selectivity, min(count, 1)), note
+        if step.order is not None:
+            return rows * count, f"ordered index scan using {step.order.index.name}{columns}"
         if step.knn is not None:
             return rows * min(count, step.knn.limit), f"vector search on {step.knn.attribute}{columns}"
         if step.fulltext is not None:

@@ -9,6 +9,7 @@ from typing import Any, Final, TypeVar
 import msgspec
 
 from themis_server.query.errors import Number, QueryError
+from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import Collection, Store
 
 T = TypeVar("T")
@@ -39,6 +40,7 @@ class Run:
         "now_ms",
         "on_key_reads",
         "random",
+        "spill",
         "stats",
         "store",
         "warning_count",
@@ -54,6 +56,7 @@ class Run:
         random: Random,
         fails_on_warning: bool = False,
         warnings_max: int = WARNINGS_MAX,
+        spill: SpillSpace | None = None,
     ) -> None:
         """Create the context.
 
@@ -63,8 +66,10 @@ class Run:
             random: the source of randomness.
             fails_on_warning: whether the first warning ends the query.
             warnings_max: how many warnings are retained.
+            spill: where operators put the rows that do not fit in memory; None: they never spill.
         """
         self.store = store
+        self.spill = spill
         self.now_ms = now_ms
         self.random = random
         self.key_random = random

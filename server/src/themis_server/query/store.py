@@ -162,6 +162,7 @@ class FragmentRows(msgspec.Struct, frozen=True, array_like=True):
     source: str = ""
     steps: tuple[StepProfile, ...] = ()
     """The fragment's statistics per step so far, when profiling."""
+    spilled_bytes: int = 0
 
 
 ReadStored: TypeAlias = Callable[[Iterable[bytes]], Iterable[tuple[Any, ...]]]

@@ -10,7 +10,7 @@ writes (`execution.write_log`). With an idempotency key, a retry resumes the ear
 from __future__ import annotations
 
 import zlib
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from copy import copy
 from random import Random
 from typing import Any, Final, NamedTuple
@@ -21,6 +21,7 @@ from themis_server.query.atomic_executor import AtomicExecutor, decode_rows, enc
 from themis_server.query.errors import Number, QueryError, RefusedWriteError, ReplayedError, UnsupportedError
 from themis_server.query.execution.journal import RECORD_BYTES_MAX, Journal, Result, SupersededError, compress_rows
 from themis_server.query.execution.remainder import Remainder
+from themis_server.query.execution.row_buffer import RowBuffer
 from themis_server.query.execution.tracking_store import ContentionError, TrackingStore
 from themis_server.query.execution.write_buffer import NotAtomic, with_revisions
 from themis_server.query.execution.write_log import WriteLog
@@ -128,7 +129,7 @@ class WriteExecutor:
             )
         journal.reload()
 
-    def _execute_and_record(self, journal: Journal) -> list[Any]:
+    def _execute_and_record(self, journal: Journal) -> Iterable[Any]:
         """Execute the query, and record the outcome in the journal before returning it."""
         run = self._run
         try:
@@ -141,10 +142,10 @@ class WriteExecutor:
             raise
         if run.stats.writes_in_parts:  # otherwise the commit has recorded it
             warnings = [(int(number), detail) for number, detail in run.warnings]
-            journal.finish(Result(run.stats, warnings, compress_rows(encode_rows(rows))))
+            journal.finish(Result(run.stats, warnings, compress_rows(_json_array(rows))))
         return rows
 
-    def _execute(self) -> list[Any]:
+    def _execute(self) -> Iterable[Any]:
         """Write atomically if possible; raises `NotAtomic` only if that is required."""
         run = self._run
         if self._journal is not None and self._journal.is_begun:
@@ -177,15 +178,15 @@ class WriteExecutor:
         finally:
             run.store, run.on_key_reads = self._store, None
 
-    def _write_in_parts(self) -> list[Any]:
+    def _write_in_parts(self) -> Iterable[Any]:
         run, independent = self._run, self._writes.independent
-        remainder = None if independent is None else Remainder(*independent, self._pass_checkpoint)
+        remainder = None if independent is None else Remainder(run, *independent, self._pass_checkpoint)
         self._rewind()
         while True:
             store = run.store = TrackingStore(self._store, self._writes.collections, self._log, remainder)
             run.clear_shared()
             try:
-                rows = list(self._program())
+                rows = RowBuffer(run).extend(self._program())
             except Conflict:
                 store.back_off()
                 if remainder is None:
@@ -218,6 +219,13 @@ class WriteExecutor:
         run.random = Random(checkpoint.seed)
         run.warnings, run.warning_count = list(checkpoint.warnings), checkpoint.warning_count
         _copy_stats(run.stats, checkpoint.stats)
+
+
+def _json_array(rows: Iterable[Any]) -> Iterator[bytes]:
+    yield b"["
+    for number, row in enumerate(rows):
+        yield b"," + encode_rows(row) if number else encode_rows(row)
+    yield b"]"
 
 
 def _copy_stats(stats: Stats, to: Stats) -> None:

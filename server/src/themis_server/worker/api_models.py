@@ -14,7 +14,7 @@ _DECIMALS: Final = 6
 
 def query_extra(execution: QueryExecution, execution_s: float, memory_bytes_max: int) -> models.QueryExtra:
     """Return the `extra` member of a response, for the execution so far."""
-    stats = execution.stats
+    stats, spill = execution.stats, execution.run.spill
     return models.QueryExtra(
         warnings=_warnings(execution.run.warnings),
         stats=models.QueryStats(
@@ -24,6 +24,7 @@ def query_extra(execution: QueryExecution, execution_s: float, memory_bytes_max:
             documents_looked_up=stats.documents_looked_up,
             full_count=stats.full_count,
             writes_in_parts=stats.writes_in_parts or None,
+            spilled_bytes=None if spill is None else spill.written_bytes + spill.fragment_bytes or None,
             execution_time_s=round(execution_s, _DECIMALS),
             memory_bytes_max=memory_bytes_max,
         ),

@@ -22,8 +22,9 @@ class Backoff:
         self._conflicts = 0
         self._random: Random | None = None
 
-    def reset(self) -> None:
-        """Record progress: the work done so far is committed and will not be repeated."""
+    def reset(self, more_s: float = 0.0) -> None:
+        """Record progress, which extends the time limit by `more_s`: the work so far will not be repeated."""
+        self._deadline_s += more_s * _USABLE
         self._conflicts, self._began_s = 0, time.monotonic()
 
     def wait(self) -> bool:

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
-from collections import deque
 from collections.abc import Iterator
+from itertools import chain
 from typing import Any, Final, NamedTuple
 
 import msgspec
+
+from themis_server.query.execution.row_buffer import RowBuffer
+from themis_server.query.run import Run
 
 encode_row: Final = msgspec.json.Encoder(decimal_format="number").encode
 
@@ -24,37 +27,31 @@ class Batcher:
 
     def __init__(self, rows: Iterator[Any], bytes_max: int) -> None:
         """A batch ends with the row that takes it to `bytes_max`."""
-        self._rows = rows
+        self._rows: Iterator[bytes] = map(encode_row, rows)
         self._bytes_max = bytes_max
-        self._ready: deque[bytes] = deque()
+        self._ahead: bytes | None = None
+        self._is_materialized = False
 
-    def materialize(self) -> int:
-        """Compute and buffer all rows; return their number."""
-        self._ready.extend(map(encode_row, self._rows))
-        return len(self._ready)
+    def materialize(self, run: Run) -> int:
+        """Compute and buffer all rows, on disk if necessary; return their number."""
+        rows = RowBuffer(run).extend(self._rows)
+        self._rows, self._is_materialized = iter(rows), True
+        return len(rows)
 
     def next(self, rows_max: int) -> Batch:
         """Return the next batch."""
         rows: list[bytes] = []
         size = 0
-        while len(rows) < rows_max and size < self._bytes_max:
-            row = self._row()
-            if row is None:
-                return Batch(b",".join(rows), len(rows), False)
+        ahead, self._ahead = self._ahead, None
+        for row in self._rows if ahead is None else chain([ahead], self._rows):
             rows.append(row)
             size += len(row)
-        return Batch(b",".join(rows), len(rows), True if self._ready else None)
+            if len(rows) >= rows_max or size >= self._bytes_max:
+                return Batch(b",".join(rows), len(rows), True if self._is_materialized and self.has_more() else None)
+        return Batch(b",".join(rows), len(rows), False)
 
     def has_more(self) -> bool:
         """Compute one row ahead, and return whether there was one."""
-        row = self._row()
-        if row is not None:
-            self._ready.appendleft(row)
-        return row is not None
-
-    def _row(self) -> bytes | None:
-        if self._ready:
-            return self._ready.popleft()
-        for row in self._rows:
-            return encode_row(row)
-        return None
+        if self._ahead is None:
+            self._ahead = next(self._rows, None)
+        return self._ahead is not None

@@ -79,6 +79,7 @@ class MemoryLimit:
     def __init__(self, process: ProcessMemory, bytes_max: int) -> None:
         self._process = process
         self._bytes_max = bytes_max
+        self._soft = 0
         _, self._hard = resource.getrlimit(resource.RLIMIT_DATA)
 
     def __enter__(self) -> Self:
@@ -87,6 +88,10 @@ class MemoryLimit:
 
     def __exit__(self, *_: object) -> None:
         self._set(self._hard)
+
+    def used_bytes(self) -> int:
+        """Return how much of the limit is in use."""
+        return self._bytes_max - (self._soft - self._process.usage().data)
 
     @contextmanager
     def lifted(self) -> Iterator[None]:
@@ -102,4 +107,5 @@ class MemoryLimit:
     def _set(self, soft: int) -> None:
         if self._hard != resource.RLIM_INFINITY:
             soft = min(soft, self._hard)
+        self._soft = soft
         resource.setrlimit(resource.RLIMIT_DATA, (soft, self._hard))

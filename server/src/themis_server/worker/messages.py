@@ -57,6 +57,8 @@ class RunQuery(msgspec.Struct, array_like=True, frozen=True, tag=1):
     """Whether it reads a snapshot of all shards, which only the node can serve."""
     atomic: bool = False
     transaction_limits: TransactionLimits | None = None
+    runtime_per_write_s: float = 0.0
+    """What each document written in parts adds to `runtime_s`."""
 
 
 class NextBatch(msgspec.Struct, array_like=True, frozen=True, tag=2):
@@ -456,6 +458,14 @@ class LockDocuments(msgspec.Struct, array_like=True, frozen=True, tag=56):
     evaluation_s: float
 
 
+class ReserveSpill(msgspec.Struct, array_like=True, frozen=True, tag=57):
+    """Replace the query's reservation of disk space; with it, it may write `written_bytes` in all: no value."""
+
+    number: int
+    held_bytes: int
+    written_bytes: int
+
+
 class LogWarning(msgspec.Struct, array_like=True, frozen=True, tag=19):
     """A problem for the node's log, after which the query continues. Has no reply."""
 
@@ -499,6 +509,7 @@ Request = (
     | Commit
     | ApplySchema
     | LockDocuments
+    | ReserveSpill
 )
 FromWorker = Outcome | Request | LogWarning
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import socket
 import time
 import traceback
+from contextlib import closing
 from pathlib import Path
 from random import Random
 from typing import Any, Final, NoReturn, Protocol
@@ -24,6 +25,7 @@ from themis_server.query.errors import (
     UnsupportedError,
     text_position,
 )
+from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import Store
 from themis_server.worker import memory
 from themis_server.worker.api_models import query_extra, query_plan
@@ -43,6 +45,7 @@ from themis_server.worker.messages import (
     OutOfMemory,
     QueryFailure,
     RequestFailure,
+    ReserveSpill,
     Rows,
     RunQuery,
     VerifyIndex,
@@ -61,11 +64,15 @@ _encode = msgspec.json.Encoder().encode
 class Engine(Protocol):
     """The query engine (`query.engine`); tests substitute their own."""
 
-    def execute_query(self, statement: Statement, store: Store, *, now_ms: int, random: Random) -> QueryExecution:
+    def execute_query(
+        self, statement: Statement, store: Store, *, now_ms: int, random: Random, spill: SpillSpace
+    ) -> QueryExecution:
         """Plan and start a query; raises `QueryError`."""
         ...
 
-    def explain(self, statement: Statement, store: Store, *, now_ms: int, random: Random) -> Explanation:
+    def explain(
+        self, statement: Statement, store: Store, *, now_ms: int, random: Random, spill: SpillSpace
+    ) -> Explanation:
         """Plan a query and describe the plan; raises `QueryError`."""
         ...
 
@@ -84,7 +91,7 @@ def run_worker(sock: socket.socket, engine: Engine, data: Path) -> NoReturn:
     while True:
         command = channel.next_command()
         if isinstance(command, RunQuery):
-            _Execution(channel, snapshots, columns, vectors, fulltext, command, process_memory).run(engine)
+            _Execution(channel, snapshots, columns, vectors, fulltext, command, process_memory).run(engine, data)
         elif isinstance(command, DescribeLanguage):
             channel.send(LanguageDescription(describe_language()))
         elif isinstance(command, VerifyIndex):
@@ -143,15 +150,23 @@ class _Execution:
         self._is_planned = False
         """Errors after planning are runtime errors."""
 
-    def run(self, engine: Engine) -> None:
-        """Send batches on demand, or the failure."""
+    def run(self, engine: Engine, data: Path) -> None:
+        """Send batches on demand, or the failure. `data` is the data directory of the node."""
+        bytes_max = self._command.memory_bytes_max
         try:
-            with memory.MemoryLimit(self._memory, self._command.memory_bytes_max) as limit:
-                self._execute(engine, limit)
+            with (
+                memory.MemoryLimit(self._memory, bytes_max) as limit,
+                closing(SpillSpace(data, bytes_max, limit.used_bytes, self._reserve_disk)) as spill,
+            ):
+                self._execute(engine, limit, spill)
         except Exception as error:
             self._channel.send(self._outcome_of(error))
 
-    def _execute(self, engine: Engine, limit: memory.MemoryLimit) -> None:
+    def _reserve_disk(self, held_bytes: int, written_bytes: int) -> None:
+        channel = self._channel
+        channel.wait_reply(channel.request(ReserveSpill(channel.next_number(), held_bytes, written_bytes)))
+
+    def _execute(self, engine: Engine, limit: memory.MemoryLimit, spill: SpillSpace) -> None:
         request, channel = self._command, self._channel
         self._memory.reset_peak()
         store = NodeStore(
@@ -166,17 +181,18 @@ class _Execution:
             fragment_count=request.fragment_count,
             has_all_data=request.has_all_shards,
             runtime_s=request.runtime_s,
+            runtime_per_write_s=request.runtime_per_write_s,
             transaction_limits=request.transaction_limits,
         )
         statement, now_ms = _statement(request), time.time_ns() // _NS_PER_MS
         if request.explain:
-            explanation = _encode(query_plan(engine.explain(statement, store, now_ms=now_ms, random=Random())))
-            channel.send(Rows(explanation, 1, False, b"{}", private_bytes=self._memory.private_bytes()))
+            plan = query_plan(engine.explain(statement, store, now_ms=now_ms, random=Random(), spill=spill))
+            channel.send(Rows(_encode(plan), 1, False, b"{}", private_bytes=self._memory.private_bytes()))
             return
-        execution = engine.execute_query(statement, store, now_ms=now_ms, random=Random())
+        execution = engine.execute_query(statement, store, now_ms=now_ms, random=Random(), spill=spill)
         self._is_planned = True
         batches = Batcher(execution.rows, request.bytes_max)
-        count = batches.materialize() if request.materialize else None
+        count = batches.materialize(execution.run) if request.materialize else None
         rows_max = request.rows_max
         while True:
             batch = batches.next(rows_max)

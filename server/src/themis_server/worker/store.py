@@ -74,6 +74,8 @@ _PREFETCH_SHARDS: Final = 2
 """This many shards are read concurrently, each one page ahead."""
 _FETCH_BATCH: Final = 250
 """Entities per request; larger fetches are split into pipelined requests."""
+_FETCHES_PER_SNAPSHOT: Final = 64
+"""Opening a snapshot costs less than this many requests to the node."""
 _SPANS_MAX: Final = 50
 """Index spans per remote request, which then blocks that node's event loop for at most 2 ms."""
 _UUID_BYTES: Final = 16
@@ -148,6 +150,7 @@ class NodeStore:
         fragment_count: int = 1,
         has_all_data: bool = False,
         runtime_s: float = math.inf,
+        runtime_per_write_s: float = 0.0,
         transaction_limits: TransactionLimits | None = None,
     ) -> None:
         """Create the store of one query.
@@ -163,10 +166,13 @@ class NodeStore:
             fragment_count: the number of nodes on which the query's fragments would run.
             has_all_data: whether this node has a replica of every shard.
             runtime_s: the remaining time limit of the query.
+            runtime_per_write_s: what each document written in parts adds to it.
             transaction_limits: what the query may write atomically; None: it must write in parts.
         """
         self.transaction_limits = transaction_limits
         self._backoff = Backoff(runtime_s)
+        self._runtime_per_write_s = runtime_per_write_s
+        self._fetches = 0
         self.namespace = namespace
         self.fragment_count = fragment_count
         self.has_all_data = has_all_data
@@ -392,7 +398,10 @@ class NodeStore:
         return found
 
     def fetch_as_scanned(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
-        """Read entities by uuid, from the snapshot if the query already has one."""
+        """Read entities by uuid, from the snapshot if the query already has one or reads many."""
+        self._fetches += 1
+        if self.has_all_data and not self._fetches % _FETCHES_PER_SNAPSHOT:
+            self._get_snapshot()
         snapshot = self._snapshot if self._has_snapshot and uuids else None
         found = None if snapshot is None else snapshot.fetch(collection.id, uuids)
         return self.fetch(collection, uuids) if found is None else found
@@ -415,8 +424,8 @@ class NodeStore:
             self._collections.clear()  # the write creates the collection
         number = self._channel.next_number()
         outcomes = _ends.decode(self._call(WriteChanges(number, collection, tuple(changes), atomic, key)))
-        if any(outcome.status is WriteStatus.WRITTEN for outcome in outcomes):
-            self._backoff.reset()
+        if written := sum([outcome.status is WriteStatus.WRITTEN for outcome in outcomes]):
+            self._backoff.reset(written * self._runtime_per_write_s)
         return outcomes
 
     def commit(

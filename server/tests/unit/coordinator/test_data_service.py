@@ -16,12 +16,14 @@ from themis_server.coordinator.data_service import DataServices, QueryDataServic
 from themis_server.coordinator.locks import LockManager
 from themis_server.coordinator.query_writer import QueryWriter
 from themis_server.coordinator.request import QueryRequest
+from themis_server.coordinator.spill_quota import SpillQuota
 from themis_server.derived.registry import DerivedFileRegistry
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.local_state import LocalState
 from themis_server.gateway.series.executor import SeriesExecutor
 from themis_server.gateway.series.reader import PointReader
 from themis_server.metadata.catalog import NO_EXTRAS
+from themis_server.observability.instruments import Instruments
 from themis_server.query.store import Collection, Mutation, WriteOutcome, WriteStatus
 from themis_server.storage import values
 from themis_server.storage.engine import DiskFull
@@ -91,6 +93,7 @@ class _Worker:
             SeriesExecutor(PointReader(gateway, node.shards)),
             1.0,
             LockManager(gateway.records.swap),
+            SpillQuota(0, Path(), 0, Instruments("0.4.0")),
         )
         asked = QueryRequest(
             text="", params=b"{}", namespace="app", rows_max=1, runtime_s=1, memory_bytes_max=1, idle_ttl_s=1

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Iterator, Mapping, Sequence
+from itertools import count
+from pathlib import Path
 from random import Random
 from typing import Any, NamedTuple
 
@@ -11,6 +13,7 @@ import msgspec
 
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.query.engine import QueryExecution, Statement, execute_query
+from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import FragmentRows, StepProfile
 
 sys.setrecursionlimit(10_000)  # as in the processes that run queries
@@ -42,6 +45,7 @@ class ClusterStore(MemoryStore):
         super().__init__()
         self.fragment_count = places
         self.statement = Statement("")
+        self.spill: SpillSpace | None = None
 
     def gather(self) -> Iterator[FragmentRows]:
         """Run the fragment on each node in turn. Rows are encoded as JSON, as over a network."""
@@ -53,7 +57,7 @@ class ClusterStore(MemoryStore):
                 store.stored[name] = {
                     uuid: value for uuid, value in stored.items() if uuid[0] % self.fragment_count == node
                 }
-            execution = execute_query(statement, store, now_ms=NOW_MS, random=Random(7))
+            execution = execute_query(statement, store, now_ms=NOW_MS, random=Random(7), spill=self.spill)
             rows = msgspec.json.encode(list(execution.rows))
             warnings = tuple([(int(number), detail) for number, detail in execution.run.warnings])
             steps = [] if execution.explain is None else execution.explain().steps
@@ -82,16 +86,23 @@ def run_query(
     *,
     rules: Sequence[str] = (),
     seed: int = 7,
+    spill: SpillSpace | None = None,
     **options: Any,
 ) -> QueryOutput:
     """Run a query and consume all its rows."""
     statement = Statement(text, params or {}, rules=tuple(rules), **options)
     store = store or people()
     if isinstance(store, ClusterStore):
-        store.statement = statement
-    execution = execute_query(statement, store, now_ms=NOW_MS, random=Random(seed))
+        store.statement, store.spill = statement, spill
+    execution = execute_query(statement, store, now_ms=NOW_MS, random=Random(seed), spill=spill)
     rows = [msgspec.json.decode(msgspec.json.encode(row)) for row in execution.rows]
     return QueryOutput(rows, [int(number) for number, _ in execution.run.warnings], execution)
+
+
+def tight_space(directory: Path, checks: int = 1) -> SpillSpace:
+    """Return a space whose memory seems to fill up within that many checks, every time."""
+    used = count(1 << 20, (1 << 16) // checks + 1)
+    return SpillSpace(directory, 1 << 20, lambda: next(used), lambda held, written: None)
 
 
 def rows(text: str, store: MemoryStore | None = None, **params: Any) -> list[Any]:

@@ -64,11 +64,13 @@ class _Engine:
     def __init__(self, make: Make) -> None:
         self._make = make
 
-    def execute_query(self, question: Statement, store: Store, *, now_ms: int, random: Random) -> QueryExecution:
-        run = Run(store, now_ms=now_ms, random=random)
+    def execute_query(
+        self, question: Statement, store: Store, *, now_ms: int, random: Random, spill: Any
+    ) -> QueryExecution:
+        run = Run(store, now_ms=now_ms, random=random, spill=spill)
         return QueryExecution(self._make(question, store), run, run.stats, changes_data=False)
 
-    def explain(self, question: Statement, store: Store, *, now_ms: int, random: Random) -> Explanation:
+    def explain(self, question: Statement, store: Store, *, now_ms: int, random: Random, spill: Any) -> Explanation:
         return Explanation("a plan", [], [], [], [], [])
 
 

@@ -22,6 +22,10 @@ class _Distinct:
         self._values: dict[Any, Any] = {}
         """The values that are not their own keys."""
 
+    @property
+    def size(self) -> int:
+        return len(self._times)
+
     def add(self, run: Run, value: Any) -> None:
         key = key_of(value)
         self._times[key] = self._times.get(key, 0) + 1
@@ -46,8 +50,10 @@ class _Distinct:
         return self._finish(self.partial())
 
 
+COUNTING: Final = ("COUNT_DISTINCT", "COUNT_UNIQUE")
 NAMES: Final[AggregateTable] = {
     ("UNIQUE",): partial(_Distinct, list),
     ("SORTED_UNIQUE",): partial(_Distinct, ordered),
-    ("COUNT_DISTINCT", "COUNT_UNIQUE"): partial(_Distinct, len),
+    COUNTING: partial(_Distinct, len),
 }
+ALL: Final = frozenset([name for names in NAMES for name in names])

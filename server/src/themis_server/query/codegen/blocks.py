@@ -1,8 +1,8 @@
 """Generates nested loops for the steps of a block. Rows flow inwards without a function call per step.
 
 A pipeline breaker (SORT, COLLECT) materializes its input, closes the loops and opens a new one over its output. A LIMIT
-ends the current function as a generator, from which the next loop pulls rows. So does every fifteenth loop, because
-Python allows only twenty nested blocks.
+or a join by key ends the current function as a generator, from which the next loop pulls rows. So does every fifteenth
+loop, because Python allows only twenty nested blocks.
 """
 
 from __future__ import annotations
@@ -10,12 +10,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Final
 
-from themis_server.query.codegen.aggregation import AggregateWriter
+from themis_server.query.codegen.aggregation import emit_collect
 from themis_server.query.codegen.bindings import DocumentBinding, LocalBinding
 from themis_server.query.codegen.expressions import ExpressionWriter
 from themis_server.query.codegen.function import ONCE, FunctionBuilder
 from themis_server.query.codegen.graph import emit_graph_search
-from themis_server.query.codegen.joins import emit_probe, emit_semi_joins
+from themis_server.query.codegen.joins import emit_key_lookup, emit_probe, emit_semi_joins
 from themis_server.query.codegen.modifications import emit_modify
 from themis_server.query.codegen.projection import Projection, Use, projections_of, variable_uses
 from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES, DocumentReader, FieldReader, decoder
@@ -43,6 +43,7 @@ from themis_server.query.planner.steps import (
     Variable,
     Window,
 )
+from themis_server.query.spill.space import FIRST_CHECK
 from themis_server.query.tree import Binary, Node
 
 _LOOPS_MAX: Final = 15
@@ -79,10 +80,14 @@ class BlockWriter:
         self._at = 0
         self._sort_buffer = ""
         """The name of the next SORT's input list, if an ordered scan watches its length to stop early."""
+        self._incremental_sort = ""
+        """The name of the next SORT's `IncrementalSort`, if it streams."""
         self._constant_filters: list[Node] = []
         """Constant filters after the first scan. They are evaluated once, before it."""
         self._live: list[int] = []
         """The live variables that this block has defined."""
+        self._invariant: set[str] = set()
+        """The names that the current function sets before its first loop. They stay valid, so no buffer holds them."""
         self._documents: dict[int, tuple[DocumentBinding, str]] = {}
         self.hash_tables: dict[int, str] = {}
         """The Python name of each join's hash table, by the id of its scan variable."""
@@ -132,13 +137,15 @@ class BlockWriter:
             case Compute(variable, value):
                 self.read(value)
                 expression = write.value(value)
-                write.function.line(f"{self.local(variable)} = {expression}")
+                write.function.line(f"{(name := self.local(variable))} = {expression}")
+                if not write.function.has_looped:
+                    self._invariant.add(name)
             case Sort():
                 self._sort(step)
             case Limit():
                 self._limit(step)
             case Collect():
-                self._collect(step)
+                emit_collect(self, step)
             case Window():
                 self._window(step)
             case Modify():
@@ -177,10 +184,14 @@ class BlockWriter:
                 line(f"{entity.fields} = r{entity.documents}{variable}({entity.stored})")
                 entity.has_fields = True
 
+    def later_steps(self) -> Sequence[Step]:
+        """Return the steps after the current one."""
+        return self.steps[self._at + 1 :]
+
     def later_uses(self) -> list[Use]:
         """Return the variable uses of the remaining steps."""
         found: list[Use] = []
-        for step in self.steps[self._at + 1 :]:
+        for step in self.later_steps():
             found += variable_uses(step, is_output=self._is_output)
         return found
 
@@ -194,27 +205,40 @@ class BlockWriter:
         self._live = live
         return names
 
-    def materialize(self, columns: Sequence[str], trimming: str = "") -> tuple[str, list[str]]:
-        """Materialize rows of the given columns and the live names, and close the loops.
+    def materialize(self, columns: Sequence[str], *after: str) -> tuple[str, list[str]]:
+        """Materialize rows of the given columns and the live names in a list, and close the loops.
 
         Args:
             columns: Python expressions.
-            trimming: a line to run after each row, in which `@` stands for the list of rows.
+            after: lines to run after each row, in which `@` stands for the list.
 
-        Returns: the name of the list, and the live names.
+        Returns: the name of the list, and the names that follow the columns in a row.
         """
         function = self.write.function
         self._ensure_loop()
-        names = self.live_names()
+        names = [name for name in self.live_names() if name not in self._invariant]
         rows = self._sort_buffer or self.write.name("r")
         if not self._sort_buffer:
             function.prologue(f"{rows} = []")
         self._sort_buffer = ""
         function.line(f"{rows}.append(({''.join([f'{column}, ' for column in (*columns, *names)])}))")
-        if trimming:
-            function.line(trimming.replace("@", rows))
+        for line in after:
+            function.line(line.replace("@", rows))
         function.close_loops()
         return rows, names
+
+    def buffer(self, columns: Sequence[str], options: str, *after: str, weight: int = 1) -> tuple[str, list[str]]:
+        """Like `materialize`, in a `RowBuffer` with these options, which spills. For `weight` see `MemoryWatch`."""
+        buffer, check_at = self.write.name("r"), self.write.name("n")
+        check = f"if len(@) >= {check_at}: {check_at} = {buffer}.check({weight})"
+        rows, names = self.materialize(columns, *after, check)
+        self.write.function.prologue(f"{buffer} = RowBuffer(run, {options}, rows={rows}); {check_at} = {FIRST_CHECK}")
+        return buffer, names
+
+    def end_rows(self) -> None:
+        """Close the loops, and drop the block's variables."""
+        self.write.function.close_loops()
+        self._live = []
 
     def loop_over(self, targets: Sequence[str], rows: str) -> None:
         """Open a loop over rows."""
@@ -225,14 +249,29 @@ class BlockWriter:
 
         `after` is a line to run after each yield.
         """
-        write, function = self.write, self.write.function
+        function = self.write.function
         names = self.live_names()
         function.line(f"yield ({''.join([f'{name}, ' for name in names])})")
         if after:
             function.line(after)
-        self._wrapper.functions.append(function)
-        write.function = FunctionBuilder(write.name("w"))
-        self.loop_over(names, self._profiled(f"{function.name}()"))
+        self.loop_over(names, self._profiled(self._next_function()))
+
+    def pipe(self, value: str, operator: str) -> str:
+        """Pass the rows through an operator that maps an iterator of (value, row) to one of (result, row).
+
+        Returns: the name of the result.
+        """
+        row, result = f"({''.join([f'{name}, ' for name in self.live_names()])})", self.write.name("t")
+        self.write.function.line(f"yield {value}, {row}")
+        self.loop_over([result, row], f"{operator}({self._next_function()})")
+        return result
+
+    def _next_function(self) -> str:
+        """Begin a new function, and return a call of the finished one."""
+        finished, self.write.function = self.write.function, FunctionBuilder(self.write.name("w"))
+        self._wrapper.functions.append(finished)
+        self._invariant = set()
+        return f"{finished.name}()"
 
     def _profiled(self, rows: str) -> str:
         """Wrap a row source so that it is counted and timed, when profiling."""
@@ -258,9 +297,7 @@ class BlockWriter:
         entity, read = self.entity(step)
         collection = write.constant(step.collection)
         if step.key is not None:
-            self.read(step.key)
-            keyed = f"KeyLookup(run, {collection}, {read})"
-            source = f"{keyed if step.is_volatile else write.once(keyed)}({write.value(step.key)})"
+            source = emit_key_lookup(self, step, is_nested=self._repeats or not self._is_output)
         elif step.build_keys:
             source = emit_probe(self, step)
         elif write.function.repeats and not step.is_volatile:
@@ -269,6 +306,10 @@ class BlockWriter:
             # When profiling, predicates are not pushed into the scan: the row counts would miss what they drop.
             tests = self.pushed_predicates(step) if self._profiler is None else ""
             source = f"scan_collection(run, {collection}, {read}{tests}{emit_semi_joins(self, step)})"
+        if step.order is not None:
+            index, descends = write.constant(step.order.index), step.order.descending
+            self._incremental_sort = write.once(f"IncrementalSort(run, {index}, descends={descends})")
+            source = f"({self._incremental_sort}.scan({collection}, {read}) or {source})"
         if step.knn is not None:
             source = f"({self._vector_scan(step, collection, read)} or {source})"
         if step.fulltext is not None:
@@ -442,15 +483,19 @@ class BlockWriter:
         keys = [key.value for key in step.keys]
         self.read(*keys)
         columns = [self.write.value(key) for key in keys]
+        if self._incremental_sort:
+            sort, names, self._incremental_sort = self._incremental_sort, self.live_names(), ""
+            self.write.function.line(f"yield ({''.join([f'{column}, ' for column in (*columns, *names)])})")
+            self.loop_over([*["_"] * len(columns), *names], f"{sort}.sort({self._next_function()})")
+            return
         ordering = f"({''.join([f'{key.descending}, ' for key in step.keys])})"
-        trimming = ""
+        trimming = []
         if step.limit is not None:
             ordering += f", {step.limit}"
-            trimming = self._top_k_pruning(
-                columns, ordering, descending=step.keys[0].descending, rows_max=3 * step.limit
-            )
-        rows, carried = self.materialize(columns, trimming)
-        self.loop_over([*["_"] * len(columns), *carried], f"sort_rows(run, {rows}, {ordering})")
+            descending = step.keys[0].descending
+            trimming.append(self._top_k_pruning(columns, ordering, descending=descending, rows_max=3 * step.limit))
+        rows, carried = self.buffer(columns, f"{ordering}, warns=True", *trimming)
+        self.loop_over([*["_"] * len(columns), *carried], rows)
 
     def _top_k_pruning(self, columns: list[str], ordering: str, *, descending: bool, rows_max: int) -> str:
         """Generate the pruning of a top-k sort: trim the buffer periodically, and skip rows beyond the k-th."""
@@ -490,47 +535,6 @@ class BlockWriter:
             return False
         return not any(map(has_writing_subquery, self.steps[: self._at]))
 
-    def _collect(self, step: Collect) -> None:
-        write = self.write
-        values = [group.value for group in step.groups]
-        aggregated = [aggregate.value for aggregate in step.aggregates if aggregate.value is not None]
-        members = [member.value for member in step.members]
-        self.read(*values, *aggregated, *members, step.projection)
-        function = write.function
-        state, columns = write.name("g"), len(values)
-        names = [write.name("t") for _ in values]
-        for name, value in zip(names, values, strict=True):
-            function.line(f"{name} = {write.value(value)}")
-        totals = AggregateWriter(write, step)
-        initial = [*names, *totals.initial, *(["[]"] if step.into is not None else [])]
-        table = write.name("g")
-        if values:
-            function.prologue(f"{table} = {{}}")
-            keys = [write.key(name) for name in names]
-            key = keys[0] if len(keys) == 1 else f"({', '.join(keys)})"
-            group_key = write.name("t")
-            function.line(f"{state} = {table}.get({group_key} := {key})")
-            function.line(f"if {state} is None: {table}[{group_key}] = {state} = [{', '.join(initial)}]")
-        else:
-            function.prologue(f"{state} = [{', '.join(initial)}]")
-        for line in totals.accumulate(state):
-            function.line(line)
-        if step.into is not None:
-            if step.projection is not None:
-                row = write.value(step.projection)
-            else:
-                row = f"{{{', '.join([f'{member.name!r}: {write.value(member.value)}' for member in step.members])}}}"
-            function.line(f"{state}[-1].append({row})")
-        function.close_loops()
-        self._live = []
-        function.loop(f"for {state} in sort_groups({table}.values(), {columns})" if values else ONCE)
-        for at, group in enumerate(step.groups):
-            function.line(f"{self.local(group.variable)} = {state}[{at}]")
-        for line in totals.finalize(state, [self.local(aggregate.variable) for aggregate in step.aggregates]):
-            function.line(line)
-        if step.into is not None:
-            function.line(f"{self.local(step.into)} = {state}[-1]")
-
     def _window(self, step: Window) -> None:
         write = self.write
         values = [aggregate.value for aggregate in step.aggregates if aggregate.value is not None]
@@ -553,8 +557,12 @@ class BlockWriter:
         if not step.distinct:
             function.line(f"yield {write.output(step.value) if is_output else write.value(step.value)}")
             return
-        seen, key = write.name("g"), write.name("t")
-        function.prologue(f"{seen} = set()")
-        function.line(f"if ({key} := key_of({seen}v := {write.value(step.value)})) in {seen}: continue")
+        values, seen, key, value, check_at = [write.name(kind) for kind in "ggttn"]
+        function.prologue(f"{values} = DistinctValues(run); {seen} = {values}.seen; {check_at} = {FIRST_CHECK}")
+        function.line(f"{value} = {write.value(step.value)}")
+        function.line(f"if ({key} := {write.key(value)}) in {seen}: continue")
+        function.line(f"if len({seen}) >= {check_at} and not ({check_at} := {values}.admit({key}, {value})): continue")
         function.line(f"{seen}.add({key})")
-        function.line(f"yield {seen}v")
+        function.line(f"yield {value}")
+        function.close_loops()
+        function.line(f"yield from {values}.deferred()")

@@ -21,6 +21,8 @@ class FunctionBuilder:
         self._level = 0
         self.loops = 0
         """How many loops are open."""
+        self.has_looped = False
+        """Whether a loop that may run several times has been opened."""
         self.repeats = True
         """Whether the next line may run more than once per execution."""
 
@@ -37,7 +39,8 @@ class FunctionBuilder:
         self.line(f"{head}:")
         self._level += 1
         self.loops += 1
-        self.repeats = self.repeats or head != ONCE
+        self.has_looped = self.has_looped or head != ONCE
+        self.repeats = self.repeats or self.has_looped
 
     def close_loops(self) -> None:
         """Close all loops."""

@@ -1,4 +1,4 @@
-"""Generates code for hash joins: the function that builds the table, the probe, and semi-join filters."""
+"""Generates code for joins: batched key lookups, and a hash join's build function, probe and semi-join filters."""
 
 from __future__ import annotations
 
@@ -7,11 +7,27 @@ from typing import TYPE_CHECKING
 
 from themis_server.query.codegen.expressions import ExpressionWriter
 from themis_server.query.codegen.function import FunctionBuilder
-from themis_server.query.planner.steps import Scan, Step
+from themis_server.query.planner.analysis import has_writing_subquery
+from themis_server.query.planner.steps import Limit, Scan, Step
 from themis_server.query.tree import Node
 
 if TYPE_CHECKING:
     from themis_server.query.codegen.blocks import BlockWriter
+
+
+def emit_key_lookup(blocks: BlockWriter, step: Scan, *, is_nested: bool) -> str:
+    """Return the expression for the documents with the current row's keys. In a loop, rows are looked up in batches."""
+    write, (_, read) = blocks.write, blocks.entity(step)
+    assert step.key is not None
+    blocks.read(step.key)
+    arguments, key = f"run, {write.constant(step.collection)}, {read}", write.value(step.key)
+    if step.is_volatile:
+        return f"KeyLookup({arguments})({key})"
+    # A batch evaluates earlier steps ahead of later ones, which would reorder writes and reads.
+    if not write.function.has_looped or any(map(has_writing_subquery, blocks.steps)):
+        return f"{write.once(f'KeyLookup({arguments})')}({key})"
+    may_end_early = is_nested or any(isinstance(other, Limit) for other in blocks.later_steps())
+    return blocks.pipe(key, write.once(f"KeyJoin({arguments}, may_end_early={may_end_early})"))
 
 
 def emit_probe(blocks: BlockWriter, step: Scan) -> str:

@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from themis_server.query.codegen.bindings import LocalBinding
 from themis_server.query.codegen.function import FunctionBuilder
 from themis_server.query.codegen.projection import projections_of, variable_uses
 from themis_server.query.planner.steps import Block, Modify, Subplan
+from themis_server.query.planner.write_analysis import has_distinct_targets
 from themis_server.query.tree import Node
 
 if TYPE_CHECKING:
     from themis_server.query.codegen.blocks import BlockWriter
+
+_GROUPING_WEIGHT: Final = 2
+"""Grouping rows by document takes as much memory as the rows."""
 
 
 def emit_modify(block: BlockWriter, step: Modify) -> None:
@@ -21,22 +25,33 @@ def emit_modify(block: BlockWriter, step: Modify) -> None:
     returns_rows = step is not block.steps[-1]
     writer = f"Writer(run, {collection}, {options}, returns_rows={returns_rows})"
     if step.kind == "upsert":
-        columns = _upsert_columns(block, step)
         paths = write.constant([example.path for example in step.examples])
-        writer = (
-            f"Upserter(run, {collection}, {options}, {paths}, replaces={step.replaces}, returns_rows={returns_rows})"
-        )
-        call = "upsert({})"
+        rows, carried = block.materialize(_upsert_columns(block, step))  # closures cannot be spilled
+        arguments = f"{paths}, replaces={step.replaces}, returns_rows={returns_rows}"
+        call = f"Upserter(run, {collection}, {options}, {arguments}).upsert({rows})"
     elif step.kind == "insert":
-        columns, call = _values(block, step.document), "insert({})"
+        rows, carried = block.buffer(_values(block, step.document), "()")
+        call = f"{writer}.insert({rows})"
     elif step.kind == "remove":
-        columns, call = _values(block, step.key), "remove({})"
+        rows, carried = _buffer_targets(block, step, _values(block, step.key))
+        call = f"{writer}.remove({rows})"
     else:
         columns = _values(block, step.document if step.key is None else step.key, step.document)
-        call = f"update({{}}, replaces={step.kind == 'replace'})"
-    rows, carried = block.materialize(columns)
+        rows, carried = _buffer_targets(block, step, columns)
+        call = f"{writer}.update({rows}, replaces={step.kind == 'replace'})"
     old, new = block.local(step.old), block.local(step.new)
-    block.loop_over([old, new, *carried], f"{writer}.{call.format(rows)}")
+    block.loop_over([old, new, *carried], call)
+
+
+def _buffer_targets(block: BlockWriter, step: Modify, columns: list[str]) -> tuple[str, list[str]]:
+    """Buffer the input of a write to existing documents. Return the writer's arguments, and the carried names."""
+    if not has_distinct_targets(block.steps, step):
+        rows, carried = block.buffer(columns, "()", weight=_GROUPING_WEIGHT)
+        return f"{rows}, are_distinct=False", carried
+    rows_max = block.write.name("n")
+    block.write.function.prologue(f"{rows_max} = atomic_rows_max(run, {block.write.constant(step.options)})")
+    rows, carried = block.buffer(columns, "()", f"if len(@) > {rows_max}: break")
+    return f"{rows}, are_distinct=True", carried
 
 
 def _values(block: BlockWriter, *nodes: Node | None) -> list[str]:

@@ -5,7 +5,8 @@ index_scan        secondary index scans
 geo_search        geospatial index scans
 vector_search     nearest-neighbor scans
 fulltext_search   inverted index scans
-hash_join         hash tables for joins
+hash_join         hash tables for joins, in memory or on disk
+key_join          batched joins by key
 gather            rows from the fragments of a distributed query
 documents         decodes stored entities, entirely or in part
 references        resolves `_id` values and URNs
@@ -13,6 +14,10 @@ operators         arithmetic and comparison operators
 access            attribute and element access
 numeric_strings   the warning for numbers stored as strings
 rows              sorting and subquery caching
+row_buffer        the input of a blocking operator; external merge sort
+incremental_sort  a sort that streams from an index
+distinct          duplicate elimination
+grouping          the hash table of COLLECT
 aggregation       batched aggregation for COLLECT
 windows           WINDOW
 profiling         rows and time per step

@@ -34,6 +34,8 @@ def _batches(run: Run, decode: Rows, profiler: Profiler | None) -> Iterator[Iter
         if profiler is not None:
             profiler.fragments[batch.source] = batch.steps
         run.stats.documents_scanned += batch.documents_scanned
+        if run.spill is not None:
+            run.spill.fragment_bytes += batch.spilled_bytes
         for number, detail in batch.warnings:
             run.warn(Number(number), detail)
         yield decode(batch.rows)

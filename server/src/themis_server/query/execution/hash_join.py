@@ -1,16 +1,52 @@
-"""The build side of a hash join."""
+"""The build side of a hash join.
+
+A table that outgrows memory is partitioned by hash into small blocks on disk, and a probe reads the block of its key.
+Unlike in a Grace join, the probe side is not partitioned: its rows keep their order and keep streaming, and a
+subquery can probe once for each outer row.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
-from typing import Any
+from array import array
+from bisect import bisect_left
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from itertools import islice
+from typing import Any, Final
 
+from themis_server.query.execution.row_buffer import RowBuffer
 from themis_server.query.execution.scan import Read, SemiJoinFilter, scan_collection
 from themis_server.query.run import Run
+from themis_server.query.spill.rows import RowFile
+from themis_server.query.spill.space import MemoryWatch, SpillSpace
 from themis_server.query.store import Collection, Predicate
 
-Fill = Callable[[dict[Any, list[Any]], Iterable[Any]], None]
+Table = dict[Any, list[Any]]
+Fill = Callable[[Table, Iterable[Any]], None]
 """Inserts entities into a table under their join keys."""
+
+_PARTITION_BYTES: Final = 1024
+"""A probe decodes a whole partition; each partition takes 16 bytes of memory."""
+_BUCKET_MAX: Final = 32
+"""The entities of a frequent key are written in slices of this many, and may span partitions."""
+
+
+class SpilledTable:
+    """A hash table on disk."""
+
+    def __init__(self, space: SpillSpace, entries: Iterable[tuple[int, Any, list[Any]]]) -> None:
+        """Write (hash, key, entities) entries, which are ordered by hash."""
+        self._file = RowFile(space, _PARTITION_BYTES)
+        self._last_hashes = array("q", (block[-1][0] for block in self._file.write_blocks(entries)))
+
+    def get(self, key: Any, default: tuple[()]) -> Iterator[Any]:
+        """Yield the entities with a key, in scan order. The signature is that of `dict.get`."""
+        code, last_hashes = hash(key), self._last_hashes
+        for number in range(bisect_left(last_hashes, code), len(last_hashes)):
+            for other_code, other, entities in self._file.read(number):
+                if other_code == code and other == key:
+                    yield from entities
+            if last_hashes[number] != code:
+                return
 
 
 class HashTable:
@@ -34,14 +70,41 @@ class HashTable:
         self._fill = fill
         self._predicates = predicates
         self._semi_joins = semi_joins
-        self._table: dict[Any, list[Any]] | None = None
+        self._table: Table | SpilledTable | None = None
 
-    def __call__(self) -> dict[Any, list[Any]]:
+    def __call__(self) -> Table | SpilledTable:
         """Return the entities by their keys."""
         if self._table is None:
-            table: dict[Any, list[Any]] = {}
-            self._fill(
-                table, scan_collection(self._run, self._collection, self._read, self._predicates, self._semi_joins)
-            )
-            self._table = table
+            self._table = self._build()
         return self._table
+
+    def _build(self) -> Table | SpilledTable:
+        run = self._run
+        entities = iter(scan_collection(run, self._collection, self._read, self._predicates, self._semi_joins))
+        table: Table = {}
+        watch, spilled, count = MemoryWatch(run.spill), RowBuffer(run, (False,)), 0
+        while batch := list(islice(entities, watch.check_at - count)):
+            self._fill(table, batch)
+            count += len(batch)
+            if watch.is_full(count):
+                _spill(table, spilled)
+                count = 0
+        if run.spill is None or not spilled.is_spilled:
+            return table
+        _spill(table, spilled)
+        return SpilledTable(run.spill, spilled)
+
+
+def _spill(table: Table, spilled: RowBuffer) -> None:
+    spilled.add_run(_entries(table))
+    table.clear()
+
+
+def _entries(table: Table) -> Iterator[tuple[int, Any, list[Any]]]:
+    for key in sorted(table, key=hash):
+        code, bucket = hash(key), table[key]
+        if len(bucket) <= _BUCKET_MAX:
+            yield code, key, bucket
+        else:
+            for start in range(0, len(bucket), _BUCKET_MAX):
+                yield code, key, bucket[start : start + _BUCKET_MAX]

@@ -11,7 +11,7 @@ If the batches outgrow the record, the request becomes its owner instead, and no
 from __future__ import annotations
 
 import zlib
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from hashlib import blake2b
 from typing import Final
 
@@ -63,10 +63,15 @@ _encode: Final = msgspec.msgpack.Encoder().encode
 _decode: Final = msgspec.msgpack.Decoder(_Record).decode
 
 
-def compress_rows(rows: bytes) -> bytes | None:
-    """Compress rows for a `Result`; None if they exceed the record's size limit."""
-    packed = zlib.compress(rows, 1)
-    return packed if len(packed) <= RECORD_BYTES_MAX else None
+def compress_rows(json: Iterable[bytes]) -> bytes | None:
+    """Compress the pieces of a JSON array of rows for a `Result`; None if they exceed the record's size limit."""
+    compressor, packed = zlib.compressobj(1), bytearray()
+    for piece in json:
+        packed += compressor.compress(piece)
+        if len(packed) > RECORD_BYTES_MAX:
+            return None
+    packed += compressor.flush()
+    return bytes(packed) if len(packed) <= RECORD_BYTES_MAX else None
 
 
 class Journal:

@@ -5,6 +5,7 @@ AQL orders by type first, so `"9.99" > 100` is true. That is correct AQL, but ra
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Any, Final, NamedTuple
 
 from themis_server.query.errors import Number
@@ -26,10 +27,18 @@ def check_ordering(run: Run, left: Any, right: Any) -> None:
         run.shared(check_ordering, lambda: _warn(run, text, number))
 
 
-def check_sorting(run: Run, values: list[Any]) -> None:
-    """Warn if the values of a sort key have numbers and numeric strings among them."""
-    number = next((value for value in values if value.__class__ in NUMBERS), None)
-    check_ordering(run, next((one for one in values if one.__class__ is str and is_numeric_text(one)), None), number)
+def check_sorting(run: Run, values: Iterable[Any]) -> tuple[Any, Any]:
+    """Warn if the values of a sort key have numbers and numeric strings among them; return the first of each."""
+    number = text = None
+    for value in values:
+        if number is None and value.__class__ in NUMBERS:
+            number = value
+        elif text is None and value.__class__ is str and is_numeric_text(value):
+            text = value
+        if number is not None and text is not None:
+            check_ordering(run, text, number)
+            break
+    return number, text
 
 
 def _warn(run: Run, text: str, number: object) -> None:

@@ -8,16 +8,20 @@ later operation it sees no documents and yields the same rows again.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
-from typing import Any
+from collections.abc import Callable, Sequence
+from typing import Any, Final
+
+from themis_server.query.execution.row_buffer import RowBuffer
+from themis_server.query.run import Run
 
 Row = tuple[Any, ...]
+_UUID_BYTES: Final = 16
 
 
 class Remainder:
     """The operation's progress across the evaluations of one query."""
 
-    def __init__(self, collection: str, limit: int | None, on_complete: Callable[[], None]) -> None:
+    def __init__(self, run: Run, collection: str, limit: int | None, on_complete: Callable[[], None]) -> None:
         """`on_complete` is called in each evaluation that gets past the operation."""
         self.collection = collection
         self._on_complete = on_complete
@@ -31,12 +35,20 @@ class Remainder:
         """Whether any documents are postponed."""
         self.conflicts = 0
         """The number of evaluations that postponed documents."""
-        self._rows: list[Row | None] = []
+        self.rows = 0
+        """The number of input rows over all finished evaluations."""
+        self.output = RowBuffer(run, (False,))
+        """The output rows of all evaluations, as (position, row)."""
+        self._gaps: list[int] = []
+        """The positions of the rows that the last evaluation postponed. The first rows of this one take them."""
+        self._new_gaps: list[int] = []
+        self._postponed: dict[bytes, None] = {}
+        self._finished = bytearray()
 
     @property
-    def rows(self) -> int:
-        """The number of rows over all evaluations so far."""
-        return len(self._rows)
+    def postponed(self) -> int:
+        """The number of documents that this evaluation has postponed."""
+        return len(self._postponed)
 
     def is_visible(self, uuid: bytes) -> bool:
         """Whether the query sees a document."""
@@ -46,24 +58,33 @@ class Remainder:
         """Have the next evaluation yield the rows of the complete operation, and write nothing."""
         self.only = {}
 
-    def merge(self, rows: Sequence[Row | None], done: Iterable[bytes], postponed: Sequence[bytes]) -> list[Row]:
-        """Merge the outcome of an evaluation, and return the rows of all evaluations so far.
+    def position(self, number: int) -> int:
+        """Return the position in the output for an input row of this evaluation."""
+        return self._gaps[number] if number < len(self._gaps) else self.rows + number - len(self._gaps)
 
-        Args:
-            rows: the writer's output, in order: None for a postponed row, () for one that yields nothing.
-            done: the finished documents, if there is a limit.
-            postponed: the conflicting documents.
-        """
-        new = iter(rows)
-        self._rows = [*[next(new, ()) if row is None else row for row in self._rows], *new]
+    def postpone(self, uuid: bytes, numbers: Sequence[int]) -> None:
+        """Leave a conflicting document, with these input rows, to the next evaluation."""
+        self._postponed[uuid] = None
+        self._new_gaps += map(self.position, numbers)
+
+    def finish(self, uuid: bytes) -> None:
+        """Record a finished document; needed only if there is a limit."""
+        self._finished += uuid
+
+    def end_evaluation(self, rows: int) -> bool:
+        """End an evaluation that had this many input rows; return whether the operation is complete."""
+        self.rows += max(rows - len(self._gaps), 0)
+        self._gaps, self._new_gaps = sorted(self._new_gaps), []
+        postponed, self._postponed = self._postponed, {}
+        finished, self._finished = self._finished, bytearray()
         self.is_open = bool(postponed)
         self.conflicts += self.is_open
         if not postponed:
             self.only, self.done = None, set()
             self._on_complete()
         elif self.rows_max is None:
-            self.only = dict.fromkeys(postponed)
+            self.only = postponed
         else:
-            self.rows_max -= sum([row is not None for row in rows])
-            self.done.update(done)
-        return [row for row in self._rows if row]
+            self.rows_max -= rows - len(self._gaps)
+            self.done.update(bytes(finished[at : at + _UUID_BYTES]) for at in range(0, len(finished), _UUID_BYTES))
+        return not postponed

@@ -42,10 +42,19 @@ def require_array(run: Run, value: Any, at: int) -> list[Any]:
 
 def sort_rows(run: Run, rows: list[Row], descending: tuple[bool, ...], limit: int | None = None) -> list[Row]:
     """Stably sort rows by their leading columns, one per entry of `descending`."""
-    for position in reversed(range(len(descending))):
-        if str in (kinds := _sort(rows, position, reverse=descending[position])) and kinds & _NUMBERS:
-            check_sorting(run, [row[position] for row in rows])
+    for position in mixed_columns(order_rows(rows, descending)):
+        check_sorting(run, [row[position] for row in rows])
     return rows if limit is None else rows[:limit]
+
+
+def order_rows(rows: list[Any], descending: tuple[bool, ...]) -> list[set[type]]:
+    """Like `sort_rows`, in place and without warnings. Return the types in each column."""
+    return [_sort(rows, at, reverse=descending[at]) for at in reversed(range(len(descending)))][::-1]
+
+
+def mixed_columns(kinds: list[set[type]]) -> list[int]:
+    """Return the positions of the columns that have both strings and numbers."""
+    return [at for at, column in enumerate(kinds) if str in column and column & _NUMBERS]
 
 
 def last_key(rows: list[Row]) -> tuple[type | None, Any]:
@@ -54,17 +63,9 @@ def last_key(rows: list[Row]) -> tuple[type | None, Any]:
     return (value.__class__ if value.__class__ in _ORDERED else None), value
 
 
-def sort_groups(table: Iterable[Any], columns: int) -> list[Any]:
-    """Return groups sorted by their leading columns."""
-    rows = list(table)
-    for position in reversed(range(columns)):
-        _sort(rows, position)
-    return rows
-
-
 def _sort(rows: list[Any], position: int, *, reverse: bool = False) -> set[type]:
     """Sort by one column, on the raw values if Python orders them as AQL does. Return the column's types."""
-    kinds = {type(row[position]) for row in rows}
+    kinds = set(map(type, map(itemgetter(position), rows)))
     if kinds <= _NUMBERS or kinds == _STRINGS:
         rows.sort(key=itemgetter(position), reverse=reverse)
     elif kinds <= _NUMBERS | _NULLS or kinds == _STRINGS | _NULLS:

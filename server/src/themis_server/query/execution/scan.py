@@ -18,8 +18,11 @@ from themis_server.storage.pages import Pair, bytes_of, page_capacity
 Read = Callable[[Iterable[Pair]], Iterable[Any]]
 """Decodes (uuid, stored value) pairs into what the query needs: `as_stored` or a `FieldReader`."""
 
-SemiJoinFilter = tuple[tuple[int, ...], Callable[[], Mapping[Any, Any]]]
-"""A semi-join filter: attribute positions, and a function that returns the hash table to match them in."""
+SemiJoinFilter = tuple[tuple[int, ...], Callable[[], object]]
+"""A semi-join filter: attribute positions, and a function that returns the hash table to match them in.
+
+A table that has spilled is no mapping, and is not used as a filter.
+"""
 _Table = tuple[tuple[int, ...], Mapping[Any, Any]]
 
 _CACHE_BYTES_MAX: Final = 64 << 20
@@ -29,7 +32,7 @@ _LOOKUP_COST: Final = 20
 """The cost of one key lookup, in documents scanned."""
 _LOAD_DOCUMENTS_MAX: Final = 200_000
 """A larger collection is never loaded to serve key lookups."""
-_KEYS_FIRST: Final = 32
+KEYS_FIRST: Final = 32
 _KEYS_MAX: Final = 2000
 """Long key lists are fetched in pages: a small one first, then sized by the documents seen."""
 
@@ -58,7 +61,8 @@ def scan_collection(
     if not isinstance(read, FieldReader):
         return chain.from_iterable(map(read, scan_pages(run, collection)))
     # Build the hash tables first, as they may scan the same collection. The smallest is the most selective.
-    tables = sorted([(positions, table()) for positions, table in semi_joins], key=lambda pair: len(pair[1]))
+    built = [(positions, table()) for positions, table in semi_joins]
+    tables = sorted([(at, table) for at, table in built if isinstance(table, dict)], key=lambda pair: len(pair[1]))
     single = [(positions[0], table) for positions, table in tables if len(positions) == 1]
     others = [(positions, table) for positions, table in tables if len(positions) > 1]
     columns = run.store.columns(collection, read.names) if collection.id else None
@@ -159,7 +163,7 @@ class CachedScan:
 
 
 class KeyLookup:
-    """Looks up documents by key, and switches to loading the collection after many lookups."""
+    """Looks up documents by key, and after many lookups reads them like a scan, or loads the collection."""
 
     def __init__(self, run: Run, collection: Collection, read: Read) -> None:
         self._run = run
@@ -171,33 +175,34 @@ class KeyLookup:
 
     def __call__(self, keys: Any) -> Iterable[Any]:
         """Return the entities for a key or an array of keys. The caller's filter checks the keys again."""
-        if keys.__class__ is list:
-            uuids = list(dict.fromkeys([uuid for key in keys if (uuid := uuid_of(key)) is not None]))
-        else:
-            uuids = [uuid] if (uuid := uuid_of(keys)) is not None else []
-        if len(uuids) > _KEYS_FIRST:
+        uuids = uuids_of(keys if keys.__class__ is list else [keys])
+        if len(uuids) > KEYS_FIRST:
             return chain.from_iterable(map(self._read, self._pages(uuids)))
         return self._read(self.pairs(uuids)) if uuids else ()
 
     def _pages(self, uuids: Sequence[bytes]) -> Iterator[list[Pair]]:
-        start, step = 0, _KEYS_FIRST
+        start, step = 0, KEYS_FIRST
         while start < len(uuids):
             page = self.pairs(uuids[start : start + step])
             start += step
             step = min(page_capacity(len(page), bytes_of(page)) if page else 2 * step, _KEYS_MAX)
             yield page
 
-    def pairs(self, uuids: Sequence[bytes]) -> list[Pair]:
-        """Return the existing entities among the given uuids."""
-        self._lookups += 1
+    def pairs(self, uuids: Sequence[bytes], lookups: int = 1) -> list[Pair]:
+        """Return the existing entities among the given uuids, which stand for this many separate lookups."""
+        run, collection = self._run, self._collection
+        self._lookups += lookups
         if self._all is None and self._lookups > self._lookups_max:
             self._read_all()
+        found: Sequence[bytes | None]
         if self._all is not None:
-            if self._run.on_key_reads is not None:
-                self._run.on_key_reads(self._collection, uuids, map(self._all.get, uuids))
-            return [(uuid, self._all[uuid]) for uuid in uuids if uuid in self._all]
-        self._run.stats.documents_looked_up += len(uuids)
-        found = self._run.store.fetch(self._collection, uuids)
+            found = [self._all.get(uuid) for uuid in uuids]
+        else:
+            run.stats.documents_looked_up += len(uuids)
+            fetch = run.store.fetch if self._lookups <= _LOOKUPS_MIN else run.store.fetch_as_scanned
+            found = fetch(collection, uuids)
+        if self._lookups > _LOOKUPS_MIN and run.on_key_reads is not None:
+            run.on_key_reads(collection, uuids, found)
         return [(uuid, stored) for uuid, stored in zip(uuids, found, strict=True) if stored is not None]
 
     def _read_all(self) -> None:
@@ -209,6 +214,11 @@ class KeyLookup:
             self._lookups_max = count // _LOOKUP_COST
         else:
             self._all, self._lookups_max = load_by_uuid(self._run, self._collection, count), math.inf
+
+
+def uuids_of(keys: list[Any]) -> list[bytes]:
+    """Return the distinct uuids of the valid keys in an array."""
+    return list(dict.fromkeys([uuid for key in keys if (uuid := uuid_of(key)) is not None]))
 
 
 def uuid_of(key: Any) -> bytes | None:

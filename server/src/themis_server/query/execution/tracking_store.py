@@ -112,9 +112,10 @@ class TrackingStore:
         else:
             outcomes = self.buffer.write(collection, changes)
         read_set = self._read_sets[collection.name]
+        is_last = self.remainder_of(collection) is not None  # an independent write is the only one of its document
         for change, stored, outcome in zip(changes, before, outcomes, strict=True):
-            if outcome.status is WriteStatus.WRITTEN:
-                self.writes += 1
+            self.writes += outcome.status is WriteStatus.WRITTEN
+            if outcome.status is WriteStatus.WRITTEN and not is_last:
                 read_set.record_write(
                     change.uuid, 0 if change.document is None else outcome.version, is_new=stored is None
                 )

@@ -90,6 +90,7 @@ class WriteBuffer:
         self.prefix = b"%d" % prefix
         self.is_observed = is_observed
         self.findings = findings
+        self.writes_max = limits.writes_max
         self.overlays: dict[str, Overlay] = {}
         """The written documents, by the name of their collection."""
         self.growth = Counter[str]()
@@ -179,12 +180,16 @@ class WriteBuffer:
         self._size += len(document or b"") - entry.size
         self._entries[document_id] = _Entry(entry.position, entry.base_version, len(document or b""), write)
         if len(self._entries) > self._limits.writes_max:
-            raise too_large(f"writes more than {self._limits.writes_max:,} documents")
+            raise self.too_many_writes()
         if self._size > self._limits.bytes_max:
             raise self._too_many_bytes()
         version = self._first_placeholder + entry.position
         overlay.put(change.uuid, None if document is None else values.pack(version, document, change.name))
         return WriteOutcome(WriteStatus.WRITTEN, version, completed)
+
+    def too_many_writes(self) -> NotAtomic:
+        """Return the exception for more than `writes_max` documents."""
+        return too_large(f"writes more than {self.writes_max:,} documents")
 
     def _too_many_bytes(self) -> NotAtomic:
         return too_large(f"writes more than {self._limits.bytes_max:,} bytes (limits.batch_bytes_max)")

@@ -1,14 +1,17 @@
 """Executes INSERT, UPDATE, REPLACE and REMOVE.
 
-All input rows are materialized before the first write, so a query does not read its own writes. Writes go to the
-store in batches, each conditional on the version it was computed from. After a concurrent change the document is read
-and modified again; if the query itself had read it, the query is re-evaluated (`Conflict`).
+All input rows are buffered before the first write, on disk if necessary, so a query does not read its own writes.
+Writes go to the store in batches, each conditional on the version it was computed from. After a concurrent change the
+document is read and modified again; if the query itself had read it, the query is re-evaluated (`Conflict`).
 """
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
+from itertools import groupby, islice
+from operator import itemgetter
 from typing import Any, Final, TypeGuard
 from uuid import UUID
 
@@ -20,6 +23,7 @@ from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
 from themis_server.query.errors import Number, QueryError, RefusedWriteError
 from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES, DocumentReader
 from themis_server.query.execution.remainder import Remainder, Row
+from themis_server.query.execution.row_buffer import RowBuffer
 from themis_server.query.execution.scan import uuid_of
 from themis_server.query.execution.tracking_store import TrackingStore
 from themis_server.query.execution.write_log import BATCH_MAX, NOT_RETAINED
@@ -30,11 +34,14 @@ from themis_server.schema.keys import InvalidPrimaryKey, row_key
 from themis_server.storage import values
 
 Document = dict[str, Any]
+_Numbered = tuple[int, Row]
 
 _ATOMIC_TRIES: Final = 32
 """After this many conflicts a batch is no longer written atomically, or one hot document would block the rest forever.
 The remainder of several batches is non-atomic at once, since its grouping is arbitrary anyway.
 """
+_POSTPONED_MAX: Final = 10 * BATCH_MAX
+"""Likewise after this many postponed documents, which are held in memory: one conflict postpones a shard's batch."""
 _encode: Final = msgspec.json.Encoder().encode
 _decode_shallow: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 _ABSENT: Final = object()
@@ -102,19 +109,22 @@ class Writer:
 
     def insert(self, rows: Iterable[Row]) -> Iterator[Row]:
         """Create a document for each row (document, ...rest); yield (old, new, ...rest)."""
-        done: list[Row] = []
+        done = RowBuffer(self.run)
         for batch in _batches(map(self._prepare_insert, rows)):
             self.write(batch)
-            done += [pending.output_row() for pending in batch if self.returns_rows and not pending.failed]
+            done.extend([pending.output_row() for pending in batch if self.returns_rows and not pending.failed])
         return iter(done)
 
-    def update(self, rows: Sequence[Row], *, replaces: bool) -> Iterator[Row]:
-        """Change a document for each row (key, change, ...rest); yield (old, new, ...rest)."""
-        return self._write_existing(rows, lambda row: self._prepare_update(row, replaces=replaces))
+    def update(self, rows: RowBuffer, *, are_distinct: bool, replaces: bool) -> Iterator[Row]:
+        """Change a document for each row (key, change, ...rest); yield (old, new, ...rest).
 
-    def remove(self, rows: Sequence[Row]) -> Iterator[Row]:
+        `are_distinct`: whether the rows are known to name different documents.
+        """
+        return self._write_existing(rows, are_distinct, lambda row: self._prepare_update(row, replaces=replaces))
+
+    def remove(self, rows: RowBuffer, *, are_distinct: bool) -> Iterator[Row]:
         """Remove a document for each row (key, ...rest); yield (old, null, ...rest)."""
-        return self._write_existing(rows, self._prepare_remove)
+        return self._write_existing(rows, are_distinct, self._prepare_remove)
 
     # From rows to pending writes
 
@@ -211,50 +221,45 @@ class Writer:
 
     # Writing
 
-    def _write_existing(self, rows: Sequence[Row], to_write: Callable[[Row], PendingWrite]) -> Iterator[Row]:
+    def _write_existing(
+        self, rows: RowBuffer, are_distinct: bool, to_write: Callable[[Row], PendingWrite]
+    ) -> Iterator[Row]:
         """Apply all writes before returning any row, so that abandoning the rows cancels no write."""
         remainder = self.store.remainder_of(self.collection)
-        if remainder is not None and remainder.rows_max is not None:
-            rows = rows[: remainder.rows_max]
-        output: list[Row | None] = [()] * len(rows)
-        done: list[bytes] = []
-        postponed: list[bytes] = []
-        for batch in _batches(self._by_document(rows, to_write)):
+        count = len(rows) if remainder is None or remainder.rows_max is None else min(len(rows), remainder.rows_max)
+        output = RowBuffer(self.run, (False,)) if remainder is None else remainder.output
+        numbered = islice(enumerate(rows), count)
+        documents = zip(numbered) if are_distinct else self._by_document(numbered, is_large=rows.is_spilled)
+        for batch in _batches(_coalesced(document, to_write) for document in documents):
             self.write(batch, remainder)
             for first in batch:
-                if first.postponed:
-                    postponed.append(first.uuid)
-                elif remainder is not None and remainder.has_limit:
-                    done.append(first.uuid)
-                for pending in (first, *first.following):
-                    if first.postponed:
-                        output[pending.number] = None
-                    elif self.returns_rows and not pending.failed:
-                        output[pending.number] = pending.output_row()
-        if remainder is None:
-            return (row for row in output if row)
-        all_rows = remainder.merge(output, done, postponed)
-        if postponed:
+                writes = (first, *first.following)
+                if remainder is not None and first.postponed:
+                    remainder.postpone(first.uuid, [pending.number for pending in writes])
+                    continue
+                if remainder is not None and remainder.has_limit:
+                    remainder.finish(first.uuid)
+                for pending in writes if self.returns_rows else ():
+                    if not pending.failed:
+                        position = pending.number if remainder is None else remainder.position(pending.number)
+                        output.append((position, pending.output_row()))
+        if are_distinct and self.store.buffer is not None and count > atomic_rows_max(self.run, self.options):
+            raise self.store.buffer.too_many_writes()  # the input was cut short, so this must never commit
+        if remainder is not None and not remainder.end_evaluation(count):
             raise Conflict
-        return iter(all_rows)
+        return map(itemgetter(1), output)
 
-    def _by_document(self, rows: Sequence[Row], to_write: Callable[[Row], PendingWrite]) -> Iterator[PendingWrite]:
-        """Yield one pending write per document, so that no other writer can come between two changes to it."""
-        firsts: dict[str, int] = {}
-        later: dict[int, list[int]] = {}
-        for number, row in enumerate(rows):
-            if (at := firsts.setdefault(self.key_in(row[0]).uuid, number)) != number:
-                later.setdefault(at, []).append(number)
-
-        def numbered(number: int) -> PendingWrite:
-            pending = to_write(rows[number])
-            pending.number = number
-            return pending
-
-        for number in firsts.values():
-            first = numbered(number)
-            first.following = [numbered(item) for item in later.get(number, ())]
-            yield first
+    def _by_document(self, rows: Iterable[_Numbered], *, is_large: bool) -> Iterable[Sequence[_Numbered]]:
+        """Group rows by their document, in the order of each document's first row."""
+        keyed = ((self.key_in(row[0]).uuid, (number, row)) for number, row in rows)
+        if not is_large:
+            documents: dict[str, list[_Numbered]] = {}
+            for uuid, row in keyed:
+                documents.setdefault(uuid, []).append(row)
+            return documents.values()
+        together = groupby(RowBuffer(self.run, (False,)).extend(keyed), itemgetter(0))
+        groups = ([row for _, row in group] for _, group in together)
+        return map(itemgetter(1), RowBuffer(self.run, (False,)).extend((group[0][0], group) for group in groups))
 
     def write(self, batch: list[PendingWrite], remainder: Remainder | None = None) -> None:
         """Write documents with distinct keys. With a `remainder`, conflicting ones are marked `postponed`.
@@ -263,7 +268,8 @@ class Writer:
             Conflict: there is no remainder, and the query read another version of a document.
         """
         remaining, tries = batch, 0
-        earlier = 0 if remainder is None else _ATOMIC_TRIES if remainder.rows > BATCH_MAX else remainder.conflicts
+        is_large = remainder is not None and (remainder.rows > BATCH_MAX or remainder.postponed > _POSTPONED_MAX)
+        earlier = 0 if remainder is None else _ATOMIC_TRIES if is_large else remainder.conflicts
         buffer, reads_all = self.store.buffer, self._reads_before_insert()
         while remaining:
             if tries > 1:
@@ -410,6 +416,23 @@ class Writer:
         last = made[-1]
         if outcome.document and last.new is not None:
             last.new = {name: last.new[name] for name in SYSTEM_ATTRIBUTES} | orjson.loads(outcome.document)
+
+
+def atomic_rows_max(run: Run, options: ModifyOptions) -> int:
+    """Return the number of distinct documents to write beyond which an evaluation is certain not to be atomic."""
+    assert isinstance(run.store, TrackingStore)
+    buffer, may_skip = run.store.buffer, options.ignore_errors or options.version_attribute
+    return sys.maxsize if buffer is None or may_skip else buffer.writes_max
+
+
+def _coalesced(rows: Sequence[_Numbered], to_write: Callable[[Row], PendingWrite]) -> PendingWrite:
+    """Return one write for the rows of a document, so that no other writer can come between two changes to it."""
+    writes = []
+    for number, row in rows:
+        writes.append(pending := to_write(row))
+        pending.number = number
+    writes[0].following = writes[1:]
+    return writes[0]
 
 
 def _batches(writes: Iterable[PendingWrite]) -> Iterator[list[PendingWrite]]:

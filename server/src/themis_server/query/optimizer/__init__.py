@@ -6,6 +6,7 @@ and fragmentation after them. The examples in the rules' docstrings are EXPLAIN 
     predicate_pushdown   moves filters towards the scans
     key_lookup           primary key lookups
     index_selection      range scans and ordered scans of secondary indexes
+    index_order          sorts that stream from an index
     geo_index            geospatial index scans
     edge_index           edge indexes for graph searches
     vector_search        nearest-neighbor search
@@ -32,6 +33,7 @@ from themis_server.query.optimizer.edge_index import select_edge_indexes
 from themis_server.query.optimizer.fulltext_search import select_fulltext_search
 from themis_server.query.optimizer.geo_index import select_geo_index, select_geo_nearest
 from themis_server.query.optimizer.hash_join import add_semi_joins, filter_build_side, select_hash_join
+from themis_server.query.optimizer.index_order import select_index_order
 from themis_server.query.optimizer.index_selection import select_index, select_ordered_index
 from themis_server.query.optimizer.join_ordering import LARGEST_FIRST
 from themis_server.query.optimizer.key_lookup import select_key_lookup
@@ -67,6 +69,7 @@ RULES: Final = (
     Rule("sort-without-constants", remove_constant_sort_keys),
     Rule("sort-for-limit", use_top_k_sort),
     Rule("first-by-index", select_ordered_index),
+    Rule("sort-by-index", select_index_order),
     Rule("nearest-places-first", select_geo_nearest),
     Rule("nearest-first", select_vector_search),
     Rule("search-by-words", select_fulltext_search),
@@ -80,7 +83,7 @@ READ_USED_ATTRIBUTES: Final = "read-used-attributes"
 RUN_AT_THE_DATA: Final = "run-at-the-data"
 """Distributed execution, which applies to the entire plan (see `fragmentation`)."""
 
-NEED_LOCAL_FILES: Final = frozenset({"first-by-index", "nearest-first", "search-by-words"})
+NEED_LOCAL_FILES: Final = frozenset({"first-by-index", "sort-by-index", "nearest-first", "search-by-words"})
 """Rules whose access paths exist only in the node's present files, and so not in a snapshot of all shards."""
 
 RULE_NAMES: Final = frozenset({LARGEST_FIRST, READ_USED_ATTRIBUTES, RUN_AT_THE_DATA, *[rule.name for rule in RULES]})

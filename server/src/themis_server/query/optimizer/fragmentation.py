@@ -59,8 +59,8 @@ def split_plan(block: Block) -> Block:
     steps = block.steps
     if not (isinstance(steps[0], Scan) and steps[0].key is None and not steps[0].build_keys):
         return block
-    # The hash tables of later joins are not available in the fragment.
-    steps = (msgspec.structs.replace(steps[0], semi_joins=()), *steps[1:])
+    # The hash tables of later joins are not available in the fragment, and its order would be lost.
+    steps = (msgspec.structs.replace(steps[0], semi_joins=(), order=None), *steps[1:])
     at = 1
     while isinstance(steps[at], Filter | Compute) and _is_local(steps[at]):
         at += 1
@@ -77,9 +77,11 @@ def split_plan(block: Block) -> Block:
 
 
 def is_ranked(block: Block) -> bool:
-    """Whether a plan ranks by relevance, which needs the term statistics of all nodes."""
+    """Whether a plan needs one order over all nodes: by relevance, with their term statistics, or by an index."""
     first = block.steps[0]
-    return isinstance(first, Scan) and first.fulltext is not None and first.fulltext.formula is not None
+    if not isinstance(first, Scan):
+        return False
+    return first.order is not None or (first.fulltext is not None and first.fulltext.formula is not None)
 
 
 def fragment_of(block: Block) -> Block:

@@ -67,6 +67,13 @@ class IndexRange(Node, frozen=True):
     """Other usable indexes. The most selective depends on the values, so it is chosen at run time."""
 
 
+class IndexOrder(Node, frozen=True):
+    """An index whose order is that of the sort after a scan, which can therefore stream."""
+
+    index: Index
+    descending: bool
+
+
 class GeoRange(Node, frozen=True):
     """The region of a geo index that covers a shape, or `radius` meters around a point.
 
@@ -133,6 +140,7 @@ class Scan(Step, frozen=True):
     """An index to use if it is selective. It may return false positives, so the filters remain."""
     knn: KnnSearch | None = None
     fulltext: FullTextMatch | None = None
+    order: IndexOrder | None = None
     is_volatile: bool = False
     """Whether the query writes the collection between rows, so that reads of it must not be cached."""
 

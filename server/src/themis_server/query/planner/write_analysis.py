@@ -19,6 +19,7 @@ from themis_server.query.planner.steps import (
     Modify,
     Scan,
     Sort,
+    Step,
     Unnest,
     Variable,
 )
@@ -81,6 +82,15 @@ def with_volatile_scans(block: Block) -> Block:
         return map_children(node, marked)
 
     return map_children(block, marked) if names else block
+
+
+def has_distinct_targets(steps: Sequence[Step], change: Modify) -> bool:
+    """Whether each input row of a write names another document, because it comes from a single scan."""
+    before = takewhile(lambda step: step is not change, steps)
+    match [step for step in before if not isinstance(step, Filter | Compute | Sort | Limit)]:
+        case [Scan(variable)]:
+            return _identifies(change.key or change.document, variable)
+    return False
 
 
 def _modifications(block: Block) -> Iterator[Modify]:

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param fromCache whether the rows came from the result cache; null if absent
  * @param writesInParts present and true if the query wrote in parts, not as one transaction. The
  *     first warning says why; null if absent
+ * @param spilledBytes the bytes that it wrote to temporary files, on all nodes; absent if it fitted
+ *     in memory; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -33,7 +35,8 @@ public record QueryStats(
     @JsonProperty(value = "execution_time_s", required = true) double executionTimeS,
     @JsonProperty(value = "memory_bytes_max", required = true) long memoryBytesMax,
     @JsonProperty("from_cache") @Nullable Boolean fromCache,
-    @JsonProperty("writes_in_parts") @Nullable Boolean writesInParts) {
+    @JsonProperty("writes_in_parts") @Nullable Boolean writesInParts,
+    @JsonProperty("spilled_bytes") @Nullable Long spilledBytes) {
   /**
    * Makes one without the members that came later.
    *
@@ -65,6 +68,7 @@ public record QueryStats(
         executionTimeS,
         memoryBytesMax,
         fromCache,
+        null,
         null);
   }
 }

@@ -1,0 +1,89 @@
+"""Duplicate elimination that spills, for RETURN DISTINCT and COUNT_DISTINCT.
+
+Values stream through a hash set until memory is full. New values are then deferred: one external sort brings equal ones
+together by their hashes, and a second restores the order in which they first came.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from operator import itemgetter
+from typing import Any
+
+from themis_server.query.execution.row_buffer import RowBuffer
+from themis_server.query.run import Run
+from themis_server.query.spill.space import FIRST_CHECK, MemoryWatch
+from themis_server.query.values.arrays import key_of
+
+
+class DistinctValues:
+    """The values seen so far. The caller looks keys up in `seen`, and adds those that `admit` lets pass."""
+
+    __slots__ = ("_count", "_deferred", "_run", "_watch", "seen")
+
+    def __init__(self, run: Run) -> None:
+        self._run = run
+        self._watch = MemoryWatch(run.spill)
+        self._deferred: RowBuffer | None = None
+        self._count = 0
+        self.seen: set[Any] = set()
+
+    def admit(self, key: Any, value: Any) -> int:
+        """Take an unseen value. Return 0 if it was deferred, or else the size of `seen` at which to ask again."""
+        if self._deferred is None:
+            if not self._watch.is_full(len(self.seen)):
+                return self._watch.check_at
+            self._deferred = RowBuffer(self._run, (False,))
+        self._count += 1
+        self._deferred.append((hash(key), self._count, value))
+        return 0
+
+    def deferred(self) -> Iterator[Any]:
+        """Return the distinct deferred values in order. No value may be added afterwards."""
+        if self._deferred is None:
+            return iter(())
+        self.seen.clear()
+        firsts = RowBuffer(self._run, (False,)).extend(self.first_occurrences())
+        self._deferred = None
+        return map(itemgetter(1), firsts)
+
+    def first_occurrences(self) -> Iterator[tuple[int, Any]]:
+        """Yield the distinct deferred values with their positions, in no particular order."""
+        previous = first = None
+        keys: set[Any] | None = None
+        for code, position, value in self._deferred or ():
+            if code != previous:
+                previous, first, keys = code, value, None
+            else:
+                keys = keys or {key_of(first)}
+                if (key := key_of(value)) in keys:
+                    continue
+                keys.add(key)
+            yield position, value
+
+
+class DistinctCounter:
+    """An accumulator of COUNT_DISTINCT for a group of any size."""
+
+    def __init__(self, run: Run, values: list[Any]) -> None:
+        self._values = DistinctValues(run)
+        self._check_at = FIRST_CHECK
+        self.merge(run, values)
+
+    def add(self, run: Run, value: Any) -> None:
+        """Add the value of one row."""
+        key, seen = key_of(value), self._values.seen
+        if key not in seen:
+            if len(seen) >= self._check_at:
+                self._check_at = self._values.admit(key, value)
+            if self._check_at:
+                seen.add(key)
+
+    def merge(self, run: Run, partial: list[Any]) -> None:
+        """Add the values of another accumulator."""
+        for value in partial:
+            self.add(run, value)
+
+    def result(self, run: Run) -> int:
+        """Return the number of distinct values."""
+        return len(self._values.seen) + sum(1 for _ in self._values.first_occurrences())

@@ -1,0 +1,54 @@
+"""Lets a sort of a whole collection stream from an index."""
+
+from __future__ import annotations
+
+import msgspec
+
+from themis_server.indexes.secondary.entries import Field, parse_field
+from themis_server.query.optimizer.index_selection import attribute_path
+from themis_server.query.optimizer.scans import Steps
+from themis_server.query.planner.analysis import is_pure
+from themis_server.query.planner.steps import Collect, IndexOrder, Limit, Modify, Scan, Sort, Step, Window
+from themis_server.query.walk import nodes
+from themis_server.storage.references import EDGE_ENDPOINTS
+
+
+def select_index_order(steps: Steps, is_nested: bool) -> Steps:
+    """Incremental sort: read a collection in index order, and sort only a few rows at a time.
+
+    The first rows come at once, and nothing spills.
+
+    Query:
+        FOR i IN items SORT i.price RETURN i
+
+    Before:
+        FOR i IN items  about 500 rows; full scan of 500 documents; index price needs an equality or range predicate on price
+          SORT i.price  about 500 rows
+          RETURN i      about 500 rows
+
+    After:
+        FOR i IN items  about 500 rows; ordered index scan using price
+          SORT i.price  about 500 rows
+          RETURN i      about 500 rows
+
+    Does not apply in subqueries, to mixed sort directions, to sparse or array indexes, unless the sort directly follows
+    the scan, or if a later step needs all rows anyway. The sort keys must be exactly the index fields.
+    """  # noqa: E501
+    match steps:
+        case (Scan() as scan, Sort(keys, None) as sort, *rest) if not is_nested and is_pure(scan):
+            paths = [attribute_path(key.value, scan.variable) for key in keys]
+            if len({key.descending for key in keys}) > 1 or any(map(_needs_all_rows, rest)):
+                return steps
+            # Edge endpoints are indexed in a normalized form, which has another order.
+            fields = [None if path is None or path[0] in EDGE_ENDPOINTS else Field(path) for path in paths]
+            for index in scan.collection.indexes:
+                if not index.is_geo and not index.sparse and list(map(parse_field, index.fields)) == fields:
+                    order = IndexOrder(index=index, descending=keys[0].descending)
+                    return (msgspec.structs.replace(scan, order=order), sort, *rest)
+    return steps
+
+
+def _needs_all_rows(step: Step) -> bool:
+    if isinstance(step, Collect | Sort | Window) or (isinstance(step, Limit) and step.full_count):
+        return True
+    return any(isinstance(node, Modify) for node in nodes(step))

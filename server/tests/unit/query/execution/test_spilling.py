@@ -1,0 +1,268 @@
+"""Operators that spill return what they return in memory, and what the model-based tester's evaluator returns."""
+
+from __future__ import annotations
+
+import errno
+import os
+from pathlib import Path
+from random import Random
+from typing import Any
+
+import msgspec
+import pytest
+
+from robustness.model_based.model import clauses
+from robustness.model_based.model.clauses import SortKey
+from robustness.model_based.model.expressions import array_of, attribute, compare, literal, variable
+from robustness.model_based.model.values import order_key
+from server.tests.unit.query.helpers import ClusterStore, QueryOutput, run_query, tight_space
+from server.tests.unit.query.memory_store import MemoryStore
+from themis_server.query.aggregates import AGGREGATES
+from themis_server.query.errors import QueryError
+from themis_server.query.execution import grouping
+from themis_server.query.store import TransactionLimits
+
+AWKWARD = [
+    *(None, False, True, 0, 0.0, -0.0, 1, 1.0, -1, -2, 1.5, 2**53, 2.0**53, 2**53 + 1, 2**61 - 1, 2**64 - 1, -1e300),
+    *("", "1", "a", "A", "a\0", "é", "e\u0301", "\uffff", "😀", "x" * 5000),
+    *([], [None], [1], [1.0, None], [True], [[]], {}, {"a": None}, {"a": 1, "b": 2}, {"b": 2.0, "a": 1}, {"b": []}),
+]
+_ROWS = 500
+D, E = variable("d"), variable("e")
+A, B, N = [attribute(D, name) for name in "abn"]
+
+
+def documents(count: int = _ROWS) -> list[dict[str, Any]]:
+    """`a` is awkward, `b` has few values, `c` has many, and `to` is mostly the key of another document."""
+    random = Random(count)
+    return [
+        {
+            "_key": f"k{n}",
+            "n": n,
+            "a": random.choice(AWKWARD),
+            "b": random.choice([0, 0, 0, 1, True, "x"]),
+            "c": random.choice([random.randrange(200), random.random() * 1e6, None]),
+            "to": f"k{random.randrange(count + 20)}" if n % 9 else random.choice(AWKWARD),
+        }
+        for n in range(count)
+    ]
+
+
+def filled(store: MemoryStore | None = None) -> MemoryStore:
+    store = store or MemoryStore()
+    store.create("things", documents())
+    return store
+
+
+def exact(rows: Any) -> bytes:
+    """Unlike Python's equality, JSON tells 1 from 1.0 and true."""
+    return msgspec.json.encode(rows)
+
+
+def spilled(text: str, store: MemoryStore, directory: Path, checks: int = 1, **options: Any) -> QueryOutput:
+    space = tight_space(directory, checks)
+    output = run_query(text, store, spill=space, **options)
+    assert space.written_bytes
+    assert not list(directory.iterdir())
+    return output
+
+
+@pytest.fixture(autouse=True)
+def small_pieces(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(grouping, "_PIECE_VALUES", 5)
+
+
+_MODELED = {
+    "sort": ([clauses.sort([SortKey(A)])], N),
+    "sort descending": ([clauses.sort([SortKey(A, descending=True)])], N),
+    "sort both ways": ([clauses.sort([SortKey(B, descending=True), SortKey(A)])], array_of([N, A])),
+    "large top-k": ([clauses.sort([SortKey(A)]), clauses.limit(150, 20)], N),
+    "count": ([clauses.collect({"k": A}, {}, count_into="m")], array_of([variable("k"), variable("m")])),
+    "into": (
+        [clauses.collect({"k": B, "l": A}, {"m": ("SUM", N), "u": ("COUNT_DISTINCT", N)}, into=("g", N))],
+        array_of([variable(name) for name in "klmug"]),
+    ),
+    "distinct count": ([clauses.collect({}, {"u": ("COUNT_DISTINCT", A)})], variable("u")),
+}
+
+
+@pytest.mark.parametrize("checks", [1, 15])
+@pytest.mark.parametrize("name", _MODELED)
+def test_rows_are_those_of_the_model(name: str, checks: int, tmp_path: Path) -> None:
+    steps, result = _MODELED[name]
+    body = [clauses.each("d", literal(documents())), *steps]
+    text = f"FOR d IN @rows {clauses.text_of(steps)} RETURN {result.text}"
+
+    found = spilled(text, MemoryStore(), tmp_path, checks, params={"rows": documents()})
+
+    assert exact(found.rows) == exact([result.evaluate(row) for row in clauses.rows_of(body)])
+
+
+def test_distinct_keeps_the_first_of_equal_values_in_order(tmp_path: Path) -> None:
+    values = [one["a"] for one in documents()]
+
+    found = spilled("FOR v IN @values RETURN DISTINCT v", MemoryStore(), tmp_path, params={"values": values})
+
+    keys = [order_key(value) for value in values]
+    assert exact(found.rows) == exact([values[keys.index(key)] for key in dict.fromkeys(keys)])
+
+
+def test_a_hash_join_gives_the_pairs_of_the_model_in_order(tmp_path: Path) -> None:
+    store = filled()
+    scanned = literal(run_query("FOR d IN things RETURN d", store).rows)
+    tail = [clauses.where(compare(attribute(E, "a"), "==", A))]
+    body = [clauses.each("d", scanned), clauses.limit(0, 60), clauses.each("e", scanned), *tail]
+
+    found = spilled("FOR d IN things LIMIT 60 FOR e IN things FILTER e.a == d.a RETURN [d.n, e.n]", store, tmp_path)
+
+    assert found.rows == [[row["d"]["n"], row["e"]["n"]] for row in clauses.rows_of(body)]
+
+
+_ALL_AGGREGATES = ", ".join([f"a{at} = {name}(d.c)" for at, name in enumerate(AGGREGATES)])
+_RESULTS = ", ".join([f"a{at}" for at in range(len(AGGREGATES))])
+_QUERIES = [
+    "FOR d IN things SORT d.a DESC RETURN d",
+    "LET big = 1..1000 FOR d IN things SORT d.c RETURN [d.n, LENGTH(big)]",
+    "FOR d IN things SORT d.n < 250 ? d.n : TO_STRING(d.n) RETURN d.n",
+    "FOR d IN things COLLECT k = d.a INTO g RETURN [k, g]",
+    "FOR d IN things LET x = d.n * 2 COLLECT k = d.b INTO g KEEP x RETURN [k, g]",
+    f"FOR d IN things COLLECT k = d.b AGGREGATE {_ALL_AGGREGATES} RETURN [k, {_RESULTS}]",
+    f"FOR d IN things COLLECT AGGREGATE {_ALL_AGGREGATES} RETURN [{_RESULTS}]",
+    "FOR d IN things COLLECT k = d.c AGGREGATE m = MAX(d.a), s = SUM(d.a) SORT m RETURN DISTINCT [m, s]",
+    "FOR d IN things SORT d.n DESC RETURN DISTINCT {c: d.c}",
+    "FOR d IN things FOR e IN things FILTER e.c == d.n && e.b == d.b RETURN [d.n, e]",
+    "FOR d IN things FILTER d.n < 9 FOR e IN things FILTER e.b == d.b RETURN [d.n, e.n]",
+    "FOR d IN things FILTER d.n < 40 RETURN (FOR e IN things FILTER e.a == d.a SORT e.c LIMIT 9 RETURN e.n)",
+    "FOR i IN 1..3 RETURN (FOR d IN things COLLECT k = d.n % (i * 9) AGGREGATE v = VARIANCE(d.c) RETURN v)",
+]
+
+
+@pytest.mark.parametrize("checks", [1, 15])
+@pytest.mark.parametrize("text", _QUERIES, ids=range(len(_QUERIES)))
+def test_rows_and_warnings_are_those_of_a_query_in_memory(text: str, checks: int, tmp_path: Path) -> None:
+    store = filled()
+    expected = run_query(text, store)
+
+    found = spilled(text, store, tmp_path, checks, profile=checks > 1)
+
+    assert exact(found.rows) == exact(expected.rows)
+    assert found.warnings == expected.warnings
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "FOR d IN things LET n = d.n SORT n RETURN d",
+        "FOR d IN things COLLECT k = d.b AGGREGATE n = COUNT(), u = COUNT_DISTINCT(d.c), s = SUM(d.c) RETURN [n, u, s]",
+        "FOR d IN things COLLECT AGGREGATE u = COUNT_DISTINCT(d.a), v = SORTED_UNIQUE(d.c) RETURN [u, v]",
+    ],
+)
+def test_fragments_and_their_final_stage_spill(text: str, tmp_path: Path) -> None:
+    found = spilled(text, filled(ClusterStore(3)), tmp_path, 8)
+
+    assert exact(found.rows) == exact(run_query(text, filled()).rows)
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "FOR d IN things UPDATE d WITH {n: d.n + 1} IN things RETURN [OLD.n, NEW.n]",
+        "FOR d IN things SORT d.n LIMIT 300 REMOVE d IN things RETURN OLD.n",
+        "FOR d IN things UPDATE CONCAT('k', d.n % 70) WITH {last: d.n} IN things RETURN [d.n, OLD.last]",
+        "FOR d IN things INSERT {_key: CONCAT('new', d.n), a: d.a} IN things RETURN NEW.a",
+    ],
+)
+@pytest.mark.parametrize("writes_max", [50, 10_000])
+def test_writes_are_those_of_a_query_in_memory(text: str, writes_max: int, tmp_path: Path) -> None:
+    stores = filled(), filled()
+    for store in stores:
+        store.transaction_limits = TransactionLimits(writes_max, 8 << 20, 1 << 20, 16 << 20)
+
+    expected, found = run_query(text, stores[0]), spilled(text, stores[1], tmp_path)
+
+    assert exact(found.rows) == exact(expected.rows)
+    assert len(found.rows) >= 300
+    assert found.execution.stats == expected.execution.stats
+    assert found.execution.stats.writes_in_parts == (writes_max == 50)
+    assert stores[0].stored == stores[1].stored
+
+
+def test_an_update_that_cannot_be_atomic_finds_out_without_reading_everything() -> None:
+    store = filled()
+    store.transaction_limits = TransactionLimits(50, 8 << 20, 1 << 20, 16 << 20)
+    before = dict(store.stored["things"])
+
+    with pytest.raises(QueryError, match="must be atomic"):
+        run_query("FOR d IN things UPDATE d WITH {n: 0} IN things", store, atomic=True)
+
+    assert store.stored["things"] == before
+    assert store.asked == ["scan things", "fetch 51 of things"]
+
+
+@pytest.mark.parametrize("few", [1000, 0], ids=["whole index", "index gives up"])
+@pytest.mark.parametrize("order", ["d.a", "d.a DESC", "d.b DESC, d.c DESC"])
+def test_a_sort_by_an_index_gives_the_rows_of_a_plain_sort(order: str, few: int) -> None:
+    store, text = filled(), f"FOR d IN things SORT {order} RETURN d.n"
+    expected = run_query(text, store)
+    store.index("things", "a")
+    store.index("things", "b", "c")
+    store.few = few
+
+    found = run_query(text, store)
+
+    assert (found.rows, found.warnings) == (expected.rows, expected.warnings)
+    assert found.execution.stats.documents_looked_up
+    assert found.execution.stats.documents_scanned == (0 if few else _ROWS)
+
+
+def test_a_sort_by_an_index_streams() -> None:
+    store = filled()
+    store.index("things", "n")
+
+    found = run_query("FOR d IN things SORT d.n FOR i IN 1..2 LIMIT 4 RETURN d.n", store)
+
+    assert found.rows == [0, 0, 1, 1]
+    assert found.execution.stats.documents_looked_up < 5
+
+
+@pytest.mark.parametrize("key", ["== d.to", "IN [d.to, d._key, d.to]"])
+def test_a_join_by_key_is_batched_and_gives_the_rows_of_a_nested_loop(key: str, tmp_path: Path) -> None:
+    store = filled()
+    store.create("many", [{"_key": f"k{n}", "n": n} for n in range(0, 24_000, 2)])
+    text = f"FOR d IN things FOR e IN many FILTER e._key {key} RETURN [d.n, e.n]"
+    keys = {f"k{n}": n for n in range(0, 24_000, 2)}
+    expected = [
+        [d["n"], keys[one]]
+        for d in run_query("FOR d IN things RETURN d", store).rows
+        for one in dict.fromkeys([str(d["to"]), *([d["_key"]] if "IN" in key else [])])
+        if one in keys
+    ]
+    store.asked.clear()
+
+    assert run_query(text, store).rows == expected
+    assert len(store.asked) < 8
+    assert run_query(text, store, spill=tight_space(tmp_path)).rows == expected
+
+
+def test_a_batch_does_not_fail_for_a_row_beyond_the_limit() -> None:
+    text = """
+        FOR n IN 0..400 LET key = n < 100 ? CONCAT("k", n) : FAIL("too far")
+          FOR d IN things FILTER d._key == key LIMIT @count RETURN d.n"""
+
+    assert run_query(text, filled(), {"count": 100}).rows == list(range(100))
+    with pytest.raises(QueryError, match="too far"):
+        run_query(text, filled(), {"count": 101})
+
+
+def test_a_full_disk_is_a_clear_error(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    def no_space(*_: object) -> int:
+        raise OSError(errno.ENOSPC, "No space left on device")
+
+    monkeypatch.setattr(os, "pwrite", no_space)
+    space = tight_space(tmp_path)
+
+    with pytest.raises(QueryError, match="data disk is full"):
+        run_query("FOR i IN 1..100 SORT -i RETURN i", spill=space)
+    space.close()
+
+    assert space.held_bytes == 0
