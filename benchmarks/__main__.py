@@ -32,6 +32,7 @@ from benchmarks.scenarios import (
     cluster_snapshot,
     cluster_transactions,
     get,
+    large,
     peers,
     points,
     put,
@@ -106,6 +107,7 @@ _ALL: dict[str, Scenario] = {
     "application-large": partial(application.run, scale=10),
     "application-clients": application.run_clients,
     "application-cluster": application.run_cluster,
+    "large": large.run,
     **_QUERY,
     **_CLUSTER,
 }
@@ -113,6 +115,8 @@ _GROUPS = {"query": tuple(_QUERY), "cluster": tuple(_CLUSTER)}
 _STORED = 100_000
 _STORED_QUICK = 20_000
 _FLIGHTS_QUICK = 20_000
+_DOCUMENTS = 2_000_000
+_DOCUMENTS_QUICK = 50_000
 
 
 def main(arguments: Sequence[str]) -> int:
@@ -135,7 +139,7 @@ def main(arguments: Sequence[str]) -> int:
     folder = scratch_root if options.quick else tree.ROOT / "benchmarks" / "results"
     outcomes: list[Outcome] = []
     for name in names:
-        outcomes.append(_run(name, options.quick, scratch_root))
+        outcomes.append(_run(name, options, scratch_root))
         written = report.write(machine, outcomes, folder)  # each time: a later scenario may be interrupted
     print(report.markdown(report.Record(machine, {outcome.scenario: outcome for outcome in outcomes})))
     print(f"written: {', '.join(str(path.relative_to(tree.ROOT)) for path in written)}", file=sys.stderr)
@@ -157,10 +161,13 @@ def _parser() -> argparse.ArgumentParser:
     parser.add_argument(
         "--quick", action="store_true", help="short rounds, for trying out; results stay in .cache/bench"
     )
+    parser.add_argument("--documents", type=int, metavar="N", help=f"the size of `large` (default: {_DOCUMENTS:,})")
+    parser.add_argument("--keep", type=Path, metavar="DIR", help="keep the data of `large` there, and reuse it")
     return parser
 
 
-def _run(name: str, quick: bool, scratch_root: Path) -> Outcome:
+def _run(name: str, options: argparse.Namespace, scratch_root: Path) -> Outcome:
+    quick = options.quick
     print(f"{name}:", file=sys.stderr, flush=True)
     scratch = Path(tempfile.mkdtemp(prefix=f"{name}-", dir=scratch_root))
     bench = Bench(
@@ -169,6 +176,8 @@ def _run(name: str, quick: bool, scratch_root: Path) -> Outcome:
         scratch_root / "programs",
         _STORED_QUICK if quick else _STORED,
         _FLIGHTS_QUICK if quick else flights.ALL,
+        options.documents or (_DOCUMENTS_QUICK if quick else _DOCUMENTS),
+        options.keep,
     )
     begun_at, begun_s = datetime.datetime.now(datetime.UTC), time.monotonic()
     try:

@@ -24,6 +24,10 @@ class Bench:
     """How many entities are in the store where a scenario needs a full one."""
     flights: int
     """How many of the demo's flights are asked about."""
+    documents: int = 2_000_000
+    """How many orders the `large` scenario stores."""
+    kept: Path | None = None
+    """Where it keeps the loaded data for later runs."""
 
     def say(self, text: str) -> None:
         """Tell the one who waits what is being done."""

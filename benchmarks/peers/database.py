@@ -44,16 +44,19 @@ class Client:
 
     def ask(self, text: str) -> list[Any]:
         """Return the rows that the program answers; raises `ServerError` if it ends instead."""
+        return list(self.rows(text))
+
+    def rows(self, text: str) -> Iterator[Any]:
+        """Like `ask`, lazily. All rows must be consumed."""
         assert self._process.stdin is not None
         assert self._process.stdout is not None
         with contextlib.suppress(BrokenPipeError):
             self._process.stdin.write(text)
             self._process.stdin.flush()
-        rows: list[Any] = []
         for line in self._process.stdout:
             if line.rstrip("\n") == END:
-                return rows
-            rows.append(msgspec.json.decode(line))
+                return
+            yield msgspec.json.decode(line)
         raise ServerError(f"{Path(str(self._process.args[0])).name} failed:\n{self._log.read_text()[-1000:]}")  # type: ignore[index]
 
 

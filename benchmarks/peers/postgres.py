@@ -56,7 +56,11 @@ class PostgresDatabase:
 
     def ask(self, question: BenchmarkQuery) -> list[Any]:
         """Return what the question's SQL gives."""
-        return self._client.ask(f"{question.sql};\n\\echo {END}\n")
+        return list(self.rows(question.sql))
+
+    def rows(self, sql: str) -> Iterator[Any]:
+        """Yield the rows of a statement."""
+        return self._client.rows(f"{sql};\n\\echo {END}\n")
 
 
 @contextlib.contextmanager
