@@ -47,7 +47,7 @@ _FEW: Final = {
 }
 _COUNT: Final = "FOR v IN OUTBOUND 'people/hub' follows COLLECT WITH COUNT INTO n RETURN n"
 _OF_LENGTH: Final = f"FOR p IN 1..3 ANY K_PATHS {_ENDS} RETURN LENGTH(p.edges)"
-_TOO_LARGE: Final = "FOR v, e, p IN 1..3 ANY 'people/p1' follows SORT v.n RETURN p"
+_TOO_LARGE: Final = "RETURN (FOR v, e, p IN 1..3 ANY 'people/p1' follows RETURN p)"
 _NO_INDEX: Final = {"optimizer": {"rules": ["-follow-by-index"]}}
 
 _turns = count()
@@ -83,7 +83,7 @@ def run(bench: Bench) -> list[Figure]:
         for name, answer in first.items():
             _check(name, [by_index[name], *again[name]], answer.found if isinstance(answer.found, list) else "rows")
         too_large = _ask(node.port, _TOO_LARGE, memory_limit=edges * (256 * _MIB // 1_000_000))
-        _check("all paths, sorted", [too_large], "query_limit")
+        _check("all paths in one array", [too_large], "query_limit")
         _check("a query behind it", [_ask(node.port, "RETURN 1")], [1])
     memory_bytes = max(answer.memory_bytes for answer in [*first.values(), counted, of_length])
     return [

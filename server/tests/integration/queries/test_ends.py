@@ -61,7 +61,7 @@ def test_a_query_ends_when_it_has_taken_its_memory(shop: Asking, query: str) -> 
 @pytest.mark.parametrize("mib", [16, 17, 18])
 def test_a_library_that_crashes_when_it_is_refused_memory_ends_the_query_at_its_limit(shop: Asking, mib: int) -> None:
     texts = json.dumps(["x" * 400] * 200)
-    query = "FOR i IN 1..1000000 LET read = JSON_PARSE(CONCAT('[', i, ',', @texts, ']')) SORT read[0] RETURN read"
+    query = "RETURN (FOR i IN 1..1000000 RETURN JSON_PARSE(CONCAT('[', i, ',', @texts, ']')))"
 
     reply = shop.ask(query, params={"texts": texts}, options={"memory_limit": mib << 20}, expect="query_limit")
 

@@ -63,7 +63,7 @@ def test_all_neighbours_are_counted_with_little_memory(hub: Asking, query: str) 
 
 
 def test_too_many_paths_end_at_the_limit_and_the_node_goes_on(hub: Asking) -> None:
-    query = "FOR v, e, p IN 1..3 ANY 'fans/f1' follows SORT e._to RETURN p"
+    query = "RETURN (FOR v, e, p IN 1..3 ANY 'fans/f1' follows RETURN p)"
     hub.ask(query, options={"memory_limit": _MEMORY_BYTES, "cache": False}, expect="query_limit")
     hub.work()
 
