@@ -538,6 +538,16 @@ errors:
     example:
       detail: "Nobody could manage the cluster."
       instance: /access/mode
+  - code: backup_not_configured
+    status: 409
+    title: Backup not configured
+    meaning: The node has no destination for backups.
+    cause: The setting backup.destination is empty.
+    remedy: Set it on every node, or let an admin of all namespaces take a backup with a destination.
+    retryable: "no"
+    example:
+      detail: "This node has no backup.destination; set it on every node."
+      instance: /api/admin/backups/request
   - code: restore_conflict
     status: 409
     title: Restore conflict

@@ -766,6 +766,7 @@ paths:
       description: |
         The model is fixed for the life of the collection. Its name is unique in the namespace across models: an existing
         name is 409 collection_exists, or collection_model_mismatch if that collection has another model.
+        A `writer` may create a collection that its first write would create: one with default options.
       x-themis-routing: leader
       x-themis-idempotent: false
       x-themis-body-limit: small
@@ -4178,6 +4179,28 @@ paths:
               schema: {$ref: '#/components/schemas/BackupData'}
               examples:
                 data: {$ref: '#/components/examples/BackupData'}
+  /api/admin/backups/request:
+    post:
+      operationId: adminRequestBackup
+      tags: [Administration]
+      summary: Take the next scheduled backup now.
+      description: |
+        A node writes it to its `backup.destination`, beginning within seconds, or after the backup that is under way.
+        The caller receives no data.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: operator, scope: cluster}
+      x-themis-errors: [$every, not_ready, no_leader, metadata_unavailable, outcome_unknown, backup_not_configured]
+      responses:
+        '202':
+          description: The schedule, which will list the backup.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/BackupSchedule'}
+              examples:
+                first:
+                  value: {interval_s: 86400, items: []}
   /api/admin/restores:
     post:
       operationId: adminRestore

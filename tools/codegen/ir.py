@@ -61,10 +61,11 @@ class Scalar:
 
 @dataclass(frozen=True, slots=True)
 class Array:
-    """A list. Its limit is for servers to enforce with an error code of its own."""
+    """A list. `max_items` is for servers to enforce with an error code of its own."""
 
     item: Type
     max_items: int | None = None
+    min_items: int | None = None
 
 
 @dataclass(frozen=True, slots=True)

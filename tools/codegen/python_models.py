@@ -68,7 +68,7 @@ class _Emitter:
     def _explanation(self) -> str:
         if self.side == "server":
             return (
-                "Requests refuse unknown members and check their scalars. How many items a list may have is not "
+                "Requests refuse unknown members and check their scalars. The most items that a list may have is not "
                 "checked here: that limit has an error code of its own. Documents stay the bytes that came "
                 "(`msgspec.Raw`); an absent one is UNSET, never empty: empty bytes would be written as they are."
             )
@@ -144,8 +144,10 @@ class _Emitter:
                 return "msgspec.Raw" if self.side == "server" else "Any"
             case FreeMap():
                 return "msgspec.Raw" if self.side == "server" else "dict[str, Any]"
-            case Array(item):
-                return f"list[{self.type(item, is_request=is_request)}]"
+            case Array(item, _, min_items):
+                text = f"list[{self.type(item, is_request=is_request)}]"
+                is_checked = min_items and is_request and self.side == "server"
+                return f"Annotated[{text}, msgspec.Meta(min_length={min_items})]" if is_checked else text
             case Pair(items):
                 return f"tuple[{', '.join(self.type(item, is_request=is_request) for item in items)}]"
             case Scalar():

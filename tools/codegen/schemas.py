@@ -159,7 +159,7 @@ def _type(document: dict[str, Any], schema: dict[str, Any], where: str) -> Type:
     if kind == "array":
         if "prefixItems" in schema:
             return Pair(tuple(_type(document, item, where) for item in schema["prefixItems"]))
-        return Array(_type(document, schema["items"], where), schema.get("maxItems"))
+        return Array(_type(document, schema["items"], where), schema.get("maxItems"), schema.get("minItems"))
     if kind == "object":
         if "properties" in schema:
             raise SpecError(f"{where}: an object with members needs a name of its own in components/schemas")

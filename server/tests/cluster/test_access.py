@@ -2,8 +2,20 @@
 
 from __future__ import annotations
 
-from server.tests.access_client import REVOCATIONS, enforce, outcome, urn
-from server.tests.cluster.harness import Cluster, client
+from functools import partial
+from pathlib import Path
+
+import httpx
+
+from server.tests.access_client import REVOCATIONS, Caller, enforce, outcome, urn
+from server.tests.cluster.harness import Cluster, client, join_token, newcomer
+from server.tests.integration.access.tenants import SETTINGS, Tenants
+from server.tests.integration.access.walk import TABLE, Walk
+from server.tests.process import wait_for
+from tools.cluster import process
+from tools.matrices import is_sampled
+
+_CARRY_THE_CALLER = ("queryAql", "queryNext", "queryClose", "queryStop", "getImport")
 
 
 def test_grants_and_revocations_hold_on_every_node(own_cluster: Cluster) -> None:
@@ -30,3 +42,38 @@ def test_grants_and_revocations_hold_on_every_node(own_cluster: Cluster) -> None
         assert [outcome(one.at(there)("GET", path)) for one in (bob, root)] == [200, "import_not_found"]
         assert root.ok("GET", "/access/refusals")["items"]
         root.ok("PUT", "/access/mode", {"mode": "open"})
+
+
+def test_forwarded_requests_follow_the_access_table(tmp_path: Path) -> None:
+    """With one replica, most shards are on other nodes. So are the cursors and imports."""
+    settings = {name: str(value) for name, value in SETTINGS.items()}
+    of_tenants = [name for name, row in TABLE.items() if "absent" in row.values()]
+    with Cluster.formed(tmp_path, replicas=1, settings=settings) as cluster:
+        first, second, _ = cluster.nodes
+        with client(first) as here, client(second) as there:
+            tenants = Tenants(here)
+            wait_for(lambda: there.get("/version").status_code == 401, "the mode to arrive")
+            for operation_id in _CARRY_THE_CALLER if is_sampled() else of_tenants:
+                Walk(tenants, operation_id, there.base_url.port or 0).run()
+
+
+def test_a_node_that_was_away_or_is_new_enforces_from_its_first_request(own_cluster: Cluster) -> None:
+    first, _, third = own_cluster.nodes
+    joining = newcomer(own_cluster, "node-4", join_token(own_cluster))
+    own_cluster.stop(third)
+    with client(first) as here:
+        wait_for(lambda: here.post("/namespaces", json={"name": "default"}).status_code < 500, "a metadata leader")
+        root = Caller(here).new_user("admin *")
+        root.ok("PUT", "/access/mode", {"mode": "enforced"})
+    own_cluster.nodes.append(joining)
+    for node in (third, joining):
+        process.spawn(node)
+        with client(node) as there:
+            assert wait_for(partial(_first_status, there), "the port to open", 60, every_s=0.001) == 401
+
+
+def _first_status(http: httpx.Client) -> int:
+    try:
+        return http.get("/version").status_code
+    except httpx.TransportError:
+        return 0

@@ -171,7 +171,7 @@ def test_a_revocation_ends_streams_queries_and_downloads(root: Caller, what: str
         assert b"event: problem" in stream.read()
     assert ann("GET", f"/entity/{urn('shop')}").status_code == (404 if what == "grant" else 401)
     assert ann("POST", f"/query/cursor/{cursor}", {}).is_error
-    assert what not in [one["query_id"] for one in root.ok("GET", "/query/running")["items"]]
+    wait_for(lambda: f'"query_id":"{what}"' not in root("GET", "/query/running").text, "the query to end")
     assert outcome(root.http.get(downloads[1])) == "export_not_found"
 
 
@@ -201,8 +201,9 @@ def test_imports_and_exports_run_with_the_rights_of_their_creator(root: Caller) 
         ann.ok("POST", f"{path}/start", {"namespace": "shop", "collection": collection})
         return str(ann.ok("GET", f"{path}?max_wait_ms=20000")["state"])
 
+    root.ok("PATCH", "/namespaces/shop", {"options": {"auto_create_collections": False}})
     assert load("needs_an_admin") == "failed"
-    root.ok("POST", "/namespaces/shop/collections", {"name": "loaded", "model": "document"})
+    root.ok("PATCH", "/namespaces/shop", {"options": {"auto_create_collections": True}})
     assert load("loaded") == "done"
     download = ann.ok("POST", "/namespaces/shop/collections/loaded/exports", {})["path"]
     assert root.http.get(download).json()["a"] == 1

@@ -267,6 +267,7 @@ def test_object_storage(
         with _client(target) as client:
             schedule = send(client, "GET", "/api/admin/backups")
         assert (schedule["interval_s"], bool(schedule["items"]), schedule.get("failure")) == (1, True, None)
+        assert admin.json(target, "request")["interval_s"] == 1
         assert target.stop() == 0
         assert seaweed.SECRET not in target.output()
         admin.json(None, "verify", scheduled)

@@ -444,7 +444,7 @@ def test_changes_of_the_catalogue_at_once(stage: Stage, node: Node) -> None:
 
 NEEDS_A_CLUSTER: dict[str, set[int]] = {
     operation: {200} for operation in ("adminDrainNode", "adminRemoveNode", "adminReplaceReplica", *OF_A_REBALANCE)
-}
+} | {"adminRequestBackup": {202}}  # it needs a destination; see test_backups.py
 """What a node that is alone cannot succeed in, or only by changing its shards; see cluster/ and test_resharding.py."""
 ENDLESS = {"streamChanges"}
 """Their success does not end; see test_changes.py."""

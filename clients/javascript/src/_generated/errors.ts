@@ -337,6 +337,13 @@ export const ErrorCode = {
    */
   ADMIN_REQUIRED: "admin_required",
   /**
+   * 409: The node has no destination for backups.
+   *
+   * What to do: Set it on every node, or let an admin of all namespaces take a
+   * backup with a destination.
+   */
+  BACKUP_NOT_CONFIGURED: "backup_not_configured",
+  /**
    * 409: A restore cannot go on with the cluster as it is.
    *
    * What to do: Follow the detail. Usually pass --overwrite, or restore one
@@ -1099,6 +1106,13 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     code: "admin_required",
     status: 409,
     title: "An admin is required",
+    retryable: "no",
+    itemOnly: false,
+  },
+  backup_not_configured: {
+    code: "backup_not_configured",
+    status: 409,
+    title: "Backup not configured",
     retryable: "no",
     itemOnly: false,
   },

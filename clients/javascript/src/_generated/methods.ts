@@ -1133,7 +1133,9 @@ export abstract class OperationMethods {
    *
    * The model is fixed for the life of the collection. Its name is unique in
    * the namespace across models: an existing name is 409 collection_exists, or
-   * collection_model_mismatch if that collection has another model.
+   * collection_model_mismatch if that collection has another model. A `writer`
+   * may create a collection that its first write would create: one with default
+   * options.
    *
    * @param name Its name.
    * @param model Its model.
@@ -2651,7 +2653,9 @@ export abstract class HandleOperations {
    *
    * The model is fixed for the life of the collection. Its name is unique in
    * the namespace across models: an existing name is 409 collection_exists, or
-   * collection_model_mismatch if that collection has another model.
+   * collection_model_mismatch if that collection has another model. A `writer`
+   * may create a collection that its first write would create: one with default
+   * options.
    *
    * @param model Its model.
    * @throws NamespaceNotFoundError: There is no namespace of this name.

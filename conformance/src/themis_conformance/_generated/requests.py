@@ -120,6 +120,7 @@ REQUESTS: Final[dict[str, tuple[str, str]]] = {
     "adminSetReplicas": ("PUT", "/api/admin/replicas"),
     "adminBackupSchedule": ("GET", "/api/admin/backups"),
     "adminBackUp": ("POST", "/api/admin/backups"),
+    "adminRequestBackup": ("POST", "/api/admin/backups/request"),
     "adminRestore": ("POST", "/api/admin/restores"),
     "adminRestoreChunk": ("POST", "/api/admin/restores/{restore_id}/chunks"),
     "logIn": ("POST", "/access/login"),

@@ -165,6 +165,9 @@ class ErrorCode(StrEnum):
     ADMIN_REQUIRED = "admin_required"
     """409: An admin is required"""
 
+    BACKUP_NOT_CONFIGURED = "backup_not_configured"
+    """409: Backup not configured"""
+
     RESTORE_CONFLICT = "restore_conflict"
     """409: Restore conflict"""
 
@@ -809,6 +812,15 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         meaning="The change would leave an enforcing cluster without an admin of all namespaces who can get in.",
         cause="Enforcing before there is such an admin, or removing the last one.",
         remedy="First run `themis-admin grant USER admin --namespace '*'` for a user with a password or a token.",
+        retryable="no",
+    ),
+    ErrorCode.BACKUP_NOT_CONFIGURED: ErrorInfo(
+        code=ErrorCode.BACKUP_NOT_CONFIGURED,
+        status=409,
+        title="Backup not configured",
+        meaning="The node has no destination for backups.",
+        cause="The setting backup.destination is empty.",
+        remedy="Set it on every node, or let an admin of all namespaces take a backup with a destination.",
         retryable="no",
     ),
     ErrorCode.RESTORE_CONFLICT: ErrorInfo(

@@ -1,8 +1,8 @@
 """The bodies of requests and answers, as spec/openapi.yaml declares them. Generated: do not edit.
 
-Requests refuse unknown members and check their scalars. How many items a list may have is not checked here:
-that limit has an error code of its own. Documents stay the bytes that came (`msgspec.Raw`); an absent one is
-UNSET, never empty: empty bytes would be written as they are.
+Requests refuse unknown members and check their scalars. The most items that a list may have is not checked
+here: that limit has an error code of its own. Documents stay the bytes that came (`msgspec.Raw`); an absent
+one is UNSET, never empty: empty bytes would be written as they are.
 """
 
 from __future__ import annotations
@@ -705,7 +705,7 @@ class CollectionAlter(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_
 class IndexCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
     """An index to create."""
 
-    fields: list[Annotated[str, msgspec.Meta(min_length=1, max_length=1024)]]
+    fields: Annotated[list[Annotated[str, msgspec.Meta(min_length=1, max_length=1024)]], msgspec.Meta(min_length=1)]
     """The indexed attributes, in order."""
 
     name: (
@@ -730,7 +730,10 @@ class IndexCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
     is Unix seconds or an ISO 8601 string. Default: 0.
     """
 
-    stored: list[Annotated[str, msgspec.Meta(min_length=1, max_length=1024)]] | msgspec.UnsetType = msgspec.UNSET
+    stored: (
+        Annotated[list[Annotated[str, msgspec.Meta(min_length=1, max_length=1024)]], msgspec.Meta(min_length=1)]
+        | msgspec.UnsetType
+    ) = msgspec.UNSET
     """Additional attributes stored in the entries, so that queries which the index covers read no documents."""
 
 
@@ -881,7 +884,7 @@ class ForeignKeyDefinition(msgspec.Struct, kw_only=True, frozen=True, forbid_unk
     them is null or missing, the document refers to nothing. An index on them is created unless there is one.
     """
 
-    fields: list[Annotated[str, msgspec.Meta(min_length=1, max_length=1024)]]
+    fields: Annotated[list[Annotated[str, msgspec.Meta(min_length=1, max_length=1024)]], msgspec.Meta(min_length=1)]
     """The referring attributes: one, or one for each attribute of a compound primary key."""
 
     references: Annotated[
@@ -889,9 +892,10 @@ class ForeignKeyDefinition(msgspec.Struct, kw_only=True, frozen=True, forbid_unk
     ]
     """The parent collection; it may be the same one."""
 
-    referenced_fields: list[Annotated[str, msgspec.Meta(min_length=1, max_length=254)]] | msgspec.UnsetType = (
-        msgspec.UNSET
-    )
+    referenced_fields: (
+        Annotated[list[Annotated[str, msgspec.Meta(min_length=1, max_length=254)]], msgspec.Meta(min_length=1)]
+        | msgspec.UnsetType
+    ) = msgspec.UNSET
     """The parent's attribute for each of `fields`. They must make up its primary key, which is the default."""
 
     on_delete: OnDelete | msgspec.UnsetType = msgspec.UNSET
@@ -1595,7 +1599,7 @@ class GraphCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
 class VectorSearch(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
     """A nearest-neighbor search."""
 
-    embedding: list[float]
+    embedding: Annotated[list[float], msgspec.Meta(min_length=1)]
     """The vector."""
 
     k: Annotated[int, msgspec.Meta(ge=1, le=10000)] | msgspec.UnsetType = msgspec.UNSET
@@ -1720,7 +1724,7 @@ class PointsToAppend(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_f
     ]
     """A collection of model timeseries."""
 
-    series: list[SeriesToAppend]
+    series: Annotated[list[SeriesToAppend], msgspec.Meta(min_length=1)]
     """The series with their points."""
 
     unit: TimeUnit | msgspec.UnsetType = msgspec.UNSET
@@ -1757,13 +1761,13 @@ class PointsQuery(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
     to: msgspec.Raw | msgspec.UnsetType = msgspec.UNSET
     """The exclusive end, in the same forms. By default all later points are included."""
 
-    fields: list[str] | msgspec.UnsetType = msgspec.UNSET
+    fields: Annotated[list[str], msgspec.Meta(min_length=1)] | msgspec.UnsetType = msgspec.UNSET
     """The fields to return. Default: all."""
 
     every: Annotated[str, msgspec.Meta(max_length=100)] | msgspec.UnsetType = msgspec.UNSET
     """The window length: `30s`, `5m`, `1h`, `1d`, `1w`, `1mo`, `1y`. Default: one window for the whole range."""
 
-    aggregates: list[str] | msgspec.UnsetType = msgspec.UNSET
+    aggregates: Annotated[list[str], msgspec.Meta(min_length=1)] | msgspec.UnsetType = msgspec.UNSET
     """The aggregates per field and window: `avg`, `min`, `max`, `sum`, `count`, `first`, `last`, `stddev`, `rate`,
     `increase`, `delta`, or a percentile like `p99`. `usage` becomes `usage_avg`. Default: raw points.
     """
@@ -1803,7 +1807,7 @@ class PointsDownsampling(msgspec.Struct, kw_only=True, frozen=True, forbid_unkno
     every: Annotated[str, msgspec.Meta(max_length=100)]
     """The window length: `5m`, `1h`, `1d`."""
 
-    aggregates: list[str]
+    aggregates: Annotated[list[str], msgspec.Meta(min_length=1)]
     """The aggregates to store per field and window: `avg`, `min`, `max`, `sum`, `count`, `first`, `last`, `stddev`,
     or a percentile like `p99`. `usage` becomes `usage_avg`.
     """
@@ -3337,7 +3341,14 @@ class AccessTokenCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknow
     """Its lifetime in seconds. Default: 90 days."""
 
     namespaces: (
-        list[Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]]
+        Annotated[
+            list[
+                Annotated[
+                    str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")
+                ]
+            ],
+            msgspec.Meta(min_length=1),
+        ]
         | msgspec.UnsetType
     ) = msgspec.UNSET
     """Limits it to these namespaces, without any right to the cluster."""

@@ -107,8 +107,18 @@ class Credentials:
             issued = issued._replace(
                 record=msgspec.structs.replace(issued.record, scope=scope, description=description)
             )
-            await self._commit([_put(issued)])
+            await self._commit([_put(issued), *self._expired_surplus(name)])
         return issued
+
+    def _expired_surplus(self, name: str) -> list[Delete]:
+        """Return deletes for a user's expired tokens beyond the limit, or short-lived ones would fill the metadata."""
+        now_ms = self._now_ms()
+        expired = sorted(
+            (token.expires_ms, token_id)
+            for token_id, token in self._records.tokens.items()
+            if token.user == name and token.expires_ms <= now_ms
+        )
+        return [Delete(TOKENS + token_id) for _, token_id in expired[:-TOKENS_MAX][:_DELETES_MAX]]
 
     def _expiry_ms(self, caller: Principal, ttl_s: int | None) -> int:
         """Return when a new token expires. An API token must not prolong itself through another."""

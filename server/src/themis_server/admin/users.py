@@ -18,6 +18,7 @@ from themis_server.gateway.features import Feature
 from themis_server.metadata.access import CHANGED, MODE, USERS, AccessRecords, Mode, UserRecord
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.store import Delete, Put
+from themis_server.observability.redaction import redact_text
 from themis_server.security.admin_files import ADMIN
 from themis_server.security.passwords import PasswordHash
 from themis_server.security.rights import ALL, CLUSTER_ADMIN, UNSCOPED, Grant, Principal
@@ -48,7 +49,7 @@ class Users:
         """Return a user, or raise user_not_found."""
         user = self._records.users.get(name)
         if user is None:
-            raise ThemisServerError(ErrorCode.USER_NOT_FOUND, f"there is no user {name!r}")
+            raise ThemisServerError(ErrorCode.USER_NOT_FOUND, f"there is no user {redact_text(name)!r}")
         return user
 
     def is_self(self, caller: Principal, name: str) -> bool:

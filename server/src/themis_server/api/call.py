@@ -427,7 +427,7 @@ def _check_text(param: Param, text: str) -> None:
 def _invalid_parameter(param: Param, given: str, wanted: str, **fields: list[str]) -> ThemisServerError:
     return ThemisServerError(
         ErrorCode.INVALID_PARAMETER,
-        f"{param.name} is {given[:64]!r}; it must be {wanted}",
+        f"{param.name} is {redact_text(given[:64])!r}; it must be {wanted}",
         parameter=param.name,
         **fields,
     )

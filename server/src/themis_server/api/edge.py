@@ -32,6 +32,7 @@ from themis_server.ids import RequestIds
 from themis_server.metadata.topology import TopologyView
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
+from themis_server.observability.redaction import redact_text
 from themis_server.security.default_tls import AUTHORITY_PATH, authority_file, read_authority
 from themis_server.security.rights import Principal
 from themis_server.storage.ownership import FIRST_EPOCH
@@ -275,6 +276,8 @@ class Edge:
     def _problem(self, error: ThemisServerError, request: Request, path: str, request_id: str) -> Response:
         with_key = "Idempotency-Key" in request.headers
         instance = path[:1024].encode("ascii", "replace").decode()
+        if instance.startswith("/access/"):  # a token may have been given in place of its id
+            instance = redact_text(instance)
         return problem(error, instance=instance, request_id=request_id, with_key=with_key)
 
     def _internal(self, error: Exception, request: Request, path: str, request_id: str) -> Response:

@@ -24,6 +24,8 @@ if TYPE_CHECKING:
 T = TypeVar("T")
 
 _ALSO_FOR_OPERATORS: Final = frozenset({"queryRunning", "querySlow", "queryStop"})
+_ALSO_FOR_WRITERS: Final = frozenset({"createCollection"})
+"""Their handlers require an admin for what a writer may not do."""
 
 
 class _Rule(NamedTuple):
@@ -44,9 +46,10 @@ class _Rule(NamedTuple):
         role, scope = operation.access
         changes = operation.method not in ("GET", "HEAD")
         identifies = operation.path.startswith("/access/") and role != "public"
+        least = "writer" if operation.operation_id in _ALSO_FOR_WRITERS else role
         return cls(
             is_public=role == "public",
-            role=None if scope is None else cast(Role, role),
+            role=None if scope is None else cast(Role, least),
             is_cluster_wide=scope == "cluster",
             has_namespace=operation.path.startswith("/namespaces/{namespace}"),
             admits_operators=role == "operator" or operation.operation_id in _ALSO_FOR_OPERATORS,

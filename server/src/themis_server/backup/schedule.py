@@ -2,6 +2,7 @@
 
 /backups/lock       the node that is taking a backup, under its lease
 /backups/state      ScheduleState
+/backups/requested  exists while an operator waits for a backup to begin
 """
 
 from __future__ import annotations
@@ -24,12 +25,13 @@ from themis_server.clock import Clock
 from themis_server.config import Backup
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.facade import Gateway
-from themis_server.metadata.store import MetadataStore, Put
+from themis_server.metadata.store import Delete, MetadataStore, Put
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
 
 _LOCK: Final = "/backups/lock"
 _STATE: Final = "/backups/state"
+_REQUESTED: Final = "/backups/requested"
 _LEASE_S: Final = 15.0
 _RENEW_S: Final = 3.0
 _POLL_S: Final = 5.0
@@ -69,6 +71,11 @@ async def schedule_state(store: MetadataStore) -> tuple[ScheduleState, int]:
     return msgspec.json.decode(value.data, type=ScheduleState), value.revision
 
 
+async def request_backup(store: MetadataStore) -> None:
+    """Make the next backup due now."""
+    await store.transaction({}, [Put(_REQUESTED, b"{}")])
+
+
 class BackupSchedule:
     """Takes a backup whenever one is due, and expires old ones. Event loop only."""
 
@@ -103,15 +110,15 @@ class BackupSchedule:
         if state.succeeded_ms != state.attempted_ms:
             pause_ms = min(pause_ms, _RETRY_MS)
         # An attempt far in the future was made by a wrong clock, and must not stop the schedule.
-        if abs(now_ms - state.attempted_ms) < pause_ms:
+        if abs(now_ms - state.attempted_ms) < pause_ms and await self._store.get(_REQUESTED) is None:
             return (state.attempted_ms + pause_ms - now_ms) / 1000
         if await self._store.get(_LOCK) is not None:
             return _BUSY_S
         lease = await self._store.grant_lease(_LEASE_S)
         try:
             state = replace(state, attempted_ms=now_ms)
-            puts = [Put(_LOCK, self._node_id.encode(), lease), _put(state)]
-            if (revision := await self._store.transaction({_LOCK: 0, _STATE: previous}, puts)) is not None:
+            ops: list[Put | Delete] = [Put(_LOCK, self._node_id.encode(), lease), _put(state), Delete(_REQUESTED)]
+            if (revision := await self._store.transaction({_LOCK: 0, _STATE: previous}, ops)) is not None:
                 state = await self._while_leased(lease, state)
                 await self._store.transaction({_STATE: revision}, [_put(state)])
                 self._last_success.set(state.succeeded_ms / 1000)

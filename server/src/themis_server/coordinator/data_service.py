@@ -110,8 +110,8 @@ class QueryDataService:
         self.reads = reads
         self._namespace = request.namespace
         self._runtime_per_write_s = request.runtime_per_write_s
-        self.readable = services.gateway.access.readable(request.principal)
-        """The namespaces that it could read when it began."""
+        self.namespaces: set[str] = set()
+        """The namespaces in which it has found collections. Its fragments stay within the query's own."""
         routing, placements = services.gateway.routing, reads.placements()
         self._is_fragment = bool(request.fragment_shards)
         self._may_build = request.is_index_build or self._is_fragment
@@ -227,6 +227,7 @@ class QueryDataService:
         try:
             name = QualifiedName(request.namespace, request.name)
             found = (await self._services.gateway.resolver.resolve(self.reads.context, name, Action.READ)).collection
+            self.namespaces.add(found.namespace)
             if self._is_fragment:  # it must get the coordinator's plan, which had no primary key lookups
                 return query_collection(found, finds_rows=False)
             await self._services.gateway.schemas.check_primary_key(found, asyncio.get_running_loop().time())
@@ -245,6 +246,7 @@ class QueryDataService:
             if error.code not in _ABSENT:
                 raise
             return []
+        self.namespaces.add(request.namespace)
         return [query_collection(handle.collection) for handle in handles]
 
     async def _find_graph(self, request: FindGraph) -> Graph | None:

@@ -39,7 +39,7 @@ def supervises(access: AccessControl, principal: Principal) -> bool:
 
 def rights_revoked() -> ThemisServerError:
     """Return the error for rows that their caller may no longer have."""
-    return forbidden("the caller cannot read all namespaces that it could when the query began; run the query again")
+    return forbidden("the caller may no longer read a namespace that the query has read; ask an admin for a grant")
 
 
 def _is_own(access: AccessControl, principal: Principal, query: QueryInfo | QueryRequest) -> bool:

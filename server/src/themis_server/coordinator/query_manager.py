@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import secrets
+from collections.abc import Set
 from typing import Final, NamedTuple
 
 import msgspec
@@ -70,6 +71,8 @@ class FirstResponse(msgspec.Struct, frozen=True, gc=False):
     body: bytes
     session: str
     is_replay: bool = False
+    namespaces: Set[str] | None = None
+    """Where its rows come from, which grows as it runs; None if no worker ran it."""
 
 
 class QueryManager:
@@ -161,7 +164,7 @@ class QueryManager:
         batch = await query.first()
         self._inline.register(request, query.complete_result)
         self._results.store(request, cached, query.complete_result, query.execution_s)
-        return FirstResponse(batch.body, session.render(reads.provenance.session))
+        return FirstResponse(batch.body, session.render(reads.provenance.session), namespaces=query.data.namespaces)
 
     async def _run_in_snapshot(self, request: QueryRequest, token: str) -> FirstResponse:
         """Run a query on a new snapshot. It cannot write, so an idempotency key has nothing to protect."""
@@ -214,9 +217,9 @@ class QueryManager:
         query = self._active.get(cursor.token) or self._finished.get(cursor.token)
         if query is None or not self.access.owns(principal, query.request.principal):
             raise failures.cursor_not_found()
-        if not self.access.still_reads(principal, query.data.readable):
+        if not self.access.still_reads(principal, query.data.namespaces):
             await self.access.catch_up()
-            if not self.access.still_reads(principal, query.data.readable):
+            if not self.access.still_reads(principal, query.data.namespaces):
                 raise rights_revoked()
         return await query.next(cursor.number, after, rows_max)
 
@@ -243,11 +246,11 @@ class QueryManager:
         return any([query.stop(failures.stopped()) for query in found])
 
     async def stop_revoked(self) -> None:
-        """Stop each query whose caller loses a namespace that it could read, until canceled."""
+        """Stop each query whose caller loses a namespace that it has read, until canceled."""
         while True:
             await asyncio.wait([self.access.records.next_change()])
             for query in list(self._active.values()):
-                if not self.access.still_reads(query.request.principal, query.data.readable):
+                if not self.access.still_reads(query.request.principal, query.data.namespaces):
                     query.stop(rights_revoked())
 
     async def language(self) -> bytes:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import secrets
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Set
 from dataclasses import dataclass
 from typing import Final, NamedTuple, TypeAlias
 
@@ -13,7 +13,7 @@ import msgspec
 from themis_server._generated import models
 from themis_server.config import Files
 from themis_server.coordinator.query_access import rights_revoked
-from themis_server.coordinator.query_manager import QueryManager, parse_cursor
+from themis_server.coordinator.query_manager import FirstResponse, QueryManager, parse_cursor
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, too_many_requests
 from themis_server.files.children import ChildLauncher
@@ -62,7 +62,7 @@ class Export:
     source: _Page | ListRows
     expiry: asyncio.TimerHandle
     creator: Principal
-    readable: frozenset[str]
+    namespaces: Set[str]
     """The namespaces that its rows may come from; the creator must be able to read them until the download ends."""
 
     @property
@@ -104,11 +104,14 @@ class Exports:
         self._reserve()
         readable = self._access.readable(request.principal)
         try:
-            page = await self._begin(request)
+            first = await self._begin(request)
         except BaseException:
             self._count -= 1
             raise
-        return self._register(target, page, request.principal, readable)
+        page = msgspec.json.decode(first.body, type=_Page)
+        return self._register(
+            target, page, request.principal, readable if first.namespaces is None else first.namespaces
+        )
 
     def create_for_collection(self, collection: Collection, target: ExportTarget, principal: Principal) -> Export:
         """Register a collection for download; raises `ThemisServerError`."""
@@ -124,15 +127,15 @@ class Exports:
         self._count += 1
 
     def _register(
-        self, target: ExportTarget, source: _Page | ListRows, creator: Principal, readable: frozenset[str]
+        self, target: ExportTarget, source: _Page | ListRows, creator: Principal, namespaces: Set[str]
     ) -> Export:
         ticket = secrets.token_hex(_TICKET_BYTES)
         loop = asyncio.get_running_loop()
         expiry = loop.call_later(self._settings.export_wait_s, lambda: self._end(self._pending.pop(ticket)))
-        export = self._pending[ticket] = Export(ticket, target, source, expiry, creator, readable)
+        export = self._pending[ticket] = Export(ticket, target, source, expiry, creator, namespaces)
         return export
 
-    async def _begin(self, request: QueryRequest) -> _Page:
+    async def _begin(self, request: QueryRequest) -> FirstResponse:
         plan = await self._queries.run(msgspec.structs.replace(request, explain=True, use_cache=False))
         for used in msgspec.json.decode(plan.body, type=_Plan).collections:
             if used.access == "write":
@@ -141,7 +144,7 @@ class Exports:
         export_request = msgspec.structs.replace(
             request, rows_max=_PAGE_ROWS, runtime_s=self._settings.runtime_max_s, idle_ttl_s=_PAGE_WAIT_S
         )
-        return msgspec.json.decode((await self._queries.run(export_request)).body, type=_Page)
+        return await self._queries.run(export_request)
 
     def find(self, ticket: str) -> Export:
         """Return a pending export; raises export_not_found."""
@@ -157,7 +160,7 @@ class Exports:
     def _is_permitted(self, export: Export) -> bool:
         access = self._access
         has_expired = access.is_enforced and not access.is_valid(export.creator)
-        return not has_expired and access.still_reads(export.creator, export.readable)
+        return not has_expired and access.still_reads(export.creator, export.namespaces)
 
     def take(self, ticket: str) -> Export:
         """Redeem a ticket; the caller must then call `write`. Raises export_not_found."""

@@ -7,7 +7,7 @@ enforced    only what a grant allows
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Set
 from contextlib import suppress
 from typing import Final, Literal, NamedTuple
 
@@ -114,13 +114,10 @@ class AccessControl:
             return _EVERYTHING
         return self.records.rights(principal).namespaces["reader"]
 
-    def still_reads(self, principal: Principal, readable: frozenset[str]) -> bool:
-        """Whether a principal may have rows that were computed with an earlier `readable`.
-
-        A query can follow URNs into any namespace, on any node, so its rows need all that it could have read.
-        """
+    def still_reads(self, principal: Principal, namespaces: Set[str]) -> bool:
+        """Whether a principal may have rows that come from some namespaces. One that reads none has no rows at all."""
         now = self.readable(principal)
-        return ALL in now or readable <= now
+        return ALL in now or (bool(now) and namespaces <= now)
 
     def owns(self, principal: Principal, creator: Principal) -> bool:
         """Whether a principal may use a cursor or an import: it belongs to the user who created it."""

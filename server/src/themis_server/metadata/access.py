@@ -15,6 +15,7 @@ from typing import Final, Literal, TypeAlias
 
 import msgspec
 
+from themis_server.metadata.store import Put
 from themis_server.security.passwords import PasswordHash
 from themis_server.security.rights import CLUSTER_ADMIN, NO_RIGHTS, UNSCOPED, Grant, Principal, Rights, Scope
 
@@ -108,6 +109,15 @@ class AccessRecords:
         if self._changed is None:
             self._changed = asyncio.get_running_loop().create_future()
         return self._changed
+
+    def revocations(self, namespace: str) -> list[Put]:
+        """Return the writes that take every grant in a namespace away. They hold only while `revision` is current."""
+        puts = []
+        for name, user in self.users.items():
+            kept = tuple([grant for grant in user.grants if grant.namespace != namespace])
+            if kept != user.grants:
+                puts.append(Put(USERS + name, msgspec.json.encode(msgspec.structs.replace(user, grants=kept))))
+        return [*puts, Put(MODE, msgspec.json.encode(self.mode)), Put(CHANGED, b"{}")] if puts else []
 
     def holder(self, token: TokenRecord) -> UserRecord | None:
         """Return the user of a token; None if the token has ended with its user or password."""

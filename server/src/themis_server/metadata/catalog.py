@@ -366,12 +366,12 @@ class Catalog:
     def _may_create(self, prefix: UrnPrefix, code: ErrorCode) -> bool:
         if code == ErrorCode.NAMESPACE_NOT_FOUND:
             return self._auto_create_namespaces and self._auto_create_collections
-        if code == ErrorCode.COLLECTION_NOT_FOUND:
-            return (
-                self._auto_create_collections
-                and self.namespaces[prefix.namespace].record.options.auto_create_collections
-            )
-        return False
+        return code == ErrorCode.COLLECTION_NOT_FOUND and self.creates_on_write(prefix.namespace)
+
+    def creates_on_write(self, namespace: str) -> bool:
+        """Whether a namespace exists, and a first write creates its collection there."""
+        found = self.namespaces.get(namespace)
+        return self._auto_create_collections and found is not None and found.record.options.auto_create_collections
 
     async def create_namespace(
         self, name: str, options: NamespaceOptions, now_ms: int, extras: TransactionExtras = NO_EXTRAS
@@ -486,7 +486,7 @@ class Catalog:
         return _stored_ids([collection])
 
     async def begin_drop_namespace(self, name: str, *, force: bool, extras: TransactionExtras = NO_EXTRAS) -> list[int]:
-        """Remove a namespace, and with `force` its collections; return the ids whose data is to be removed."""
+        """Remove a namespace, its grants, and with `force` its collections; return the ids of the data to remove."""
         namespace = self.namespace(name)
         collections = list(self.collections.get(name, {}).values())
         if collections and not force:
@@ -507,7 +507,8 @@ class Catalog:
             for registry in (self.graphs, self.queries)
             for record_name in registry.in_namespace(name)
         ]
-        await self.commit(compares, [*ops, Delete(_NAMESPACES + name)], extras)
+        compares[access.MODE] = self.access.revision
+        await self.commit(compares, [*ops, *self.access.revocations(name), Delete(_NAMESPACES + name)], extras)
         return _stored_ids(collections)
 
     def drop_operations(self, collections: Sequence[Collection]) -> tuple[dict[str, int], list[Put | Delete]]:

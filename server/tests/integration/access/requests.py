@@ -249,6 +249,7 @@ REQUESTS: dict[str, Callable[[Stage], Request]] = {
     "adminCancelRebalance": _fixed(error="rebalance_conflict"),
     "adminRollBackRebalance": _fixed({}, "rebalance_conflict"),
     "adminSetReplicas": _fixed({"replicas": 3}),
+    "adminRequestBackup": _fixed(error="backup_not_configured"),
     "adminBackUp": lambda _: Request(b"", headers=BYTES),
     "adminRestore": lambda s: Request(_plan(s), headers=BYTES),
     "adminRestoreChunk": _chunk,

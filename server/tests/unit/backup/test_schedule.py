@@ -10,7 +10,7 @@ import pytest
 from server.tests.unit.inprocess import InProcess
 from server.tests.unit.inprocess_cluster import put
 from themis_server.backup.repository import open_repository
-from themis_server.backup.schedule import BackupSchedule, schedule_state
+from themis_server.backup.schedule import BackupSchedule, request_backup, schedule_state
 from themis_server.config import Backup
 from themis_server.observability.instruments import Instruments
 
@@ -39,6 +39,20 @@ async def test_one_of_several_nodes_takes_each_backup_and_old_chains_expire(tmp_
     }
     assert kept == {300: True, 400: False, 500: False, 600: True, 700: False, 800: False}
     assert len(repository.finished()) == len(kept)
+
+
+async def test_a_request_brings_one_backup_forward(tmp_path: Path) -> None:
+    async with InProcess() as node:
+        schedule, _ = _schedule(node, tmp_path)
+        await put(node, 1)
+        counts = []
+        for is_requested in (False, False, True, False):
+            if is_requested:
+                await request_backup(node.store)
+            await schedule.run_once()
+            node.clock.advance(1)
+            counts.append(len(open_repository(str(tmp_path)).finished()))
+    assert counts == [1, 1, 2, 2]
 
 
 async def test_a_failure_is_counted_and_retried_and_does_not_pass_for_a_backup(tmp_path: Path) -> None:

@@ -281,7 +281,8 @@ class OperationMethods(Methods):
         """Create a collection.
 
         The model is fixed for the life of the collection. Its name is unique in the namespace across models: an
-        existing name is 409 collection_exists, or collection_model_mismatch if that collection has another model.
+        existing name is 409 collection_exists, or collection_model_mismatch if that collection has another model. A
+        `writer` may create a collection that its first write would create: one with default options.
 
         Args:
             name: Its name.

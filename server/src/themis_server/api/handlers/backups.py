@@ -21,7 +21,7 @@ from themis_server.backup.errors import BackupError
 from themis_server.backup.manifest import Basis
 from themis_server.backup.plan import Plan
 from themis_server.backup.restore import Restorer
-from themis_server.backup.schedule import schedule_state
+from themis_server.backup.schedule import request_backup, schedule_state
 from themis_server.backup.stream import Failure, encode_frame
 from themis_server.clock import Clock
 from themis_server.config import Backup
@@ -47,6 +47,7 @@ class BackupHandlers:
         """Return operationId -> handler."""
         return {
             "adminBackupSchedule": self.schedule,
+            "adminRequestBackup": self.request,
             "adminBackUp": self.back_up,
             "adminRestore": self.restore,
             "adminRestoreChunk": self.load,
@@ -55,6 +56,18 @@ class BackupHandlers:
     async def schedule(self, call: Call) -> Response:
         """Describe the schedule and its last backups."""
         call.query()
+        return Response(200, await self._described())
+
+    async def request(self, call: Call) -> Response:
+        """Make the next scheduled backup due now."""
+        call.query()
+        if not self._config.destination:
+            detail = "this node has no backup.destination; set it on every node"
+            raise ThemisServerError(ErrorCode.BACKUP_NOT_CONFIGURED, detail)
+        await request_backup(self._store)
+        return Response(202, await self._described())
+
+    async def _described(self) -> bytes:
         state, _ = await schedule_state(self._store)
         items = [
             models.ScheduledBackup(
@@ -64,7 +77,7 @@ class BackupHandlers:
         ]
         interval_s = self._config.interval_s if self._config.destination else None
         body = models.BackupSchedule(interval_s=interval_s, failure=state.failure or None, items=items)
-        return Response(200, msgspec.json.encode(body))
+        return msgspec.json.encode(body)
 
     async def back_up(self, call: Call) -> Response:
         """Stream a backup."""

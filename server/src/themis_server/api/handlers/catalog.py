@@ -148,7 +148,7 @@ class CatalogHandlers:
         return page_by_name(call, f"collections/{namespace}", collections, self._describe)
 
     async def create_collection(self, call: Call) -> Response:
-        """Create a collection."""
+        """Create a collection. A writer may create one that its first write would, as an import does."""
         call.query()
         (namespace,) = call.path_values()
         raw = await call.body()
@@ -160,6 +160,8 @@ class CatalogHandlers:
 
         async def create(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             await self._gateway.resolver.require_namespace(call.principal, namespace)
+            if options != CollectionOptions() or not self._catalog.creates_on_write(namespace):
+                await self._gateway.access.require(call.principal, "admin", namespace)
             prefix = UrnPrefix(body.model, namespace, body.name)
             collection = await self._catalog.create_collection(
                 prefix, options, self._clock.unix_ms(), lambda record: record_outcome(outcome_of(record))

@@ -71,6 +71,16 @@ def create(client: Client, options: argparse.Namespace) -> int:
     return 0
 
 
+def request(client: Client, options: argparse.Namespace) -> int:
+    """Ask the cluster for a backup at the destination in its configuration."""
+    schedule = client.request("POST", "/api/admin/backups/request")
+    text = (
+        "a node will take the backup within seconds; `themis-admin backup list DESTINATION` shows it when it is done\n"
+    )
+    sys.stdout.write(render(schedule, options.output, lambda _: text))
+    return 0
+
+
 def _receive(client: Client, repository: Repository, basis: bytes) -> Manifest:
     progress, entities, total = _Progress(), 0, 0
     with client.stream("POST", "/api/admin/backups", basis) as read, closing(BackupWriter(repository)) as writer:

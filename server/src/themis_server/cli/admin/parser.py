@@ -275,6 +275,7 @@ def _add_backups(commands: _Actions) -> None:
         return command
 
     create = _add_api_command(actions, "create", "back up the running cluster", backup.create)
+    _add_api_command(actions, "request", "take the next scheduled backup now; an operator may", backup.request)
     listing = add_offline("list", "list the backups at a destination", backup.list_backups)
     verify = add_offline("verify", "check every file of the backups at a destination", backup.verify)
     restore = _add_api_command(actions, "restore", "restore a backup, or resume its restore", backup.restore)

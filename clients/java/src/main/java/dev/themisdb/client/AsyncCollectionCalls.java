@@ -255,7 +255,8 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
    *
    * <p>The model is fixed for the life of the collection. Its name is unique in the namespace
    * across models: an existing name is 409 collection_exists, or collection_model_mismatch if that
-   * collection has another model.
+   * collection has another model. A {@code writer} may create a collection that its first write
+   * would create: one with default options.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_EXISTS},
    * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or what any call fails with.

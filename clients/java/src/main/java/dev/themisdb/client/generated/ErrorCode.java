@@ -377,6 +377,14 @@ public enum ErrorCode {
   ADMIN_REQUIRED("admin_required", 409, "An admin is required", Retryable.NO, false),
 
   /**
+   * 409: The node has no destination for backups.
+   *
+   * <p>What to do: Set it on every node, or let an admin of all namespaces take a backup with a
+   * destination.
+   */
+  BACKUP_NOT_CONFIGURED("backup_not_configured", 409, "Backup not configured", Retryable.NO, false),
+
+  /**
    * 409: A restore cannot go on with the cluster as it is.
    *
    * <p>What to do: Follow the detail. Usually pass --overwrite, or restore one collection under

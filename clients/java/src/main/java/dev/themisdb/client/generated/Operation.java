@@ -1590,6 +1590,20 @@ public enum Operation {
       Routing.ALL,
       true),
 
+  /** Take the next scheduled backup now. */
+  ADMIN_REQUEST_BACKUP(
+      "adminRequestBackup",
+      "POST",
+      "/api/admin/backups/request",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(202),
+      Routing.ANY,
+      true),
+
   /** Begin, resume or finish a restore. */
   ADMIN_RESTORE(
       "adminRestore",

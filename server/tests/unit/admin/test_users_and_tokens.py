@@ -1,0 +1,99 @@
+"""Users and tokens below the HTTP layer, where a caller may have lost its rights after the gate admitted it."""
+
+from __future__ import annotations
+
+from collections.abc import AsyncIterator
+from typing import NamedTuple
+
+import pytest
+
+from server.tests.unit.inprocess import InProcess, refused
+from themis_server.admin import passwords
+from themis_server.admin.credentials import TOKENS_MAX, Credentials
+from themis_server.admin.passwords import PasswordHasher
+from themis_server.admin.users import Users
+from themis_server.errors import ErrorCode
+from themis_server.security.passwords import PasswordHash, hash_password
+from themis_server.security.rights import CLUSTER_ADMIN, SYSTEM, UNSCOPED, Grant, Principal
+
+PASSWORD = "correct horse battery"
+
+
+class Cluster(NamedTuple):
+    node: InProcess
+    users: Users
+    credentials: Credentials
+
+    async def user(self, name: str, *grants: Grant) -> Principal:
+        user = await self.users.create(SYSTEM, name, None)
+        for grant in grants:
+            await self.users.grant(SYSTEM, name, grant)
+        return Principal(name, user.id)
+
+
+@pytest.fixture
+async def cluster() -> AsyncIterator[Cluster]:
+    async with InProcess() as node:
+        hasher = PasswordHasher(node.clock)
+        users = Users(node.gateway, hasher, node.clock, has_certificates=True)
+        made = Cluster(node, users, Credentials(node.gateway, users, hasher, node.clock))
+        await made.user("root", CLUSTER_ADMIN)
+        await users.set_mode(SYSTEM, "enforced")
+        yield made
+
+
+async def test_each_change_checks_its_caller_again(cluster: Cluster) -> None:
+    users, ann = cluster.users, await cluster.user("ann", Grant("shop", "admin"))
+    await refused(users.create(ann, "bob", None), ErrorCode.FORBIDDEN)
+    await refused(users.remove(ann, "ann"), ErrorCode.FORBIDDEN)
+    await refused(users.set_mode(ann, "open"), ErrorCode.FORBIDDEN)
+
+
+async def test_a_password_is_not_set_for_a_caller_who_was_removed_during_the_hashing(
+    cluster: Cluster, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    ann = await cluster.user("ann", CLUSTER_ADMIN)
+
+    async def hash_slowly(_: PasswordHasher, password: str) -> PasswordHash:
+        await cluster.users.remove(SYSTEM, "ann")
+        return hash_password(password)
+
+    monkeypatch.setattr(passwords.PasswordHasher, "hash", hash_slowly)
+    await refused(cluster.users.set_password(ann, "root", PASSWORD, None, ""), ErrorCode.FORBIDDEN)
+
+
+async def test_nobody_can_try_the_password_of_another_user(cluster: Cluster) -> None:
+    ann = await cluster.user("ann")
+    for name in ("root", "missing"):
+        error = await refused(cluster.users.set_password(ann, name, PASSWORD, "guess", ""), ErrorCode.FORBIDDEN)
+        assert "needs the role admin" in error.detail
+    error = await refused(cluster.users.set_password(ann, "ann", PASSWORD, None, ""), ErrorCode.FORBIDDEN)
+    assert "give current_password" in error.detail
+
+
+async def test_the_certificate_of_a_removed_user_has_no_rights_of_its_namesake(cluster: Cluster) -> None:
+    old = await cluster.user("ann")
+    await cluster.users.remove(SYSTEM, "ann")
+    await cluster.user("ann", CLUSTER_ADMIN)
+    assert not cluster.node.gateway.access.allows(old, "reader", "shop")
+
+
+async def test_ended_tokens_are_swept(cluster: Cluster) -> None:
+    credentials, tokens = cluster.credentials, cluster.node.gateway.access.records.tokens
+    await cluster.user("ann")
+    for name, ttl_s in (("ann", 10**6), ("root", 60)):
+        await credentials.create(SYSTEM, name, ttl_s, UNSCOPED, "")
+    kept = await credentials.create(SYSTEM, "root", 10**6, UNSCOPED, "")
+    await cluster.users.remove(SYSTEM, "ann")
+    await cluster.user("ann")
+    cluster.node.clock.advance(86_400 + 60)
+    await credentials.delete_ended()
+    assert list(tokens) == [kept.token_id]
+
+
+async def test_short_lived_tokens_do_not_pile_up(cluster: Cluster) -> None:
+    ann = await cluster.user("ann")
+    for _ in range(2 * TOKENS_MAX):
+        await cluster.credentials.create(ann, "ann", 1, UNSCOPED, "")
+        cluster.node.clock.advance(1)
+    assert len(cluster.node.gateway.access.records.tokens) == TOKENS_MAX + 1
