@@ -93,7 +93,7 @@ def run(bench: Bench) -> list[Figure]:
         _slowest("a search when the edges are kept", "ms", AGAIN_BAR, again),
         Figure("all neighbours counted, the first time", counted.took_s, "s", COUNT_BAR),
         Figure("all paths of up to three edges through the hub, the first time", of_length.took_s, "s", COUNT_BAR),
-        Figure("all paths through the hub, sorted: ended by a limit", too_large.took_s, "s", TOO_LARGE_BAR),
+        Figure("all paths through the hub in one array: ended by a limit", too_large.took_s, "s", TOO_LARGE_BAR),
     ]
 
 
