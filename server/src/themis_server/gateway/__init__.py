@@ -23,6 +23,7 @@ again only if it is idempotent. Must not know: HTTP, query plans.
     shard_usage, shard_reaper           the size and load of shards; deletes removed ones
     router, routing, shards             uuid to shard, shard to node, operations on any shard
     dispatcher, hedge, leader_watch     forwarding to other nodes, with retries
+    coalescing, job_results             reads that share a request; the results of forwarded jobs
     session, provenance                 session tokens; which replicas served a request
     catalog, graphs, schemas            DDL that involves shards
     metadata_group, node_calls, cluster_health, features

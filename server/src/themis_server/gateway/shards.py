@@ -11,7 +11,7 @@ from collections import deque
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
-from typing import Final, NamedTuple, Protocol, TypeVar
+from typing import Final, NamedTuple, TypeVar
 
 import msgspec
 
@@ -19,7 +19,9 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit, ranges_moved
 from themis_server.gateway import rerouting, shard_calls
+from themis_server.gateway.coalescing import Coalescer
 from themis_server.gateway.dispatcher import Dispatcher, Job, Operation
+from themis_server.gateway.job_results import merge_served, require_complete, response_of, served_by, write_result
 from themis_server.gateway.provenance import ServedBy
 from themis_server.gateway.rerouting import PageRequest
 from themis_server.gateway.routing import Placement, Routing
@@ -65,7 +67,6 @@ from themis_server.statemachine.command import (
     KeyReused,
     Mutate,
     MutateResult,
-    Outcome,
     StepResult,
     TransactionCommand,
     encode_command,
@@ -78,7 +79,6 @@ R = TypeVar("R")
 
 _READ_BYTES_MAX: Final = 8 << 20
 """The size limit of one response from another node; the remainder is requested again."""
-_NAMED_MAX: Final = 8
 
 
 class Entity(NamedTuple):
@@ -107,6 +107,7 @@ class Shards:
         self._dispatcher = dispatcher
         self._now_s = clock.monotonic_s
         self._replicas = routing.replicas
+        self.coalescer = Coalescer[Entity](clock)
 
     def leads(self, shard_id: str) -> bool:
         """Whether this node believes that it leads a shard."""
@@ -160,15 +161,21 @@ class Shards:
         return await self.read_remote(shard_id, place, consistency)
 
     async def read_remote(self, shard_id: str, place: bytes, consistency: Consistency) -> Entity:
-        """Read one entity through the dispatcher, which may also choose this node."""
+        """Read one entity through the dispatcher, which may also choose this node. Concurrent reads share requests."""
+        request = partial(self._dispatch_read, shard_id, place, consistency)
+        if consistency.level == Level.SNAPSHOT:
+            return await request()
+        return await self.coalescer.run((shard_id, place, requirement_for(shard_id, consistency)), request)
+
+    async def _dispatch_read(self, shard_id: str, place: bytes, consistency: Consistency) -> Entity:
         job = self._read_job(shard_id, place, consistency)
         operation = replace(shard_calls.reading(shard_calls.read, consistency), is_misrouted=self._has_moved_keys)
         await self._dispatcher.dispatch([job], operation)
         if rerouting.has_moved(job.error):
-            return await self.read_remote(self._owner(place), place, STRONG)
-        read = _response(job)
+            return await self._dispatch_read(self._owner(place), place, STRONG)
+        read = response_of(job)
         dropped = int.from_bytes(place[:4]) in read.dropped
-        return Entity(read.values[0], _served(job, read), dropped)
+        return Entity(read.values[0], served_by(job, read), dropped)
 
     async def read_many(
         self, wanted: Mapping[str, bytes], consistency: Consistency, bytes_max: int, *, probes: bool = False
@@ -212,10 +219,10 @@ class Shards:
                     if job.error is not None:
                         result.error = job.error
                         continue
-                    read = _response(job)
+                    read = response_of(job)
                     result.values += read.values
                     result.dropped.update(read.dropped)
-                    result.served = _merge(result.served, _served(job, read))
+                    result.served = merge_served(result.served, served_by(job, read))
                     bytes_left -= sum([len(value) for value in read.values if value is not None])
                     rest = job.part.entity_keys[len(read.values) * ENTITY_KEY_BYTES :]
                     if rest and bytes_left <= 0:
@@ -296,7 +303,7 @@ class Shards:
                 await self._dispatcher.dispatch(
                     subset, Operation(shard_calls.mutate, read=False, repeatable=repeatable)
                 )
-        return [_written(job) for job in jobs]
+        return [write_result(job) for job in jobs]
 
     async def transact(
         self, commands: Sequence[tuple[int, TransactionCommand]], timeout_s: float = math.inf
@@ -328,7 +335,7 @@ class Shards:
                 jobs, Operation(shard_calls.transact, read=False, repeatable=repeatable, timeout_s=timeout_s)
             )
             for at, job in zip(positions, jobs, strict=True):
-                results[at] = job.error or (_response(job), job.node_id)
+                results[at] = job.error or (response_of(job), job.node_id)
 
         replicas = [self._replicas.by_group.get(group) for group, _ in commands]
         led = {at: replica for at, replica in enumerate(replicas) if replica is not None and replica.view.is_leader}
@@ -344,14 +351,14 @@ class Shards:
         Raises:
             ThemisServerError: some shards cannot be read, or their intents remain; it names them.
         """
-        _require_complete(await self._count_all(CountPart(1, 0, (), awaits_all_intents=True), STRONG))
+        require_complete(await self._count_all(CountPart(1, 0, (), awaits_all_intents=True), STRONG))
 
     async def move(self, group: int, command: MoveCommand, timeout_s: float) -> MoveResult:
         """Send a command of a range move to a Raft group; raises `ThemisServerError`."""
         part = MutatePart(group, encode_command(command))
         job: Job[MutatePart, MoveResult] = Job(self.routing.placement(shard_name(group)), part)
         await self._dispatcher.dispatch([job], Operation(shard_calls.move, read=False, timeout_s=timeout_s))
-        return _response(job)
+        return response_of(job)
 
     async def on_every_shard(self, send: Callable[[list[Placement]], Awaitable[None]]) -> None:
         """Make an idempotent change in every shard that owns keys, or that is about to.
@@ -362,7 +369,7 @@ class Shards:
         async def attempt() -> None:
             places = self.routing.placements()
             await send(places)
-            _require_complete(await self._count_in(places, CountPart(1, 0, ()), STRONG, math.inf))
+            require_complete(await self._count_in(places, CountPart(1, 0, ()), STRONG, math.inf))
 
         await rerouting.repeat_after_moves(attempt)
 
@@ -376,7 +383,7 @@ class Shards:
         async def send(places: list[Placement]) -> None:
             jobs = [Job[DropPart, DropResult](place, DropPart(place.group, tuple(collections))) for place in places]
             await self._dispatcher.dispatch(jobs, Operation(shard_calls.drop, read=False))
-            _require_complete(jobs)
+            require_complete(jobs)
 
         await self.on_every_shard(send)
 
@@ -425,8 +432,8 @@ class Shards:
     @staticmethod
     def responses(jobs: Sequence[Job[P, R]]) -> list[tuple[Job[P, R], R]]:
         """Return jobs with their responses; raises an error that names the shards without one."""
-        _require_complete(jobs)
-        return [(job, _response(job)) for job in jobs]
+        require_complete(jobs)
+        return [(job, response_of(job)) for job in jobs]
 
     async def pages(self, wanted: Sequence[PageRequest], consistency: Consistency) -> list[tuple[PageResult, ServedBy]]:
         """Read a page from each of several shards, in request order: of the ranges in its placement, wherever they are.
@@ -454,9 +461,9 @@ class Shards:
         await self._dispatch_reads(
             [job for job in jobs if job.error is None], shard_calls.reading(shard_calls.page, consistency)
         )
-        _require_complete([job for job in jobs if not rerouting.has_moved(job.error)])
+        require_complete([job for job in jobs if not rerouting.has_moved(job.error)])
         return [
-            (job.response, _served(job, job.response))
+            (job.response, served_by(job, job.response))
             if job.response is not None
             else await rerouting.moved_page(self.routing, partial(self.pages, consistency=STRONG), request)
             for job, request in zip(jobs, wanted, strict=True)
@@ -483,7 +490,7 @@ class Shards:
         place = self.routing.placement_for(consistency, shard_id)
         job: Job[SnapshotStep, SnapshotResult] = Job(place, ReadEvents(place.group, after))
         await self._dispatcher.dispatch([job], shard_calls.reading(shard_calls.snapshot, consistency))
-        return _response(job).events
+        return response_of(job).events
 
     async def feed(self, wanted: Sequence[tuple[Placement, FeedPart]]) -> list[tuple[FeedResult, ServedBy]]:
         """Read the change feed of several shards at their leaders, in request order; raises as `points`."""
@@ -497,7 +504,7 @@ class Shards:
     ) -> list[tuple[ReadResultT, ServedBy]]:
         jobs: list[Job[P, ReadResultT]] = [Job(place, part) for place, part in wanted]
         await self._dispatch_reads(jobs, shard_calls.reading(request, consistency))
-        return [(found, _served(job, found)) for job, found in self.responses(jobs)]
+        return [(found, served_by(job, found)) for job, found in self.responses(jobs)]
 
     async def _dispatch_reads(self, jobs: Sequence[Job[P, ReadResultT]], operation: Operation[P, ReadResultT]) -> None:
         """Dispatch the reads of several shards that have no response yet.
@@ -528,19 +535,6 @@ class Shards:
         return ServedBy(self.routing.me, shard_id, served.role, served.lag_ms, served.version)
 
 
-class _ReadResponse(Protocol):
-    """The fields common to all read responses."""
-
-    @property
-    def role(self) -> str: ...
-
-    @property
-    def lag_ms(self) -> int | None: ...
-
-    @property
-    def version(self) -> int: ...
-
-
 def _page_local(
     replica: Replica, job: Job[PagePart, PageResult], need: ReadRequirement
 ) -> tuple[tuple[list[tuple[bytes, bytes]], bool], ReadGrant] | None:
@@ -553,47 +547,3 @@ def _page_local(
         )
     except Rejected:
         return None
-
-
-def _served(job: Job[P, R], seen: _ReadResponse) -> ServedBy:
-    return ServedBy(job.node_id, job.place.shard_id, seen.role, seen.lag_ms, seen.version)
-
-
-def _merge(old: ServedBy | None, new: ServedBy) -> ServedBy:
-    """Merge two responses of one shard: the greater lag and the higher version."""
-    if old is None:
-        return new
-    lag_ms = None if old.lag_ms is None or new.lag_ms is None else max(old.lag_ms, new.lag_ms)
-    return msgspec.structs.replace(new, lag_ms=lag_ms, version=max(old.version, new.version))
-
-
-def _response(job: Job[P, R]) -> R:
-    if job.error is not None:
-        raise job.error
-    assert job.response is not None
-    return job.response
-
-
-def _written(job: Job[MutatePart, WriteResult]) -> tuple[MutateResult | KeyReused, str] | ThemisServerError:
-    if job.error is not None:
-        return job.error
-    wrote = job.response
-    assert wrote is not None
-    if wrote.reused:
-        return KeyReused(), job.node_id
-    outcomes = tuple([Outcome(*outcome) for outcome in wrote.outcomes])
-    return MutateResult(outcomes, wrote.replayed, wrote.version, wrote.value), job.node_id
-
-
-def _require_complete(jobs: Sequence[Job[P, R]]) -> None:
-    """Raise an error that names the shards without a response, if there are any."""
-    failed = [job for job in jobs if job.error is not None]
-    if not failed:
-        return
-    first = next((job.error for job in failed if rerouting.has_moved(job.error)), failed[0].error)
-    assert first is not None
-    names = ", ".join(job.place.shard_id for job in failed[:_NAMED_MAX])
-    more = f" and {len(failed) - _NAMED_MAX} more" if len(failed) > _NAMED_MAX else ""
-    if first.code == ErrorCode.WRONG_SHARD:  # wrong_shard makes no sense for a request to all shards
-        raise ThemisServerError(ErrorCode.NO_LEADER, f"{names}{more} cannot be reached", retry_after_s=1)
-    raise ThemisServerError(first.code, f"{names}{more} cannot be reached: {first.detail}", **first.fields)
