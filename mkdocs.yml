@@ -219,3 +219,4 @@ nav:
       - 0042 A snapshot holds writes for a round trip: adr/0042-snapshots-hold-writes-briefly.md
       - 0043 Backups are logical, and restored through staging collections: adr/0043-logical-backups-through-staging-collections.md
       - 0044 A move copies rows into a live shard: adr/0044-moves-copy-into-live-shards.md
+      - 0045 The entity cache protects its hot set: adr/0045-the-second-cache-level-holds-keys.md

@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import http.client
 import time
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Any, Final
 
 import msgspec
 
 from benchmarks import servers
+from benchmarks.load.rows import Rows
 from tools.demo.entities import uuid5
 
 NAMESPACE: Final = "shop"
@@ -40,6 +42,15 @@ def order_rows(collection: str, numbers: Iterable[int], turn: int = 0) -> Iterat
 def urns(collection: str) -> str:
     """Return what stands before the uuid in the URNs of a collection."""
     return f"urn:themis:document:{NAMESPACE}:{collection}:"
+
+
+def write_orders(folder: Path, collection: str, numbers: Sequence[int]) -> Rows:
+    """Write orders into a file, to be stored."""
+    rows = Rows(collection, urns(collection), folder / f"{collection}.rows")
+    with rows.file.open("wb") as lines:
+        for uuid, document in order_rows(collection, numbers):
+            lines.write(b"%b\t%b\n" % (uuid.encode(), document))
+    return rows
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,7 +6,7 @@ import contextlib
 import dataclasses
 import statistics
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from typing import Final
 
 import msgspec
@@ -15,7 +15,7 @@ from benchmarks import process, rounds, servers
 from benchmarks.bench import Bench
 from benchmarks.figures import Figure, Series, Threshold, paired_ratio
 from benchmarks.load import requests
-from benchmarks.load.orders import NAMESPACE, SAME, Index, order_rows, urns
+from benchmarks.load.orders import NAMESPACE, SAME, Index, order_rows, urns, write_orders
 from benchmarks.load.preload import BATCH
 from benchmarks.load.questions import BenchmarkQuery
 from benchmarks.load.rows import Rows, fill, store
@@ -43,7 +43,7 @@ _US: Final = 1_000_000
 def run(bench: Bench) -> list[Figure]:
     """Measure all in turn."""
     customers = bench.stored // SAME
-    orders = _written(bench, "orders", range(bench.stored))
+    orders = write_orders(bench.scratch, "orders", range(bench.stored))
     with servers.themis(bench.scratch / "node") as node:
         bench.say(f"storing {bench.stored:,} orders in ThemisDB")
         fill(node.port, [orders])
@@ -53,14 +53,6 @@ def run(bench: Bench) -> list[Figure]:
 
 def _often(bench: Bench) -> rounds.Effort:
     return dataclasses.replace(bench.effort, rounds=_MORE_ROUNDS * bench.effort.rounds, round_s=1)
-
-
-def _written(bench: Bench, collection: str, numbers: Sequence[int]) -> Rows:
-    rows = Rows(collection, urns(collection), bench.scratch / f"{collection}.rows")
-    with rows.file.open("wb") as lines:
-        for uuid, document in order_rows(collection, numbers):
-            lines.write(b"%b\t%b\n" % (uuid.encode(), document))
-    return rows
 
 
 # Looking up

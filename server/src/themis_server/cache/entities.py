@@ -7,18 +7,18 @@ Reads run on the event loop, writes on the driver's thread. A value is cached on
 otherwise a reader could put back a value that the writer had just invalidated. Invalidation precedes the write, so the
 cache is never older than the engine. The state machine never reads from the cache.
 
-Eviction is first in, first out, not by `LruCache`: a hit must be one lock-free dictionary read, and recording recency
-would change the dictionary while the driver's thread invalidates entries.
+Keys that do not exist are cached too. The same invalidation covers them, so they need no time to live.
 """
 
 from __future__ import annotations
 
 import threading
 from collections.abc import Iterator, Sequence
-from itertools import islice
 
+from themis_server.cache.bloom import IndexFilters
+from themis_server.cache.segments import ABSENT, Segments
 from themis_server.indexes.secondary.entries import Span
-from themis_server.indexes.secondary.lookup import lookup_keys
+from themis_server.indexes.secondary.lookup import is_complete, lookup_keys
 from themis_server.storage import keys as layout
 from themis_server.storage.engine import Engine, Overlay
 
@@ -26,63 +26,86 @@ _ENTITY = b"E"
 _ENTRY = b"A"
 _RANGES = ((_ENTRY, b"B"), (_ENTITY, b"F"))
 """Deleting a range that overlaps these clears the cache."""
-_KEY_BYTES = layout.ENTITY_PREFIX_BYTES + 16
+_KEY_BYTES = layout.ENTITY_KEY_BYTES
 _CACHED_PREFIXES = (_ENTITY, b"O")
 """Entities, and index layouts, which every index lookup reads. Layouts are never range-deleted on their own."""
 _VALUE_BYTES_MAX = 16 << 10
-_OVERHEAD_BYTES = 200 - _KEY_BYTES
-"""The memory of an entry beyond its key and value: two object headers and a dictionary slot."""
-_EVICTED_SHARE = 256
-"""Evict one in this many entries at once: to find its oldest key, a dictionary skips over all deleted slots."""
 
 
 class EntityCache:
     """Serves point reads from memory where possible."""
 
-    def __init__(self, engine: Engine, bytes_max: int) -> None:
+    def __init__(self, engine: Engine, bytes_max: int, filter_bytes_max: int = 0) -> None:
         self._engine = engine
-        self._bytes_max = bytes_max
-        self._values: dict[bytes, bytes] = {}
+        self.segments = Segments(bytes_max)
+        self.filters = IndexFilters(engine, filter_bytes_max)
+        self._protected = self.segments.protected
+        self._probation = self.segments.probation
         self._shards: Sequence[int] = ()
-        """The shards that the cached index entries cover."""
+        """The shards that the cached index entries and the filters cover."""
         self._lock = threading.Lock()
         self._writes = 0
         self._writing = 0
-        self.size_bytes = 0
         self.hits = 0
+        self.negative_hits = 0
         self.misses = 0
+        self.warmed = 0
+
+    @property
+    def size_bytes(self) -> int:
+        """The memory of all entries, estimated."""
+        return self.segments.size_bytes
 
     def get(self, key: bytes) -> bytes | None:
         """Return the value at `key`, or None."""
-        value = self._values.get(key)
+        value = self._protected.get(key)
         if value is not None:
             self.hits += 1
             return value
+        if key[:1] not in _CACHED_PREFIXES:
+            return self._engine.get(key)
+        value = self._probation.get(key)
+        if value is not None:
+            self.hits += 1
+            if not value:
+                self.negative_hits += 1
+                return None
+            self._promote([key])
+            return value
+        self.misses += 1
         writes_before = self._writes
         value = self._engine.get(key)
-        if value is not None and key[:1] in _CACHED_PREFIXES:
-            self.misses += 1
-            self._insert([(key, value)], writes_before)
+        self._insert([(key, value or ABSENT)], writes_before)
         return value
 
     def multi_get(self, keys: list[bytes]) -> list[bytes | None]:
         """Return the values at `keys`, in that order; None where there is none."""
-        values = list(map(self._values.get, keys))
+        values = list(map(self._protected.get, keys))
         if all(values):
             self.hits += len(values)
             return values
-        missing = [position for position, value in enumerate(values) if value is None]
+        missing, read_again = [], []
+        for position, key in enumerate(keys):
+            if values[position] is None:
+                if (value := self._probation.get(key)) is None:
+                    missing.append(position)
+                elif value:
+                    values[position] = value
+                    read_again.append(key)
+                else:
+                    self.negative_hits += 1
         self.hits += len(values) - len(missing)
-        self.misses += len(missing)
-        writes_before = self._writes
-        wanted = [keys[position] for position in missing]
-        loaded = self._engine.multi_get(wanted)
-        for position, value in zip(missing, loaded, strict=True):
-            values[position] = value
-        self._insert(
-            [(key, value) for key, value in zip(wanted, loaded, strict=True) if value and key[:1] in _CACHED_PREFIXES],
-            writes_before,
-        )
+        if read_again:
+            self._promote(read_again)
+        if missing:
+            self.misses += len(missing)
+            writes_before = self._writes
+            wanted = [keys[position] for position in missing]
+            loaded = self._engine.multi_get(wanted)
+            for position, value in zip(missing, loaded, strict=True):
+                values[position] = value
+            pairs = zip(wanted, loaded, strict=True)
+            self._insert([(key, value or ABSENT) for key, value in pairs if key[:1] in _CACHED_PREFIXES], writes_before)
         return values
 
     def lookup_entry(
@@ -95,37 +118,71 @@ class EntityCache:
                     self._clear()
                 self._shards = shards
         cache_key = layout.shardless_entry(collection, index, entry)
-        cached = self._values.get(cache_key)
+        cached = self._protected.get(cache_key)
+        if cached is None and (cached := self._probation.get(cache_key)):
+            self._promote([cache_key])
         if cached is not None:
             found = [cached[at : at + _KEY_BYTES] for at in range(0, len(cached), _KEY_BYTES)]
             return found if len(found) <= count_max else None
+        if self.filters.excludes(cache_key) and is_complete(self, shards, collection, index):
+            self.filters.negatives += 1
+            return []
         writes_before = self._writes
         read = lookup_keys(self, shards, collection, index, [Span(entry, layout.after_prefix(entry))], count_max)
         if read is not None:
             self._insert([(cache_key, b"".join(read))], writes_before)
+            if not read:
+                self._build_filter(collection, index)
         return read
 
-    def _insert(self, loaded: list[tuple[bytes, bytes]], writes_before: int) -> None:
+    def _build_filter(self, collection: int, index: int) -> None:
+        with self._lock:
+            building = None if self._writing else self.filters.record_empty_lookup(self._shards, collection, index)
+        if building is not None:
+            found = building.read_slice(self._engine)
+            with self._lock:
+                building.add_slice(found)
+
+    def pin(self, collections: frozenset[int]) -> None:
+        """See `Segments.pin`."""
+        with self._lock:
+            self.segments.pin(collections)
+
+    def hot_keys(self) -> list[bytes]:
+        """Return the keys of the entities in the protected segment, the most recently promoted last."""
+        with self._lock:
+            hot = list(self._protected)
+        return [key for key in hot if key[:1] == _ENTITY]
+
+    def warm(self, keys: list[bytes]) -> bool:
+        """Read entities straight into the protected segment; False if a concurrent write prevented it."""
+        writes_before = self._writes
+        loaded = [(key, value) for key, value in zip(keys, self._engine.multi_get(keys), strict=True) if value]
+        if not self._insert(loaded, writes_before):
+            return False
+        self._promote([key for key, _ in loaded])
+        self.warmed += len(loaded)
+        return True
+
+    def _insert(self, loaded: list[tuple[bytes, bytes]], writes_before: int) -> bool:
         with self._lock:
             if self._writing or self._writes != writes_before:
-                return
-            values = self._values
+                return False
             for key, value in loaded:
-                if len(value) <= _VALUE_BYTES_MAX and key not in values:
-                    values[key] = value
-                    self.size_bytes += _bytes_of(key, value)
-            while self.size_bytes > self._bytes_max:
-                for key in list(islice(values, 1 + len(values) // _EVICTED_SHARE)):
-                    self._remove(key)
+                if len(value) <= _VALUE_BYTES_MAX:
+                    self.segments.insert(key, value)
+            self.segments.trim()
+        return True
 
-    def _remove(self, key: bytes) -> None:
-        value = self._values.pop(key, None)
-        if value is not None:
-            self.size_bytes -= _bytes_of(key, value)
+    def _promote(self, keys: list[bytes]) -> None:
+        with self._lock:
+            for key in keys:
+                self.segments.promote(key)
+            self.segments.trim()
 
     def _clear(self) -> None:
-        self._values.clear()
-        self.size_bytes = 0
+        self.segments.clear()
+        self.filters.clear()
 
     def begin_write(self, overlay: Overlay) -> None:
         """Invalidate the keys of a write that is about to start, and cache nothing until `end_write`."""
@@ -133,12 +190,13 @@ class EntityCache:
             self._writing += 1
             if any(start < high and end > low for start, end in overlay.ranges for low, high in _RANGES):
                 self._clear()
-            elif self._values:
-                written = self._values.keys() & overlay.pending.keys()
-                if self._shards:
-                    written.update(filter(self._values.__contains__, layout.shardless_entries(overlay.pending)))
-                for key in written:
-                    self._remove(key)
+                return
+            entries = layout.shardless_entries(overlay.pending) if self._shards else []
+            self.filters.add(entries)
+            for segment in (self._protected, self._probation):
+                if segment:
+                    for key in [*(segment.keys() & overlay.pending.keys()), *filter(segment.__contains__, entries)]:
+                        self.segments.remove(key)
 
     def end_write(self) -> None:
         """Record that a write has finished or failed."""
@@ -153,10 +211,6 @@ class EntityCache:
     def scan(self, start: bytes, end: bytes, limit: int | None = None) -> Iterator[tuple[bytes, bytes]]:
         """Yield the pairs of a range, from the engine."""
         return self._engine.scan(start, end, limit)
-
-
-def _bytes_of(key: bytes, value: bytes) -> int:
-    return len(key) + len(value) + _OVERHEAD_BYTES
 
 
 class CoherentEngine:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from urllib.parse import urlsplit
 
 from themis_server.config.backup_sections import check_backup
@@ -24,6 +25,7 @@ def check(config: Config) -> list[str]:
         *_check_urls(config.http),
         *_check_limits(config.limits),
         *_check_raft(config.raft),
+        *_check_pinned(config.storage.pinned_collections),
         *_check_query(config.query),
         *check_peer(config, loopback=is_loopback(config.peer.host)),
         *check_cluster(config.cluster, config.peer),
@@ -59,6 +61,14 @@ def warnings(config: Config) -> list[str]:
     found += check_key_permissions("peer.tls_key", config.peer.tls_key)
     found += check_key_permissions("metadata.etcd_key", config.metadata.etcd_key)
     return found
+
+
+def _check_pinned(names: tuple[str, ...]) -> list[str]:
+    return [
+        f"storage.pinned_collections: {name!r} is not NAMESPACE/COLLECTION, such as shop/prices"
+        for name in names
+        if not re.fullmatch("[^/]+/[^/]+", name)
+    ]
 
 
 def _verbatim_warnings(config: Config) -> list[str]:

@@ -429,6 +429,26 @@ class Storage(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
             description="Size of the cache of recently read entities and index entries; 0 disables it.",
         ),
     ] = 64 * _MIB
+    pinned_collections: Annotated[
+        tuple[str, ...],
+        Meta(
+            description=(
+                "Collections, each as NAMESPACE/COLLECTION, whose documents stay in the entity cache once they have "
+                "been read, in up to half of it."
+            )
+        ),
+    ] = ()
+    index_filter_bytes: Annotated[
+        int,
+        Meta(
+            ge=0,
+            le=1024 * _GIB,
+            description=(
+                "Memory for Bloom filters of indexes that are often asked for absent values; one takes 4 bytes per "
+                "document. 0 disables them."
+            ),
+        ),
+    ] = 32 * _MIB
     write_buffer_bytes: Annotated[
         int, Meta(ge=_MIB, le=16 * _GIB, description="Size at which a RocksDB memtable is flushed to disk.")
     ] = 64 * _MIB

@@ -1,7 +1,10 @@
-"""Updates the node's polled metrics: pending writes, the entity cache, disk space and the cluster gauges."""
+"""Updates the node's polled metrics: pending writes, the read path, disk space and the cluster gauges."""
 
 from __future__ import annotations
 
+from typing import Any
+
+from themis_server.gateway.coalescing import Coalescer
 from themis_server.node.cluster_gauges import ClusterGauges, ClusterSources
 from themis_server.node.driver_observer import DriverObserver
 from themis_server.node.replication import ReplicationService
@@ -22,12 +25,15 @@ class Gauges:
         stores: Stores,
         replication: ReplicationService,
         sources: ClusterSources,
+        coalescer: Coalescer[Any],
     ) -> None:
         self._instruments = instruments
         self._observer = observer
         self._stores = stores
         self._replication = replication
         self._sources = sources
+        self._coalescer = coalescer
+        coalescer.on_wait = instruments.read_path.coalesce_wait_seconds.observe
         self._cluster = ClusterGauges(instruments.cluster, instruments.apply_lag_entries, sources)
         self._was_low = False
         instruments.disk_reserve_bytes.set(stores.space.reserve_bytes)
@@ -36,15 +42,28 @@ class Gauges:
     def update(self) -> None:
         """Update all polled metrics."""
         self._observer.flush()
-        instruments, pending, cache = self._instruments, self._replication.pending, self._stores.cache
+        instruments, pending = self._instruments, self._replication.pending
         instruments.proposals_in_flight.set(pending.count)
         instruments.proposal_bytes_in_flight.set(pending.size_bytes)
-        instruments.entity_cache_hits.value = cache.hits
-        instruments.entity_cache_misses.value = cache.misses
-        instruments.entity_cache_bytes.set(cache.size_bytes)
         instruments.topology_epoch.set(self._sources.topology().epoch)
+        self._update_read_path()
         self._update_disk()
         self._cluster.update()
+
+    def _update_read_path(self) -> None:
+        metrics, cache = self._instruments.read_path, self._stores.cache
+        metrics.hits.value = cache.hits
+        metrics.negative_hits.value = cache.negative_hits
+        metrics.misses.value = cache.misses
+        metrics.evictions.value = cache.segments.evictions
+        metrics.warmed.value = cache.warmed
+        metrics.size_bytes.set(cache.size_bytes)
+        metrics.protected_bytes.set(cache.segments.protected_bytes)
+        metrics.pinned_bytes.set(cache.segments.pinned_bytes)
+        metrics.filter_negatives.value = cache.filters.negatives
+        metrics.filter_false_positives.value = cache.filters.false_positives
+        metrics.filter_bytes.set(cache.filters.size_bytes)
+        metrics.coalesced.value = self._coalescer.coalesced
 
     def _update_disk(self) -> None:
         space = self._stores.space

@@ -44,6 +44,7 @@ from themis_server.metadata.topology import Node as Entry
 from themis_server.metadata.topology_manager import load_or_create
 from themis_server.node import descriptors
 from themis_server.node.admin_reset import AdminReset
+from themis_server.node.cache_keeper import CacheKeeper
 from themis_server.node.catalog_cleanup import clean_catalog
 from themis_server.node.cluster_gauges import ClusterSources
 from themis_server.node.driver_observer import DriverObserver
@@ -471,7 +472,8 @@ class Node:
         maintenance = ShardMaintenance(
             self._replicas, self._view, self._catalog, self._clock, state, storage, services.expiry.delete
         )
-        jobs = {**maintenance.tasks(), **services.jobs}
+        keeper = CacheKeeper(self._stores, self._catalog, storage.pinned_collections)
+        jobs = {**maintenance.tasks(), **keeper.tasks(), **services.jobs}
         indexing = IndexBuilder(self._replicas, self._catalog, self._groups.step_sizes)
         jobs["certificate-renewal"] = partial(renew_certificate, self.config, services.edge)
         jobs["indexing"] = partial(build_indexes, indexing, self._clock)
@@ -501,6 +503,7 @@ class Node:
                 metadata_rejection=lambda: self._fence.rejection,
                 clock=self._clock,
             ),
+            self._shards.coalescer,
         )
 
     # Callbacks for the components

@@ -93,7 +93,7 @@ def open_stores(config: Config, clock: Clock, instruments: Instruments, *, max_o
         write_buffer_bytes=storage.write_buffer_bytes,
         max_open_files=max_open_files,
     )
-    cache = EntityCache(state, storage.entity_cache_bytes)
+    cache = EntityCache(state, storage.entity_cache_bytes, storage.index_filter_bytes)
     instruments.rocksdb.watch("raft", log.property)
     instruments.rocksdb.watch("data", state.property)
     space = DiskSpace(directory.path, storage.disk_reserve_bytes, clock.monotonic_s)

@@ -10,6 +10,7 @@ from typing import Final
 
 from themis_server.observability.cluster_definitions import CLUSTER_METRICS
 from themis_server.observability.metrics import Kind, MetricSpec
+from themis_server.observability.read_path import READ_PATH_METRICS
 
 __all__ = ["ALL_METRICS", "render_reference"]
 
@@ -74,15 +75,6 @@ PROPOSALS_IN_FLIGHT: Final = MetricSpec(
 )
 PROPOSAL_BYTES_IN_FLIGHT: Final = MetricSpec(
     "themis_proposal_bytes_in_flight", Kind.GAUGE, "Bytes of writes waiting to be committed."
-)
-ENTITY_CACHE_HITS: Final = MetricSpec("themis_entity_cache_hits_total", Kind.COUNTER, "Entities read from memory.")
-ENTITY_CACHE_MISSES: Final = MetricSpec(
-    "themis_entity_cache_misses_total", Kind.COUNTER, "Entities that had to be read from the database."
-)
-ENTITY_CACHE_BYTES: Final = MetricSpec(
-    "themis_entity_cache_bytes",
-    Kind.GAUGE,
-    "Memory of the entity cache, estimated; bounded by storage.entity_cache_bytes.",
 )
 DISK_FREE: Final = MetricSpec(
     "themis_disk_free_bytes",
@@ -278,7 +270,9 @@ GC_PAUSE: Final = MetricSpec(
 )
 
 ALL_METRICS: Final[tuple[MetricSpec, ...]] = (
-    tuple(value for value in list(globals().values()) if isinstance(value, MetricSpec)) + CLUSTER_METRICS
+    tuple(value for value in list(globals().values()) if isinstance(value, MetricSpec))
+    + READ_PATH_METRICS
+    + CLUSTER_METRICS
 )
 
 

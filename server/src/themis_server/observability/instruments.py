@@ -15,6 +15,7 @@ from themis_server.observability.cluster import ClusterInstruments
 from themis_server.observability.log import LogHandler, get_logger
 from themis_server.observability.metrics import Counter, Distribution, Family, Gauge, Histogram, Registry
 from themis_server.observability.process import watch_process
+from themis_server.observability.read_path import ReadPathInstruments
 from themis_server.observability.rocksdb import RocksdbMetrics
 
 __all__ = ["Instruments", "OperationMetrics"]
@@ -88,9 +89,6 @@ class Instruments:
         self.apply_seconds: Final = histogram(definitions.APPLY).labels()
         self.proposals_in_flight: Final = gauge(definitions.PROPOSALS_IN_FLIGHT).labels()
         self.proposal_bytes_in_flight: Final = gauge(definitions.PROPOSAL_BYTES_IN_FLIGHT).labels()
-        self.entity_cache_hits: Final = counter(definitions.ENTITY_CACHE_HITS).labels()
-        self.entity_cache_misses: Final = counter(definitions.ENTITY_CACHE_MISSES).labels()
-        self.entity_cache_bytes: Final = gauge(definitions.ENTITY_CACHE_BYTES).labels()
         self.disk_free_bytes: Final = gauge(definitions.DISK_FREE).labels()
         self.disk_reserve_bytes: Final = gauge(definitions.DISK_RESERVE).labels()
         self.topology_epoch: Final = gauge(definitions.TOPOLOGY_EPOCH).labels()
@@ -128,6 +126,7 @@ class Instruments:
         self.gc_collections: Final = counter(definitions.GC_COLLECTIONS)
         self.gc_pause_seconds: Final = histogram(definitions.GC_PAUSE).labels()
         self.rocksdb: Final = RocksdbMetrics(self.registry)
+        self.read_path: Final = ReadPathInstruments(self.registry)
         self.cluster: Final = ClusterInstruments(self.registry)
         watch_process(self.registry)
         gauge(definitions.BUILD_INFO).labels(version).set(1)

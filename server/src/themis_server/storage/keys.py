@@ -21,7 +21,7 @@
       'M' group:2                             state machine position: applied index and term, last version
       'K' key...                              metadata: key -> value with revisions (group 0 only)
       'R'                                     revision of the metadata
-      'T' name...                             this node's cached metadata; local, not replicated
+      'T' name...                             this node's cached metadata and hot set; local, not replicated
       'W' shard:2 collection:4 bucket:4 series:16 version:8
                                               one day's points by series (see timeseries); the nil series holds points
                                               of many series in arrival order; bucket 0 holds the version up to which
@@ -57,6 +57,7 @@ _SHARDLESS = struct.Struct(">cIH")
 _POINTS = struct.Struct(">cHII16sQ")
 
 ENTITY_PREFIX_BYTES = 7
+ENTITY_KEY_BYTES = ENTITY_PREFIX_BYTES + 16
 METADATA_REVISION_KEY = b"R"
 METADATA_PREFIX = b"K"
 METADATA_GROUP = 0
@@ -125,6 +126,11 @@ def shardless_entries(written: Iterable[bytes]) -> list[bytes]:
     """Return the `shardless_entry` of each index entry key in `written`."""
     kind, between = ord("A"), slice(_GROUP.size, -16)
     return [b"A" + key[between] for key in written if key and key[0] == kind]
+
+
+def collection_of(key: bytes) -> int:
+    """Return the collection of an entity key, a layout key or a `shardless_entry`."""
+    return int.from_bytes(key[1:5] if key[:1] == b"A" else key[3:7])
 
 
 def entries_range(shard: int, collection: int) -> tuple[bytes, bytes]:
@@ -277,6 +283,11 @@ def machine_state(group: int) -> bytes:
 def metadata(key: str) -> bytes:
     """Key of a metadata entry."""
     return METADATA_PREFIX + key.encode()
+
+
+def hot_set_page(number: int) -> bytes:
+    """Key of a page of the entity cache's saved keys."""
+    return b"%bhot-set/%d" % (TOPOLOGY_KEY, number)
 
 
 def group_ranges(group: int) -> tuple[tuple[bytes, bytes], ...]:

@@ -68,7 +68,7 @@ def test_a_write_is_seen_by_the_next_read() -> None:
     assert at.cache.get(key(1)) == b"new"
 
 
-def test_misses_are_not_cached() -> None:
+def test_a_key_that_was_absent_is_found_once_written() -> None:
     at = Fixture()
     assert at.cache.get(key(1)) is None
     at.put(k1=b"now")

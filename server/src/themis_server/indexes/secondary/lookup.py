@@ -47,6 +47,11 @@ def lookup_keys(
     return sorted({b"E%b%b" % (entry[_SHARD_AND_COLLECTION], entry[_UUID]) for entry in entries})
 
 
+def is_complete(engine: BatchReader, shards: Sequence[int], collection: int, index: int) -> bool:
+    """Whether the index is complete in all of these shards."""
+    return _is_complete(tuple(engine.multi_get(_shard_keys(tuple(shards), collection, index)[0])), index)
+
+
 def uuids_by_span(
     engine: BatchReader, shard: int, collection: int, index: int, spans: Sequence[Span], count_max: int
 ) -> list[bytes] | None:
