@@ -909,7 +909,7 @@ paths:
     post:
       operationId: createIndex
       tags: [Catalogue]
-      summary: Create a secondary index.
+      summary: Create an index.
       description: |
         The index is built online, and queries use it once it is complete. If an identical index exists, it is returned.
         A unique index guarantees uniqueness once it is `ready`. Over duplicates it becomes `failed`; create it again after
@@ -918,6 +918,9 @@ paths:
         The fields are attribute paths. A dot descends into an object and `[*]` expands an array: an index on `tags[*]`
         serves `FILTER "new" IN doc.tags`. A compound index serves equality predicates on its leading fields, and a range on
         the next.
+
+        An index of type `vector` or `fulltext` is on top-level attributes. Every node builds it for its replicas, and a search
+        waits for that. Without such an index, the first search builds one.
       x-themis-routing: leader
       x-themis-idempotent: false
       x-themis-body-limit: small
@@ -1005,7 +1008,7 @@ paths:
       description: |
         Every node compares its local collection and index, and reports missing and surplus entries. Reads and writes
         continue. It takes some seconds per million documents, so allow enough time. Drop and recreate an index that is not
-        sound.
+        sound. Not for the types `vector` and `fulltext`.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -5925,12 +5928,15 @@ components:
           minItems: 1
           maxItems: 16
           items: {type: string, description: The name of a top-level attribute., minLength: 1, maxLength: 1024}
+        dimensions: {type: integer, format: int32, minimum: 1, maximum: 16384, description: 'For type `vector`, and required there: the number of elements of each vector.'}
+        analyzer: {type: string, minLength: 1, maxLength: 64, description: 'For type `fulltext`: the analyzer that searches use for the fields. Default: `text_en`.'}
     IndexType:
       type: string
       description: |
         The index type. `persistent` serves equality and range lookups. `ttl` does too, and deletes expired documents. `geo`
         is a geospatial index on one field with GeoJSON or [longitude, latitude], or on two fields, latitude and longitude.
-      enum: [persistent, ttl, geo]
+        `vector` serves nearest-neighbor searches on one field, by any metric. `fulltext` serves text searches on its fields.
+      enum: [persistent, ttl, geo, vector, fulltext]
     Index:
       type: object
       description: An index.
@@ -5948,7 +5954,7 @@ components:
           type: array
           description: Additional attributes stored in the entries; missing if there are none.
           items: {type: string, description: A name.}
-        state: {type: string, enum: [building, ready, failed], description: 'ready: queries use it, and a unique index holds. failed: a unique index could not be built, and has no effect.'}
+        state: {type: string, enum: [building, ready, failed], description: 'ready: queries use it, and a unique index holds. failed: a unique index could not be built, and has no effect; or a node cannot build a vector or full-text index at present.'}
         progress: {type: number, minimum: 0, maximum: 1, description: The fraction of the collection that is indexed.}
         created_at: {type: string, format: date-time, description: When it was created (RFC 3339).}
         unique: {type: boolean, description: Whether no two documents may have the same values. Missing before release 0.4.}
@@ -5957,6 +5963,8 @@ components:
           type: array
           description: Up to 10 values that made the build fail.
           items: {$ref: '#/components/schemas/Duplicate'}
+        dimensions: {type: integer, format: int32, minimum: 1, maximum: 16384, description: 'For type vector, the number of elements of each vector.'}
+        analyzer: {type: string, description: 'For type fulltext, the analyzer of its fields.'}
     Duplicate:
       type: object
       description: A value that several documents have.

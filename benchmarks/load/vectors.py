@@ -12,7 +12,8 @@ import numpy as np
 import numpy.typing as npt
 
 from benchmarks.load.rows import Rows
-from themis_server.indexes.vector import vector_file as storage
+from themis_server.indexes import segments
+from themis_server.indexes.vector.vector_segment import VectorFormat, VectorSegment, vector_name
 from themis_server.storage import values
 from tools.demo.entities import uuid5
 
@@ -54,14 +55,15 @@ class Vectors:
                 lines.write(b"%b\t%b\n" % (uuid5(f"articles/{number}").encode(), msgspec.json.encode(document)))
         return rows
 
-    def matrix(self, path: Path) -> storage.VectorFile:
-        """Write them as the file that a node searches, in which the row of each is its number."""
+    def segment(self) -> segments.Segment[VectorSegment]:
+        """Index them as a node does, each under its number as the key."""
         stored = [
-            (number.to_bytes(16), values.pack(1, msgspec.json.encode(document)))
+            (number.to_bytes(segments.KEY_BYTES), values.pack(1, msgspec.json.encode(document)))
             for number, document in enumerate(self._documents())
         ]
-        storage.write(path, [(1, [stored])], storage.VectorReader("embedding", DIMENSION), DIMENSION)
-        return storage.VectorFile(path)
+        form, out = VectorFormat([vector_name("embedding", DIMENSION)]), segments.MemoryWriter()
+        segments.build(form, [stored], segments.NO_KEYS, out)
+        return segments.Segment(form, out.sections)
 
     def _documents(self) -> Iterator[dict[str, Any]]:
         for number, (vector, language) in enumerate(zip(self.vectors, self.languages.tolist(), strict=True)):

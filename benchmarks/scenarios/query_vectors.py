@@ -17,13 +17,12 @@ from benchmarks.databases import Ask, Cost
 from benchmarks.figures import Figure, Series, Threshold, paired_ratio
 from benchmarks.load import vectors
 from benchmarks.load.rows import fill
-from benchmarks.load.vectors import DIMENSION, LANGUAGES, NAMESPACE, NEAREST, SampleVector, Vectors
+from benchmarks.load.vectors import LANGUAGES, NAMESPACE, NEAREST, SampleVector, Vectors
 from benchmarks.peers.peer import PeerContext, PeerMissingError
 from benchmarks.peers.vectors import PgVector, faiss, pgvector
+from themis_server.indexes.segments import Part
 from themis_server.indexes.vector.ranking import Page
-from themis_server.indexes.vector.vector_file import VectorReader
 from themis_server.query.store import VectorQuery
-from themis_server.storage.memory import MemoryEngine
 from themis_server.worker.columns import PreFilterSpec
 from themis_server.worker.neighbor_search import NeighborSearch
 
@@ -166,15 +165,16 @@ def _faiss(stack: contextlib.ExitStack, setting: PeerContext, made: Vectors) -> 
     return measure, _enough(recall, _PROBES)
 
 
-def _alone(_stack: contextlib.ExitStack, setting: PeerContext, made: Vectors) -> tuple[Ask, float]:
+def _alone(_stack: contextlib.ExitStack, _setting: PeerContext, made: Vectors) -> tuple[Ask, float]:
     """Do what faiss does: with the filter ready, and without a request or documents."""
-    matrix, asked = made.matrix(setting.scratch / "matrix"), made.questions
-    languages = made.languages[matrix.lists.order].astype(np.uint16)
-    view, reader = MemoryEngine(), VectorReader("embedding", DIMENSION)
-    searches = [
-        NeighborSearch(matrix, [], 1, view, reader, passing=PreFilterSpec([(languages, passes.tobytes())]))
-        for passes in np.eye(LANGUAGES, dtype=np.bool_)
-    ]
+    segment, asked = made.segment(), made.questions
+    numbers = np.argsort(segment.rows)  # of each row
+    languages = made.languages[numbers].astype(np.uint16)
+
+    def search(passes: bytes) -> NeighborSearch:
+        return NeighborSearch([Part(segment)], lambda _: PreFilterSpec([(languages, passes)]))
+
+    searches = [search(passes.tobytes()) for passes in np.eye(LANGUAGES, dtype=np.bool_)]
 
     def ask(question: SampleVector) -> Page:
         return next(
@@ -188,7 +188,7 @@ def _alone(_stack: contextlib.ExitStack, setting: PeerContext, made: Vectors) ->
         cpu_s = (time.thread_time() - before_s) / times
         return Cost(cpu_s, cpu_s)
 
-    return measure, _recall([matrix.lists.order[ask(question)].tolist() for question in asked], asked)
+    return measure, _recall([numbers[ask(question)].tolist() for question in asked], asked)
 
 
 def _enough(recall: Callable[[int], float], settings: Iterable[int]) -> float:

@@ -59,7 +59,7 @@ PATHS: Final = (
     _probe("edges by index", "query.graph.indexed_edges:IndexedEdges.neighbors", "traversal"),
     _probe("adjacency cache", "query.graph.cached_edges:CachedEdges.neighbors", "long_traversal"),
     _probe("breadth-first search by arrays", "query.graph.frontier_search:FrontierSearch.search", "long_reachable"),
-    _probe("vector file", "worker.vectors:VectorProvider.pages", "nearest"),
+    _probe("vector file", "worker.neighbor_search:NeighborSearch.pages", "nearest"),
     _probe("inline vector search", "coordinator.inline_vectors:InlineVectorSearch.nearest", "nearest", "one"),
     _probe("inline vector_search", "coordinator.inline_store:InlineStore.vector_search", "vector_search", "one"),
     _probe("text file", "worker.fulltext:MergedTextIndex.pages", "text_search"),

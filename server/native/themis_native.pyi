@@ -629,7 +629,7 @@ class PreFilter:
         count: int,
         tests: Sequence[tuple[npt.NDArray[np.uint16], bytes]],
         untested: Iterable[int],
-        gone: Iterable[int],
+        live: npt.NDArray[np.uint8] | None,
     ) -> PreFilter:
         """Create a pre-filter.
 
@@ -638,17 +638,33 @@ class PreFilter:
             tests: For each predicate, the dictionary code of each vector's value, and one byte per code, 0 if it fails.
                 A code beyond those bytes passes.
             untested: Positions of vectors that pass regardless of the predicates.
-            gone: Positions of vectors that never pass.
+            live: 0 for each vector that never passes; None if there is none.
         """
     def part(self, tried: int) -> float:
         """Estimate the selectivity from a sample of about `tried` vectors."""
 
 @final
 class Matrix:
-    """Vectors of one dimension, as 4 byte floats. The arrays are not copied."""
+    """Quantized vectors of one dimension: a number is scale * (high + low / 65536). The arrays are not copied.
 
-    def __new__(cls, vectors: npt.NDArray[np.float32], lengths: npt.NDArray[np.float32]) -> Matrix:
-        """Wrap the arrays. A norm is NaN where there is no vector, and infinite where float32 cannot hold one."""
+    A search reads the high parts of all candidates, and the low parts only of those that may be the nearest.
+    """
+
+    def __new__(
+        cls,
+        lengths: npt.NDArray[np.float32],
+        scales: npt.NDArray[np.float32],
+        lows: npt.NDArray[np.int16],
+        highs: npt.NDArray[np.int8],
+    ) -> Matrix:
+        """Wrap the fields of records from `encode`."""
+    @staticmethod
+    def encode(texts: Sequence[bytes], dimension: int) -> bytes:
+        """Quantize valid JSON; return for each text a packed record of its norm, scale, low parts and high parts.
+
+        The norm is NaN where there is no vector of that dimension, and infinite for an array of arrays or a vector that
+        is too long or short to be quantized.
+        """
     def rank(
         self,
         ranking: Ranking,

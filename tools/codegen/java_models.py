@@ -58,6 +58,7 @@ _RELEASED: Final = {
     "GraphTraversal": ("start", "max_depth", "edge_type", "min_depth", "direction", "limit", "namespace"),
     "Health": ("status",),
     "Index": ("name", "type", "fields", "sparse", "expire_after_s", "stored", "state", "progress", "created_at"),
+    "IndexCreate": ("fields", "name", "type", "sparse", "unique", "expire_after_s", "stored"),
     "IndexVerified": ("sound", "nodes", "missing"),
     "QueryOptions": (
         *("full_count", "count", "profile", "stream", "max_runtime_ms", "memory_limit", "fail_on_warning"),

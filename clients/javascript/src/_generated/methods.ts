@@ -329,6 +329,18 @@ export interface CreateIndexOptions extends WriteOptions, NamespaceOption {
   readonly stored?: readonly string[];
 
   /**
+   * For type `vector`, and required there: the number of elements of each
+   * vector.
+   */
+  readonly dimensions?: number;
+
+  /**
+   * For type `fulltext`: the analyzer that searches use for the fields.
+   * Default: `text_en`.
+   */
+  readonly analyzer?: string;
+
+  /**
    * Whether to return only when the index is ready, and fail if its build
    * fails; by default only for a unique index. If the call's timeout passes
    * first, the build goes on.
@@ -1240,7 +1252,7 @@ export abstract class OperationMethods {
   }
 
   /**
-   * Create a secondary index.
+   * Create an index.
    *
    * The index is built online, and queries use it once it is complete. If an
    * identical index exists, it is returned. A unique index guarantees
@@ -1251,6 +1263,10 @@ export abstract class OperationMethods {
    * expands an array: an index on `tags[*]` serves `FILTER "new" IN doc.tags`.
    * A compound index serves equality predicates on its leading fields, and a
    * range on the next.
+   *
+   * An index of type `vector` or `fulltext` is on top-level attributes. Every
+   * node builds it for its replicas, and a search waits for that. Without such
+   * an index, the first search builds one.
    *
    * @param collection The name of the collection.
    * @param fields The indexed attributes, in order.
@@ -1272,6 +1288,8 @@ export abstract class OperationMethods {
         unique: options.unique,
         expire_after_s: options.expireAfterS,
         stored: options.stored,
+        dimensions: options.dimensions,
+        analyzer: options.analyzer,
       },
     }));
   }
@@ -1322,7 +1340,7 @@ export abstract class OperationMethods {
    * Every node compares its local collection and index, and reports missing and
    * surplus entries. Reads and writes continue. It takes some seconds per
    * million documents, so allow enough time. Drop and recreate an index that is
-   * not sound.
+   * not sound. Not for the types `vector` and `fulltext`.
    *
    * @param collection The name of the collection.
    * @param index The name of the index.
@@ -2726,7 +2744,7 @@ export abstract class HandleOperations {
   }
 
   /**
-   * Create a secondary index.
+   * Create an index.
    *
    * The index is built online, and queries use it once it is complete. If an
    * identical index exists, it is returned. A unique index guarantees
@@ -2737,6 +2755,10 @@ export abstract class HandleOperations {
    * expands an array: an index on `tags[*]` serves `FILTER "new" IN doc.tags`.
    * A compound index serves equality predicates on its leading fields, and a
    * range on the next.
+   *
+   * An index of type `vector` or `fulltext` is on top-level attributes. Every
+   * node builds it for its replicas, and a search waits for that. Without such
+   * an index, the first search builds one.
    *
    * @param fields The indexed attributes, in order.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
@@ -2789,7 +2811,7 @@ export abstract class HandleOperations {
    * Every node compares its local collection and index, and reports missing and
    * surplus entries. Reads and writes continue. It takes some seconds per
    * million documents, so allow enough time. Drop and recreate an index that is
-   * not sound.
+   * not sound. Not for the types `vector` and `fulltext`.
    *
    * @param index The name of the index.
    * @throws NamespaceNotFoundError: There is no namespace of this name.

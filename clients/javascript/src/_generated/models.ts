@@ -61,7 +61,8 @@ export type TransactionOp = (typeof TransactionOp)[keyof typeof TransactionOp];
  * The index type. `persistent` serves equality and range lookups. `ttl` does
  * too, and deletes expired documents. `geo` is a geospatial index on one field
  * with GeoJSON or [longitude, latitude], or on two fields, latitude and
- * longitude.
+ * longitude. `vector` serves nearest-neighbor searches on one field, by any
+ * metric. `fulltext` serves text searches on its fields.
  */
 export const IndexType = {
   /** `persistent`. */
@@ -70,13 +71,18 @@ export const IndexType = {
   TTL: "ttl",
   /** `geo`. */
   GEO: "geo",
+  /** `vector`. */
+  VECTOR: "vector",
+  /** `fulltext`. */
+  FULLTEXT: "fulltext",
 } as const;
 
 /**
  * The index type. `persistent` serves equality and range lookups. `ttl` does
  * too, and deletes expired documents. `geo` is a geospatial index on one field
  * with GeoJSON or [longitude, latitude], or on two fields, latitude and
- * longitude.
+ * longitude. `vector` serves nearest-neighbor searches on one field, by any
+ * metric. `fulltext` serves text searches on its fields.
  */
 export type IndexType = (typeof IndexType)[keyof typeof IndexType];
 
@@ -820,6 +826,18 @@ export interface IndexCreate {
    * index covers read no documents.
    */
   readonly stored?: readonly string[];
+
+  /**
+   * For type `vector`, and required there: the number of elements of each
+   * vector.
+   */
+  readonly dimensions?: number;
+
+  /**
+   * For type `fulltext`: the analyzer that searches use for the fields.
+   * Default: `text_en`.
+   */
+  readonly analyzer?: string;
 }
 
 /** A value that several documents have. */
@@ -855,7 +873,8 @@ export interface Index {
 
   /**
    * ready: queries use it, and a unique index holds. failed: a unique index
-   * could not be built, and has no effect.
+   * could not be built, and has no effect; or a node cannot build a vector or
+   * full-text index at present.
    */
   readonly state: string;
 
@@ -876,6 +895,12 @@ export interface Index {
 
   /** Up to 10 values that made the build fail. */
   readonly duplicates?: readonly Duplicate[];
+
+  /** For type vector, the number of elements of each vector. */
+  readonly dimensions?: number;
+
+  /** For type fulltext, the analyzer of its fields. */
+  readonly analyzer?: string;
 }
 
 /** The indexes of a collection. */

@@ -269,6 +269,8 @@ export const isIndex: Shape<Index> = record<Index>({
   unique: optional(flag),
   error: optional(isItemError),
   duplicates: optional(list(isDuplicate)),
+  dimensions: optional(integer),
+  analyzer: optional(text),
 });
 
 export const isIndexList: Shape<IndexList> = record<IndexList>({

@@ -1,11 +1,13 @@
 //! `Measure`: exact (f64) similarity or distance to a query vector.
 
 use std::str::from_utf8;
+use std::sync::OnceLock;
 
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 use pyo3::types::{PyFloat, PyInt, PyList};
 
+use super::quantized::QuantizedQuery;
 use super::with_room;
 use crate::objects;
 
@@ -29,6 +31,7 @@ pub struct Measure {
     pub metric: Metric,
     pub to: Vec<f64>,
     pub length: f64,
+    quantized: OnceLock<QuantizedQuery>,
 }
 
 #[pymethods]
@@ -43,7 +46,12 @@ impl Measure {
         };
         let to = numbers_of(to)?.ok_or_else(|| PyValueError::new_err("a vector must contain only numbers"))?;
         let length = length(to.iter().copied());
-        Ok(Measure { metric, to, length })
+        Ok(Measure {
+            metric,
+            to,
+            length,
+            quantized: OnceLock::new(),
+        })
     }
 
     /// Score a list.
@@ -60,6 +68,15 @@ impl Measure {
 }
 
 impl Measure {
+    /// Return the query vector in 16 bits per number.
+    pub fn quantized(&self) -> PyResult<&QuantizedQuery> {
+        if let Some(known) = self.quantized.get() {
+            return Ok(known);
+        }
+        let codes = with_room(self.to.len())?;
+        Ok(self.quantized.get_or_init(|| QuantizedQuery::new(&self.to, codes)))
+    }
+
     fn measured(&self, vector: &[f64]) -> Option<f64> {
         let pairs = vector.iter().zip(&self.to);
         let product = || pairs.clone().fold(0.0, |sum, (one, other)| sum + one * other);
@@ -91,7 +108,7 @@ fn numbers_of(list: &Bound<'_, PyList>) -> PyResult<Option<Vec<f64>>> {
 }
 
 /// Read valid JSON; None if it is not an array of 1 to `count_max` numbers.
-fn parse(text: &[u8], count_max: usize, numbers: &mut Vec<f64>) -> Option<()> {
+pub fn parse(text: &[u8], count_max: usize, numbers: &mut Vec<f64>) -> Option<()> {
     let members = from_utf8(text)
         .ok()?
         .trim_ascii()
@@ -107,7 +124,7 @@ fn parse(text: &[u8], count_max: usize, numbers: &mut Vec<f64>) -> Option<()> {
 }
 
 /// Return the Euclidean norm, rounded only once, so that |(3, 4)| is 5 and parallel vectors have cosine 1.
-fn length(numbers: impl Iterator<Item = f64> + Clone) -> f64 {
+pub fn length(numbers: impl Iterator<Item = f64> + Clone) -> f64 {
     let most = numbers.clone().fold(0.0, |most, number| number.abs().max(most));
     if most == 0.0 || most.is_infinite() {
         return most;

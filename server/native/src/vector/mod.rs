@@ -1,12 +1,13 @@
 //! The numeric kernels of vector search. Python decides which vectors are candidates.
 //!
 //! ```text
-//! matrix (f32) -> prefilter -> ranking: page by page -> measure (exact, from the documents)
+//! prefilter -> matrix (8 bits: bounds) -> ranking (24 bits), page by page -> measure (exact, from the documents)
 //! ```
 
 mod matrix;
 mod measure;
 mod prefilter;
+mod quantized;
 mod ranking;
 
 use pyo3::buffer::{Element, PyBuffer};

@@ -8,22 +8,16 @@ use pyo3::pybacked::PyBackedBytes;
 use super::{numbers_in, with_room};
 use crate::objects;
 
-#[derive(Clone, Copy, PartialEq)]
-enum Since {
-    Unchanged,
-    /// Its attribute values may have changed.
-    Untested,
-    Gone,
-}
-
 /// Excludes vectors by the attribute values of their entities.
 #[pyclass(frozen, module = "themis_native")]
 pub struct PreFilter {
     pub count: usize,
     /// For each predicate: the dictionary code of each vector's value, and whether each code passes.
     tests: Vec<(PyBuffer<u16>, PyBackedBytes)>,
-    /// Empty if nothing has changed.
-    since: Vec<Since>,
+    /// Whether the attribute values of each vector may have changed; empty if none has.
+    untested: Vec<bool>,
+    /// 0 for each deleted vector.
+    live: Option<PyBuffer<u8>>,
 }
 
 #[pymethods]
@@ -33,28 +27,33 @@ impl PreFilter {
         count: usize,
         tests: Vec<(PyBuffer<u16>, PyBackedBytes)>,
         untested: &Bound<'_, PyAny>,
-        gone: &Bound<'_, PyAny>,
+        live: Option<PyBuffer<u8>>,
     ) -> PyResult<Self> {
-        if tests.iter().any(|(numbers, _)| numbers.item_count() != count) {
+        if tests.iter().any(|(numbers, _)| numbers.item_count() != count)
+            || live.as_ref().is_some_and(|live| live.item_count() != count)
+        {
             return Err(PyValueError::new_err("there must be a value for each vector"));
         }
-        let mut since = Vec::new();
-        for (places, now) in [(untested, Since::Untested), (gone, Since::Gone)] {
-            for place in places.try_iter()? {
-                if since.is_empty() {
-                    since = with_room(count)?;
-                    since.resize(count, Since::Unchanged);
-                }
-                let known = since.get_mut(place?.extract::<usize>()?);
-                *known.ok_or_else(|| PyValueError::new_err("there is no such vector"))? = now;
+        let mut changed = Vec::new();
+        for place in untested.try_iter()? {
+            if changed.is_empty() {
+                changed = with_room(count)?;
+                changed.resize(count, false);
             }
+            let known = changed.get_mut(place?.extract::<usize>()?);
+            *known.ok_or_else(|| PyValueError::new_err("there is no such vector"))? = true;
         }
-        Ok(PreFilter { count, tests, since })
+        Ok(PreFilter {
+            count,
+            tests,
+            untested: changed,
+            live,
+        })
     }
 
     /// Estimate the selectivity.
     fn part(&self, py: Python<'_>, tried: usize) -> PyResult<Py<PyAny>> {
-        if self.tests.is_empty() && self.since.is_empty() {
+        if self.tests.is_empty() && self.live.is_none() {
             return objects::float(py, 1.0);
         }
         let places = (0..self.count).step_by((self.count / tried.max(1)).max(1));
@@ -70,12 +69,11 @@ impl PreFilter {
         let tests = self.tests.iter();
         let tests = tests.map(|(numbers, passed)| Ok((numbers_in(py, numbers)?, &**passed)));
         let tests = tests.collect::<PyResult<Vec<_>>>()?;
-        Ok(move |place: usize| match self.since.get(place) {
-            Some(Since::Gone) => false,
-            Some(Since::Untested) => true,
-            _ => tests
-                .iter()
-                .all(|(numbers, passed)| passed.get(usize::from(numbers[place])) != Some(&0)),
+        let live = self.live.as_ref().map(|live| numbers_in(py, live)).transpose()?;
+        Ok(move |place: usize| {
+            let passes = |(numbers, passed): &(&[u16], &[u8])| passed.get(usize::from(numbers[place])) != Some(&0);
+            live.is_none_or(|live| live[place] != 0)
+                && (tests.iter().all(passes) || self.untested.get(place) == Some(&true))
         })
     }
 }

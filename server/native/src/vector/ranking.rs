@@ -1,23 +1,34 @@
 //! `Ranking`: incremental top-k by approximate score. Scores within the error bound of each other share a page.
 
 use std::cmp::Ordering;
+use std::ops::Range;
 
 use pyo3::buffer::PyBuffer;
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 use pyo3::types::PyBytes;
 
-use super::{numbers_in, reserve};
+use super::{numbers_in, reserve, Matrix, Measure};
 
 /// How many times the page size is sorted, to find a gap at which the page can end.
 const SORTED: usize = 4;
 
 type Scored = (f64, u32);
 
+/// The matrix that has the vectors with some numbers.
+struct Source {
+    numbers: Range<usize>,
+    matrix: Py<Matrix>,
+    measure: Py<Measure>,
+}
+
 /// Scores with their vector numbers.
 #[pyclass(module = "themis_native")]
 pub struct Ranking {
     left: Vec<Scored>,
+    /// Upper bounds of the scores that no page has needed yet.
+    bounds: Vec<Scored>,
+    sources: Vec<Source>,
     nulls: Vec<u32>,
     /// Scores that differ by at most this may be in the wrong order; infinite if they are meaningless.
     doubt: f64,
@@ -31,6 +42,8 @@ impl Ranking {
     fn new(first: usize) -> Self {
         Ranking {
             left: Vec::new(),
+            bounds: Vec::new(),
+            sources: Vec::new(),
             nulls: Vec::new(),
             doubt: 0.0,
             size: first.max(1),
@@ -41,7 +54,7 @@ impl Ranking {
     fn add(&mut self, py: Python<'_>, scores: PyBuffer<f64>, doubt: f64) -> PyResult<()> {
         let scores = numbers_in(py, &scores)?;
         let count = u32::try_from(scores.len()).map_err(|_| PyValueError::new_err("there are too many scores"))?;
-        self.reserve(scores.len())?;
+        reserve(&mut self.left, scores.len())?;
         self.doubt_by(doubt);
         (0..count)
             .zip(scores)
@@ -51,10 +64,11 @@ impl Ranking {
     /// Remove and return the next page.
     fn page<'py>(&mut self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
         if self.doubt.is_infinite() {
-            reserve(&mut self.left, self.nulls.len())?;
+            reserve(&mut self.left, self.nulls.len() + self.bounds.len())?;
+            self.left.append(&mut self.bounds);
             self.left.extend(self.nulls.drain(..).map(|number| (0.0, number)));
         }
-        let count = first_apart(&mut self.left, self.size, self.doubt);
+        let count = self.next_page(py)?;
         self.size = self.size.saturating_mul(2);
         packed(py, self.left.drain(..count).map(|(_, number)| number))
     }
@@ -67,12 +81,77 @@ impl Ranking {
 }
 
 impl Ranking {
-    pub fn reserve(&mut self, more: usize) -> PyResult<()> {
-        reserve(&mut self.left, more)
+    /// Prepare for `count` calls of `push_bound` with some of the `numbers`, which are those of a matrix.
+    pub fn add_source(
+        &mut self,
+        numbers: Range<usize>,
+        matrix: &Bound<'_, Matrix>,
+        measure: &Bound<'_, Measure>,
+        count: usize,
+    ) -> PyResult<()> {
+        let (matrix, measure) = (matrix.clone().unbind(), measure.clone().unbind());
+        reserve(&mut self.sources, 1)?;
+        self.sources.push(Source {
+            numbers,
+            matrix,
+            measure,
+        });
+        reserve(&mut self.bounds, count)
+    }
+
+    /// Add an upper bound of a score.
+    pub fn push_bound(&mut self, bound: f64, number: u32) -> PyResult<()> {
+        if bound.is_nan() {
+            return self.push(bound, number);
+        }
+        self.bounds.push((bound, number));
+        Ok(())
+    }
+
+    /// Move the next page to the front of `left`, refining bounds until none can belong to it; return its size.
+    fn next_page(&mut self, py: Python<'_>) -> PyResult<usize> {
+        let mut batch = self.size;
+        loop {
+            batch = batch.saturating_mul(SORTED);
+            let Some(ceiling) = self.refine(py, batch)? else {
+                return Ok(first_apart(&mut self.left, self.size, self.doubt));
+            };
+            self.left.sort_unstable_by(greater_first);
+            let certain = self.left.partition_point(|&(score, _)| score > ceiling);
+            let count = first_apart(&mut self.left[..certain], self.size, self.doubt);
+            if count < certain {
+                return Ok(count);
+            }
+        }
+    }
+
+    /// Replace the `count` greatest bounds by scores; return the greatest bound that is left.
+    fn refine(&mut self, py: Python<'_>, count: usize) -> PyResult<Option<f64>> {
+        let kept = self.bounds.len().saturating_sub(count);
+        let ceiling = kept.checked_sub(1).map(|last| {
+            let (_, greatest, _) = self
+                .bounds
+                .select_nth_unstable_by(last, |one, other| one.0.total_cmp(&other.0));
+            greatest.0
+        });
+        reserve(&mut self.left, self.bounds.len() - kept)?;
+        while self.bounds.len() > kept {
+            let (_, number) = self.bounds.swap_remove(kept);
+            let at = number as usize;
+            let source = self.sources.iter().find(|source| source.numbers.contains(&at));
+            let Source {
+                numbers,
+                matrix,
+                measure,
+            } = source.expect("every bound has a source");
+            let score = matrix.get().refine(py, measure.get(), at - numbers.start)?;
+            self.push(score, number)?;
+        }
+        Ok(ceiling)
     }
 
     /// Add a score; capacity must have been reserved.
-    pub fn push(&mut self, score: f64, number: u32) -> PyResult<()> {
+    fn push(&mut self, score: f64, number: u32) -> PyResult<()> {
         if score.is_nan() {
             reserve(&mut self.nulls, 1)?;
             self.nulls.push(number);

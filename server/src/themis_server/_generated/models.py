@@ -253,10 +253,11 @@ Figures: TypeAlias = msgspec.Raw
 TransactionOp: TypeAlias = Literal["check", "put", "patch", "delete"]
 """The kind of an operation. `check` writes nothing and needs `if_match`; `put` and `patch` need `doc`."""
 
-IndexType: TypeAlias = Literal["persistent", "ttl", "geo"]
+IndexType: TypeAlias = Literal["persistent", "ttl", "geo", "vector", "fulltext"]
 """The index type. `persistent` serves equality and range lookups. `ttl` does too, and deletes expired documents.
 `geo` is a geospatial index on one field with GeoJSON or [longitude, latitude], or on two fields, latitude and
-longitude.
+longitude. `vector` serves nearest-neighbor searches on one field, by any metric. `fulltext` serves text
+searches on its fields.
 """
 
 OnDelete: TypeAlias = Literal["restrict", "cascade", "set_null"]
@@ -736,6 +737,12 @@ class IndexCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
     ) = msgspec.UNSET
     """Additional attributes stored in the entries, so that queries which the index covers read no documents."""
 
+    dimensions: Annotated[int, msgspec.Meta(ge=1, le=16384)] | msgspec.UnsetType = msgspec.UNSET
+    """For type `vector`, and required there: the number of elements of each vector."""
+
+    analyzer: Annotated[str, msgspec.Meta(min_length=1, max_length=64)] | msgspec.UnsetType = msgspec.UNSET
+    """For type `fulltext`: the analyzer that searches use for the fields. Default: `text_en`."""
+
 
 class Duplicate(msgspec.Struct, kw_only=True, frozen=True):
     """A value that several documents have."""
@@ -769,7 +776,9 @@ class Index(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """Additional attributes stored in the entries; missing if there are none."""
 
     state: Literal["building", "ready", "failed"]
-    """ready: queries use it, and a unique index holds. failed: a unique index could not be built, and has no effect."""
+    """ready: queries use it, and a unique index holds. failed: a unique index could not be built, and has no effect;
+    or a node cannot build a vector or full-text index at present.
+    """
 
     progress: float
     """The fraction of the collection that is indexed."""
@@ -785,6 +794,12 @@ class Index(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     duplicates: list[Duplicate] | None = None
     """Up to 10 values that made the build fail."""
+
+    dimensions: int | None = None
+    """For type vector, the number of elements of each vector."""
+
+    analyzer: str | None = None
+    """For type fulltext, the analyzer of its fields."""
 
 
 class IndexList(msgspec.Struct, kw_only=True, frozen=True):

@@ -16,8 +16,11 @@ from themis_server.backup.definitions import CollectionDefinition, Definitions, 
 from themis_server.backup.errors import BackupError, DamagedBackupError
 from themis_server.backup.manifest import BackupId, File
 from themis_server.backup.repository import Repository
+from themis_server.indexes.fulltext.analyzers import ANALYZERS
 from themis_server.indexes.secondary.entries import InvalidField, parse_field
+from themis_server.indexes.vector.vector_segment import DIMENSIONS_MAX
 from themis_server.metadata import releases
+from themis_server.metadata.catalog_records import FULLTEXT, VECTOR
 from themis_server.shard.ttl import TTL
 from themis_server.storage.references import EDGE_ENDPOINTS
 
@@ -166,6 +169,10 @@ def check_definitions(plan: Plan) -> None:
             for index in one.indexes.indexes:
                 if not (0 < index.number < one.indexes.next_number <= _NUMBER_MAX and index.fields):
                     raise BackupError(f"the index {index.name[:64]!r} of {one.label} has no valid number or no fields")
+                if (index.type == VECTOR and not 0 < index.dimensions <= DIMENSIONS_MAX) or (
+                    index.type == FULLTEXT and index.analyzer not in ANALYZERS
+                ):
+                    raise BackupError(f"the index {index.name[:64]!r} of {one.label} has invalid options")
                 for field in (*index.fields, *index.stored):
                     parse_field(field)
         except (InvalidUrn, InvalidField) as error:

@@ -179,6 +179,8 @@ class Restorer:
                 raise conflict(
                     f"{handle.collection.name} has lost the index {original.name}; drop it and restore again"
                 )
+            if index.is_search:  # each node builds it in the background
+                continue
             if index.failure is None:
                 is_claiming = index.uniqueness not in (None, Uniqueness.HOLDS)
                 fractions.append(built.get(index.number, 0.0) / (2 if is_claiming else 1))

@@ -106,17 +106,20 @@ class Query(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
             ge=0,
             le=1024 * _GIB,
             description=(
-                "Disk space for vector indexes, used by nearest-neighbor search (4 bytes per dimension); 0 "
-                "disables them."
+                "Disk space for vector indexes (3 bytes per dimension). Beyond it, undeclared ones that no search has "
+                "used for an hour are deleted; 0 disables vector indexes."
             ),
         ),
-    ] = 1024 * _MIB
+    ] = 8 * _GIB
     words_bytes_max: Annotated[
         int,
         Meta(
             ge=0,
             le=1024 * _GIB,
-            description="Disk space for full-text indexes; 0 disables them, so that every search scans all documents.",
+            description=(
+                "Disk space for full-text indexes. Beyond it, undeclared ones that no search has used for an hour are "
+                "deleted; 0 disables them, so that every search scans all documents."
+            ),
         ),
     ] = 1024 * _MIB
     answer_bytes_max: Annotated[

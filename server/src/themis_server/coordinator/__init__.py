@@ -17,6 +17,7 @@ was lost; bind parameter values are never shown or logged. Must not know: HTTP, 
     generated_queries      server-written AQL, for `graph_search` and `vector_search`
     document_filters       the JSON filters of vector searches and change feeds
     index_verifier         checks an index against its documents on every node
+    search_index_status    what declared vector and full-text indexes cover, and their progress on every node
     failures               the errors that clients get
     query_info, slow_log, query_metrics    observability
 """

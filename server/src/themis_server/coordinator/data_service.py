@@ -17,10 +17,11 @@ from themis_server.coordinator.query_writer import QueryWriter
 from themis_server.coordinator.request import QueryRequest
 from themis_server.coordinator.spill_quota import SpillQuota
 from themis_server.derived.registry import DerivedFileRegistry, WatchMarks
+from themis_server.derived.search_indexes import IndexMarks, SearchIndexes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.graphs import find_graph
-from themis_server.gateway.local_state import LocalState, intact_shards
+from themis_server.gateway.local_state import LocalState
 from themis_server.gateway.read_session import ReadSession, query_collection
 from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.gateway.series import executor
@@ -35,17 +36,17 @@ from themis_server.worker.messages import (
     Commit,
     CountEntities,
     DerivedFileInfo,
-    DerivedKind,
     EndScan,
     ErrorReply,
     Fetch,
     FindCollection,
     FindColumns,
-    FindDerivedFile,
     FindEntries,
     FindGraph,
     FindRing,
+    FindSearchIndex,
     Gather,
+    IndexState,
     ListCollections,
     Lock,
     LockDocuments,
@@ -56,7 +57,6 @@ from themis_server.worker.messages import (
     Refresh,
     Reply,
     ReportColumnsBuilt,
-    ReportDerivedFileBuilt,
     ReportScan,
     Request,
     ReserveSpill,
@@ -65,7 +65,7 @@ from themis_server.worker.messages import (
     SwapRecord,
     Unlock,
     ValidateSnapshot,
-    WatchDerivedFile,
+    WatchSearchIndex,
     WriteChanges,
     make_reply,
 )
@@ -92,7 +92,7 @@ class DataServices:
     local_state: LocalState
     cache: EntityCache
     columns: DerivedFileRegistry
-    derived: Mapping[DerivedKind, DerivedFileRegistry]
+    search_indexes: SearchIndexes
     series: executor.SeriesExecutor
     timeout_s: float
     """How long a local replica may take for a read barrier."""
@@ -115,9 +115,9 @@ class QueryDataService:
         routing, placements = services.gateway.routing, reads.placements()
         self._is_fragment = bool(request.fragment_shards)
         self._may_build = request.is_index_build or self._is_fragment
-        """Whether it may take the time to build derived files from scratch."""
+        """Whether it may take the time to build column files from scratch."""
         self.wants_build = False
-        """Whether a derived file that does not exist yet would have helped it."""
+        """Whether a column file that does not exist yet would have helped it."""
         self.shards = request.fragment_shards or tuple([place.group for place in placements])
         """The Raft groups of the shards that it reads: all, or those of a fragment."""
         self.fragment_count = 1
@@ -139,11 +139,10 @@ class QueryDataService:
             self._fragments = Fragments(routing.me, pinned, places, runner, reads.provenance)
         self._marks: WatchMarks = {}
         """The positions of the write watches before the snapshot was opened."""
-        self._derived_marks: Mapping[DerivedKind, WatchMarks] = {}
+        self._index_marks: IndexMarks = {}
         self._building_columns = ""
         """The column file that its worker is building."""
-        self._building: dict[DerivedKind, str] = {}
-        """The other derived files that it is building."""
+        self._awaits_index = False
         self.written = 0
         """How many documents the query has written."""
         self.wrote = False
@@ -163,9 +162,8 @@ class QueryDataService:
             ReportScan: self._report_scan,
             FindColumns: self._find_columns,
             ReportColumnsBuilt: self._columns_built,
-            WatchDerivedFile: self._watch_derived,
-            FindDerivedFile: self._find_derived,
-            ReportDerivedFileBuilt: self._derived_built,
+            WatchSearchIndex: self._watch_index,
+            FindSearchIndex: self._find_index,
             FindEntries: self._find_entries,
             Fetch: self._fetch,
             CountEntities: self._count,
@@ -184,8 +182,13 @@ class QueryDataService:
 
     @property
     def is_building(self) -> bool:
-        """Whether its worker is building a file that later queries will use."""
-        return bool(self._building_columns or self._building)
+        """Whether it waits for the build of a file that later queries will use."""
+        return bool(self._building_columns) or self._awaits_index
+
+    @property
+    def is_building_columns(self) -> bool:
+        """Whether its worker is building a column file, which ends with the query."""
+        return bool(self._building_columns)
 
     def close(self) -> None:
         """Release the query's locks, snapshot, disk space, fragments and unfinished builds."""
@@ -201,9 +204,6 @@ class QueryDataService:
         if self._building_columns:
             self._services.columns.abort_build(self._building_columns)
             self._building_columns = ""
-        while self._building:
-            kind, path = self._building.popitem()
-            self._services.derived[kind].abort_build(path)
 
     async def serve(self, request: Request) -> Reply | ErrorReply:
         """Handle a request of the worker."""
@@ -274,7 +274,7 @@ class QueryDataService:
         local_state = self._services.local_state
         local_state.flush_if_large()
         self._marks = self._services.columns.marks()
-        self._derived_marks = {kind: registry.marks() for kind, registry in self._services.derived.items()}
+        self._index_marks = self._services.search_indexes.marks()
         await self.reads.await_local_barriers(local_state, self.shards, self._services.timeout_s)
         return self._snapshot_info()
 
@@ -304,7 +304,7 @@ class QueryDataService:
         self._services.columns.record_scan(request.collection, request.names, self._snapshot_key())
 
     async def _find_columns(self, request: FindColumns) -> DerivedFileInfo | None:
-        await self._services.columns.wait_for_recovery(request.collection, request.names, self._snapshot_key())
+        await self._services.columns.wait_for_recovery(request.collection, self._snapshot_key())
         found = self._services.columns.find(request.collection, request.names, self._snapshot_key(), self._marks)
         if found is not None and found.build_attributes:
             if not found.base_path and not self._may_build:
@@ -318,28 +318,15 @@ class QueryDataService:
         self._building_columns = ""
         self._services.columns.finish_build(request.path, request.names, self._marks, request.rows, request.size)
 
-    async def _watch_derived(self, request: WatchDerivedFile) -> None:
-        local = intact_shards(self._services.gateway.routing.replicas.by_shard.values())
-        shards = sorted([(group, installs) for group, installs in local.items() if group in self.shards])
-        self._services.derived[request.kind].record_scan(request.collection, request.names, tuple(shards))
+    async def _watch_index(self, request: WatchSearchIndex) -> None:
+        await self._services.search_indexes.watch(request.kind, request.collection, request.names)
 
-    async def _find_derived(self, request: FindDerivedFile) -> DerivedFileInfo | None:
-        kind, marks = request.kind, self._derived_marks[request.kind]
-        registry = self._services.derived[kind]
-        await registry.wait_for_recovery(request.collection, request.names, self._snapshot_key())
-        found = registry.find(request.collection, request.names, self._snapshot_key(), marks)
-        if found is not None and found.base_path and not self._may_build:
-            registry.postpone_build(found.path)
-            self.wants_build = True
-            return DerivedFileInfo(found.base_path, found.changed)
-        if found is not None and found.build_attributes:
-            self._building[kind] = found.path
-        return found
-
-    async def _derived_built(self, request: ReportDerivedFileBuilt) -> None:
-        kind, marks = request.kind, self._derived_marks[request.kind]
-        self._building.pop(kind, None)
-        self._services.derived[kind].finish_build(request.path, request.names, marks, request.rows, request.size)
+    async def _find_index(self, request: FindSearchIndex) -> IndexState | None:
+        self._awaits_index = True
+        try:
+            return await self._services.search_indexes.find(request, self._snapshot_key(), self._index_marks)
+        finally:
+            self._awaits_index = False
 
     async def _end_scan(self, request: EndScan) -> Collection | None:
         return await self.reads.end_scan(request.collection, self.shards, found_any=request.found)

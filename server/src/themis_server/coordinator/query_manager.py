@@ -99,7 +99,7 @@ class QueryManager:
         self._finished = FinishedQueries()
         self._results = ResultCache(data.gateway, limits.result_cache_bytes_max)
         self.statements = StatementCache()
-        vectors = InlineVectorSearch(data.derived["vectors"], data.columns)
+        vectors = InlineVectorSearch(data.search_indexes, data.columns)
         sources = InlineSources(data.cache, vectors)
         self._inline = InlineExecutor(self.statements, sources, clock)
         self._language: bytes | None = None

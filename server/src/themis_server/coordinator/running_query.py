@@ -74,7 +74,7 @@ class RunningQuery:
         self.is_replay = False
         """Whether the result is that of an earlier request with the same idempotency key."""
         self.timed_out_building = False
-        """Whether it timed out while a derived file that it needs was being built."""
+        """Whether it timed out while it built a column file."""
         self._services = services
         self._executed_s = 0.0
         self._executing_since_s: float | None = None
@@ -281,8 +281,8 @@ class RunningQuery:
                     self.worker = await self._services.workers.acquire()
                 return await work(self.worker)
         except TimeoutError:
-            self.timed_out_building = self.data.is_building
-            raise failures.timed_out(self.request, is_building=self.timed_out_building) from None
+            self.timed_out_building = self.data.is_building_columns
+            raise failures.timed_out(self.request, is_building=self.data.is_building) from None
         except WorkerLost as lost:
             raise failures.worker_lost(lost, self.request, self.query_id, wrote=self.data.wrote) from None
         finally:

@@ -1,4 +1,4 @@
-"""Keeps derived files usable across restarts and crashes.
+"""Keeps column files usable across restarts and crashes.
 
     after a build         the file is synced and gets a manifest: the shards' feed positions, and the keys it lacks
     each minute, at stop  the manifest is rewritten, so recovery needs only recent events however old the file is
@@ -25,7 +25,7 @@ from themis_server.statemachine.events import UnreadableEvent
 from themis_server.storage.engine import EngineError, Reader
 from themis_server.storage.watch import KEYS_MAX, WriteWatch
 
-FORMAT: Final = 2
+FORMAT: Final = 3
 """Increment when the layout of any derived file changes. Files of another release are discarded too."""
 _CHECKPOINT_S: Final = 60.0
 _REPLAY_S: Final = 5.0
@@ -42,7 +42,6 @@ class DerivedFileRecovery:
         state: Reader,
         installs: Callable[[], Mapping[int, int]],
         *,
-        made_by: str = "",
         replay_s: float = _REPLAY_S,
         renew_s: float = _CHECKPOINT_S,
     ) -> None:
@@ -52,14 +51,13 @@ class DerivedFileRecovery:
             registry: hands the files to queries.
             state: the node's storage.
             installs: returns the intact local shards, with how often the state of each was replaced.
-            made_by: identifies other software that determines the contents of a file.
             replay_s: how long log replay may take to restore the state.
             renew_s: the interval between checkpoints.
         """
         self._registry = registry
         self._state = state
         self._installs = installs
-        self._format = f"{FORMAT} {__version__} {made_by}"
+        self._format = f"{FORMAT} {__version__}"
         self._checkpoint_s = renew_s
         self._checkpoints: dict[Path, tuple[int, tuple[FeedPosition, ...]]] = {}
         """For each file with a manifest, its checksum and checkpointed positions."""

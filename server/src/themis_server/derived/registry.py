@@ -1,4 +1,4 @@
-"""Tracks a node's derived files of one kind, and the keys written since each was built.
+"""Tracks a node's column files, and the keys written since each was built.
 
     a long scan of some attributes    is recorded, and writes to the collection are tracked from then on
     the next such scan                the worker builds a file and reads from it
@@ -20,6 +20,7 @@ from themis_server.derived import manifest
 from themis_server.lru import LruCache
 from themis_server.observability.log import get_logger
 from themis_server.storage import keys
+from themis_server.storage.engine import Reader
 from themis_server.storage.watch import WriteWatch
 from themis_server.worker.messages import NOT_WRITTEN, DerivedFileInfo
 
@@ -32,10 +33,8 @@ _log = get_logger(__name__).limited()
 
 ShardInstalls = tuple[tuple[int, int], ...]
 """Shard numbers, each with how often its state was replaced."""
-FileKey = tuple[int, tuple[int, ...], tuple[str, ...]]
-"""The collection, the shards that a query reads (all, or those that one node leads), and the attribute if each has a
-file of its own.
-"""
+FileKey = tuple[int, tuple[int, ...]]
+"""The collection, and the shards that a query reads: all, or those that one node leads."""
 WatchMarks = Mapping[FileKey, tuple[WriteWatch, int]]
 """The watch of each file, and its position when a query took its snapshot."""
 
@@ -50,6 +49,10 @@ class WatchableEngine(Protocol):
     def unwatch(self, watch: WriteWatch) -> None:
         """Stop reporting to a watch."""
         ...
+
+
+class WatchableReader(WatchableEngine, Reader, Protocol):
+    """The node's storage."""
 
 
 class DerivedFile(NamedTuple):
@@ -96,11 +99,8 @@ class _Entry:
 class DerivedFileRegistry:
     """Decides which file a query reads or builds, and evicts the least recently used. Event loop only."""
 
-    def __init__(
-        self, state: WatchableEngine, folder: Path, bytes_max: int, *, file_per_attribute: bool = False
-    ) -> None:
-        """`bytes_max` limits the total size of the files. With `file_per_attribute`, attributes never share a file."""
-        self._file_per_attribute = file_per_attribute
+    def __init__(self, state: WatchableEngine, folder: Path, bytes_max: int) -> None:
+        """`bytes_max` limits the total size of the files."""
         self._state = state
         self.folder = folder
         self._bytes_max = bytes_max
@@ -118,12 +118,12 @@ class DerivedFileRegistry:
         """Record a long scan of some attributes."""
         if not self._bytes_max:
             return
-        key = self._key(collection, names, shards)
+        key = self._key(collection, shards)
         self._request(self._get_valid(key, shards) or self._add(key, shards), names)
 
-    async def wait_for_recovery(self, collection: int, names: Iterable[str], shards: ShardInstalls) -> None:
+    async def wait_for_recovery(self, collection: int, shards: ShardInstalls) -> None:
         """Wait until a file of an earlier run is verified or discarded, which is faster than a rebuild."""
-        entry = self._entries.peek(self._key(collection, names, shards))
+        entry = self._entries.peek(self._key(collection, shards))
         if entry is not None and entry.recovery is not None:
             await entry.recovery.wait()
 
@@ -138,7 +138,7 @@ class DerivedFileRegistry:
             shards: the shards that the query reads.
             marks: the result of `marks` before the query's snapshot.
         """
-        key = self._key(collection, names, shards)
+        key = self._key(collection, shards)
         entry = self._get_valid(key, shards)
         watch, mark = marks.get(key, (None, 0))
         if entry is None or entry.is_unsuitable or entry.recovery is not None or watch is not entry.watch:
@@ -206,7 +206,7 @@ class DerivedFileRegistry:
 
     def begin_recovery(self, file: DerivedFile) -> WriteWatch:
         """Track writes for a file of an earlier run. Queries do not get it before `finish_recovery`."""
-        key = self._key(file.collection, file.names, file.shards)
+        key = self._key(file.collection, file.shards)
         if key in self._entries:
             self._remove(key)
         entry = self._add(key, file.shards)
@@ -271,7 +271,7 @@ class DerivedFileRegistry:
         for key, entry in self._entries.items():
             if entry.building == Path(path):
                 return key, entry
-        return (0, (), ()), None
+        return (0, ()), None
 
     def _get_valid(self, key: FileKey, shards: ShardInstalls) -> _Entry | None:
         entry = self._entries.peek(key)
@@ -297,5 +297,5 @@ class DerivedFileRegistry:
             if path is not None:
                 manifest.remove(path)
 
-    def _key(self, collection: int, names: Iterable[str], shards: ShardInstalls) -> FileKey:
-        return collection, tuple([shard for shard, _ in shards]), tuple(names) if self._file_per_attribute else ()
+    def _key(self, collection: int, shards: ShardInstalls) -> FileKey:
+        return collection, tuple([shard for shard, _ in shards])

@@ -36,6 +36,7 @@ class Feature(Enum):
     ACCESS = "users and access control", "0.4"
     QUOTAS = "quotas", "0.4"
     AUDIT = "reads of the audit log", "0.4"
+    SEARCH_INDEXES = "indexes of type vector and fulltext", "0.4"
 
 
 def is_enabled(feature: Feature, topology: Topology) -> bool:

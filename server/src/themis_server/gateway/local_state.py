@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from typing import Final, NamedTuple, Protocol
 
 from themis_server.derived.registry import WatchableEngine
@@ -15,9 +15,11 @@ from themis_server.shard.read_guard import ReadGrant, ReadRequirement, is_state_
 from themis_server.shard.replica import BARRIER_WAIT_S, Replica, barrier_timeout_s
 from themis_server.storage.engine import BatchReader, EngineError, Reader
 from themis_server.storage.ownership import FIRST_EPOCH
+from themis_server.worker.messages import SnapshotInfo
 
 _FLUSHED_BYTES_MIN: Final = 16 << 20
 _FLUSH_EVERY_S: Final = 10.0
+_INSTALL_BITS: Final = 32
 _log = get_logger(__name__).limited()
 
 
@@ -48,7 +50,7 @@ class LocalView(NamedTuple):
 
 def generation(installs: int, ranges_since: int) -> int:
     """Return a number that changes whenever a shard's rows change without being written: by a snapshot or a move."""
-    return installs + ((ranges_since - FIRST_EPOCH) << 32)
+    return installs + ((ranges_since - FIRST_EPOCH) << _INSTALL_BITS)
 
 
 def intact_shards(replicas: Iterable[Replica]) -> dict[int, int]:
@@ -118,6 +120,30 @@ class LocalState:
             await asyncio.to_thread(flush)
         except EngineError as error:
             _log.warning("query.flush.failed", why=str(error))
+
+
+class LocalShards:
+    """This node's replicas as they are, however far they lag: what its search indexes cover."""
+
+    def __init__(self, state: LocalState, replicas: Callable[[], Iterable[Replica]]) -> None:
+        self._state = state
+        self._replicas = replicas
+
+    def generations(self) -> dict[int, int]:
+        """Return the `generation` of each intact shard."""
+        return intact_shards(self._replicas())
+
+    def snapshot_info(self, generations: Mapping[int, int]) -> SnapshotInfo:
+        """Describe a snapshot of those shards that still have their generation."""
+        self._state.flush_if_large()
+        try:
+            sequence_number = self._state.sequence_number()
+        except EngineError as error:  # it may need to write to a full disk
+            _log.warning("query.files.unavailable", why=str(error))
+            return SnapshotInfo(0, {})
+        intact = dict(generations.items() & self.generations().items())
+        since = {shard: (number >> _INSTALL_BITS) + FIRST_EPOCH for shard, number in intact.items()}
+        return SnapshotInfo(sequence_number, intact, ranges_since=since)
 
 
 def _nothing() -> None:

@@ -313,7 +313,9 @@ class Catalog:
         found = self.indexes.get(collection.id)
         records = [] if found is None else [index for index in found.record.indexes if index.failure is None]
         unique = tuple([index for index in records if index.claims])
-        return collection._replace(indexes=tuple([index.index for index in records]), unique=unique)
+        return collection._replace(
+            indexes=tuple([index.index for index in records if not index.is_search]), unique=unique
+        )
 
     def _cache_collection(self, collection: Collection) -> None:
         if collection.schema is not None:

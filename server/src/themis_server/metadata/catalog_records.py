@@ -11,6 +11,8 @@ from themis_server.indexes.secondary.entries import Index
 
 GEO = "geo"
 """The type name of a geospatial index."""
+VECTOR = "vector"
+FULLTEXT = "fulltext"
 
 
 class NamespaceOptions(msgspec.Struct, frozen=True):
@@ -104,6 +106,13 @@ class IndexRecord(msgspec.Struct, frozen=True):
     claims: int = 0
     """The collection id of a unique index's claims; 0 if it has none."""
     failure: BuildFailure | None = None
+    dimensions: int = 0
+    analyzer: str = ""
+
+    @property
+    def is_search(self) -> bool:
+        """Whether it is a vector or full-text index. Those have no entries in the shards: each node derives them."""
+        return self.type in (VECTOR, FULLTEXT)
 
     @property
     def index(self) -> Index:

@@ -49,10 +49,13 @@ from themis_server.coordinator.locks import LockManager
 from themis_server.coordinator.query_manager import QueryManager
 from themis_server.coordinator.query_writer import QueryWriter
 from themis_server.coordinator.request import QueryLimits
+from themis_server.coordinator.search_index_status import SearchIndexStatus, declared_in
 from themis_server.coordinator.spill_quota import SpillQuota
 from themis_server.coordinator.vector_search import VectorSearch
 from themis_server.derived.recovery import DerivedFileRecovery
 from themis_server.derived.registry import DerivedFileRegistry
+from themis_server.derived.search_indexes import KindSettings, SearchIndexes
+from themis_server.derived.segment_jobs import WorkerJobRunner
 from themis_server.errors import StartRefusedError
 from themis_server.files.children import ChildLauncher
 from themis_server.files.exports import Exports
@@ -65,7 +68,7 @@ from themis_server.gateway.cluster_health import ClusterHealth
 from themis_server.gateway.commands import WriteLimits
 from themis_server.gateway.expiry import ExpiryWriter
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.local_state import LocalState, StateDatabase, intact_shards
+from themis_server.gateway.local_state import LocalShards, LocalState, StateDatabase
 from themis_server.gateway.node_calls import NodeCalls
 from themis_server.gateway.series.downsampling import Downsampler
 from themis_server.gateway.series.executor import SeriesExecutor
@@ -141,7 +144,7 @@ class Services:
     queries: QueryManager
     imports: Imports
     feeds: ChangeHandlers
-    derived_files: Sequence[DerivedFileRecovery]
+    derived_files: Sequence[DerivedFileRecovery | SearchIndexes]
     snapshots: Snapshots
     jobs: Mapping[str, Callable[[], Awaitable[None]]]
     """Background jobs that run as long as the node, by name."""
@@ -202,10 +205,11 @@ def build_services(components: Components) -> Services:
     )
     reading = PointReader(gateway, components.shards)
     asking = SeriesExecutor(reading)
-    data = _build_query_data(components, gateway, rules, asking)
     workers = WorkerPool(
         config.node.data_path, idle_max=config.query.workers_idle_max, keep_bytes_max=_IDLE_WORKER_BYTES_MAX
     )
+    data = _build_query_data(components, gateway, rules, asking, workers)
+    search_status = SearchIndexStatus(me, data.search_indexes, components.standing, components.node_calls)
     queries = QueryManager(me, workers, data, _query_limits(config), clock, components.instruments)
     cluster_queries = ClusterQueries(me, queries, components.standing, components.node_calls)
     verifier = IndexVerifier(
@@ -251,7 +255,7 @@ def build_services(components: Components) -> Services:
             auto_create_collections=config.catalog.auto_create_collections,
             strict_json=limits.strict_json,
         ),
-        IndexHandlers(gateway, changes, verifier, unique, clock, strict_json=limits.strict_json),
+        IndexHandlers(gateway, changes, verifier, unique, search_status, clock, strict_json=limits.strict_json),
         SchemaHandlers(gateway, changes, clock, strict_json=limits.strict_json),
         SystemHandlers(components.topology, components.standing, components.why_not_ready, components.instruments),
         admin,
@@ -292,6 +296,7 @@ def build_services(components: Components) -> Services:
         **components.status.handlers(metrics=admin.local_metrics),
         **cluster_queries.handlers(),
         **verifier.handlers(),
+        **search_status.handlers(),
         **admin.methods(),
         **imports.handlers(),
         **resharding.methods,
@@ -314,7 +319,9 @@ def build_services(components: Components) -> Services:
         jobs["backups"] = BackupSchedule(
             me, config.backup, gateway, components.store, clock, components.instruments
         ).run
-    derived_files = _recover_derived_files(components, data)
+    columns = DerivedFileRecovery(
+        data.columns, components.state, _local_shards(components, data.local_state).generations
+    )
     expiry = ExpiryWriter(gateway, clock, components.instruments.ttl_refused)
     return Services(
         edge,
@@ -324,7 +331,7 @@ def build_services(components: Components) -> Services:
         queries,
         imports,
         feeds,
-        derived_files,
+        [columns, data.search_indexes],
         gateway.snapshots,
         jobs,
         expiry,
@@ -354,23 +361,30 @@ def _endpoint(components: Components) -> str:
 
 
 def _build_query_data(
-    components: Components, gateway: Gateway, rules: DocumentRules, asking: SeriesExecutor
+    components: Components, gateway: Gateway, rules: DocumentRules, asking: SeriesExecutor, workers: WorkerPool
 ) -> DataServices:
     """Build the data access for queries."""
     config, limits, query = components.config, components.config.limits, components.config.query
-    data_path = config.node.data_path
+    data_path, local_state = config.node.data_path, LocalState(config.node.id, components.state)
+    local = _local_shards(components, local_state)
+    search_indexes = SearchIndexes(
+        components.state,
+        local,
+        WorkerJobRunner(workers, local),
+        data_path,
+        {
+            "vectors": KindSettings(query.vectors_bytes_max),
+            "words": KindSettings(query.words_bytes_max, analyzers.VERSION, combines_fields=True),
+        },
+        partial(declared_in, components.catalog),
+    )
     return DataServices(
         gateway,
         QueryWriter(gateway, lambda document: check_document(document, rules)),
-        LocalState(config.node.id, components.state),
+        local_state,
         components.cache,
         DerivedFileRegistry(components.state, data_path / "columns", query.columns_bytes_max),
-        {
-            "vectors": DerivedFileRegistry(
-                components.state, data_path / "vectors", query.vectors_bytes_max, file_per_attribute=True
-            ),
-            "words": DerivedFileRegistry(components.state, data_path / "words", query.words_bytes_max),
-        },
+        search_indexes,
         asking,
         limits.request_timeout_s,
         LockManager(gateway.records.swap),
@@ -378,17 +392,8 @@ def _build_query_data(
     )
 
 
-def _recover_derived_files(components: Components, data: DataServices) -> list[DerivedFileRecovery]:
-    """Recover the derived files (column, vector and full-text indexes) of an earlier run."""
-
-    def installs() -> dict[int, int]:
-        return intact_shards(components.shards.routing.replicas.by_shard.values())
-
-    return [
-        DerivedFileRecovery(data.columns, components.state, installs),
-        DerivedFileRecovery(data.derived["vectors"], components.state, installs),
-        DerivedFileRecovery(data.derived["words"], components.state, installs, made_by=analyzers.VERSION),
-    ]
+def _local_shards(components: Components, state: LocalState) -> LocalShards:
+    return LocalShards(state, lambda: components.shards.routing.replicas.by_shard.values())
 
 
 def _query_limits(config: Config) -> QueryLimits:

@@ -79,8 +79,23 @@ class WriteWatch:
         with self._lock:
             return set(self._keys[mark - self._before :])
 
+    def between(self, start: int, end: int | None) -> list[bytes] | None:
+        """Return a part of the log, with repetitions; None if it was trimmed or is incomplete."""
+        with self._lock:
+            if self.is_lost or start < self._before:
+                return None
+            return self._keys[start - self._before : None if end is None else end - self._before]
+
+    def prepend(self, keys: Collection[bytes]) -> int:
+        """Add keys that were written before the log began; return their position."""
+        with self._lock:
+            self._keys[:0] = keys
+            self._before -= len(keys)
+            return self._before
+
     def trim(self, mark: int) -> None:
         """Trim the log before a mark that no consumer needs any more."""
         with self._lock:
-            del self._keys[: mark - self._before]
-            self._before = mark
+            if mark > self._before:
+                del self._keys[: mark - self._before]
+                self._before = mark

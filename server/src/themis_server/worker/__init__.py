@@ -14,9 +14,10 @@ not know: HTTP, replication, authorization.
     store                 reads and writes of a query: from a snapshot, or through the node with prefetching
     snapshot              the node's shards, read directly from its RocksDB files
     secondary_indexes     index scans in a snapshot; `index_verification` checks an index against the documents
-    columns, fulltext     column and full-text files, merged with the writes since they were built
-    vectors               the same for vector files; `neighbor_search` is the k-nearest-neighbor search
-    open_files            keeps those files mapped between queries
+    columns               column files, merged with the writes since they were built; `open_files` keeps them mapped
+    search_indexes        finds a query's vector and full-text indexes, which `segment_reader` keeps current
+    segment_writer        builds, flushes and merges their segments, as background jobs
+    neighbor_search       the k-nearest-neighbor search in such segments; `fulltext` is the text search
     batches, api_models   rows as JSON batches of bounded size; statistics, warnings and plans as API models
     language              the AQL reference for editors
     memory, backoff       memory limits and accounting; delays after write conflicts

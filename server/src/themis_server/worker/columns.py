@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from contextlib import nullcontext
-from functools import partial
 from itertools import chain
 from pathlib import Path
 from typing import Any, Final, NamedTuple, TypeVar
@@ -25,7 +24,8 @@ from themis_server.indexes.columnar.column_file import (
     ColumnFileBuilder,
     IntArray,
 )
-from themis_server.indexes.vector.vector_file import VectorFile
+from themis_server.indexes.segments import KEY_BYTES, Segment, key_array
+from themis_server.indexes.vector.vector_segment import VectorSegment
 from themis_server.query.store import ColumnBatch, ColumnDelta, DictionaryColumn, EndpointColumn, Predicate, ReadStored
 from themis_server.storage import keys
 from themis_server.storage.pages import STEP, KeyReader
@@ -48,6 +48,7 @@ _LONG_SCAN_ROWS: Final = 10_000
 _VALUES_MAX: Final = 1_000_000
 _TESTED_VALUES_MAX: Final = 10_000
 """A pre-filter is not evaluated on an attribute with more distinct values than this."""
+_KEY_PARTS: Final = np.dtype([("prefix", f"S{KEY_BYTES - UUID_BYTES}"), ("uuid", f"S{UUID_BYTES}")])
 
 T = TypeVar("T")
 
@@ -55,10 +56,14 @@ _file_info = msgspec.msgpack.Decoder(DerivedFileInfo | None)
 
 
 class PreFilterSpec(NamedTuple):
-    """The arguments of a `PreFilter`: which vectors of a file belong to entities that may satisfy the predicates."""
+    """The arguments of a `PreFilter`: which vectors of a segment belong to entities that may satisfy the predicates."""
 
     tests: Sequence[tuple[npt.NDArray[np.uint16], bytes]] = ()
     untested: Sequence[int] = ()
+
+
+Passing = Callable[[Segment[VectorSegment]], PreFilterSpec]
+"""Returns which entities of a segment can match."""
 
 
 class ColumnProvider:
@@ -92,14 +97,14 @@ class ColumnProvider:
         return MergedColumns(columns, wanted, changed, collection, snapshot, self._limit)
 
     def prefilter(
-        self, collection: int, predicates: Sequence[tuple[str, Predicate]], snapshot: Snapshot, entities: VectorFile
-    ) -> PreFilterSpec | None:
+        self, collection: int, predicates: Sequence[tuple[str, Predicate]], snapshot: Snapshot, rows: int
+    ) -> Passing | None:
         """Return a pre-filter for a vector search; None if there is no column file yet."""
         names = tuple(dict.fromkeys([name for name, _ in predicates]))
         columns = self.find(collection, names, snapshot)
         if columns is None:
-            self.report_scan(collection, names, len(entities.uuids))
-        return None if columns is None else columns.prefilter(predicates, entities)
+            self.report_scan(collection, names, rows)
+        return None if columns is None else columns.prefilter(predicates)
 
     def _build(self, wanted: DerivedFileInfo, collection: int, snapshot: Snapshot) -> bool:
         channel = self._channel
@@ -194,33 +199,39 @@ class MergedColumns:
                     found = [[column[at] for at in order] for column in both]
                 yield ColumnBatch(stop - start - (replaced.stop - replaced.start) + now.stop - now.start, found)
 
-    def prefilter(self, predicates: Sequence[tuple[str, Predicate]], entities: VectorFile) -> PreFilterSpec:
+    def prefilter(self, predicates: Sequence[tuple[str, Predicate]]) -> Passing:
         """Return a pre-filter that evaluates the predicates once per distinct value."""
-        passed = []
-        for name, predicate in predicates:
-            values = self._values(name)
-            if len(values) <= _TESTED_VALUES_MAX:
-                numbers = self.derived(("numbers", name, entities.path), partial(self._numbers_of, name, entities))
-                passed.append((numbers, bytes([bool(predicate(value)) for value in values])))
-        return PreFilterSpec(passed, entities.positions_of(self._collection, list(chain(*self._changed.values()))))
+        passed = [
+            (name, bytes([bool(predicate(value)) for value in values]))
+            for name, predicate in predicates
+            if len(values := self._values(name)) <= _TESTED_VALUES_MAX
+        ]
+        changed = key_array(b"".join(chain(*self._changed.values())))
 
-    def _numbers_of(self, name: str, entities: VectorFile) -> npt.NDArray[np.uint16]:
-        """Return the dictionary code of each entity's value, in the order in which a search reads the vectors."""
-        rows = self._rows_of(entities)[entities.lists.order]
-        found = np.full(len(rows), _TESTED_VALUES_MAX, np.uint16)  # a code that no value has
-        found[rows >= 0] = self._columns.codes(name)[rows[rows >= 0]]
-        return found
+        def passing(segment: Segment[VectorSegment]) -> PreFilterSpec:
+            tests = [(self._codes_of(name, segment), passes) for name, passes in passed]
+            return PreFilterSpec(tests, segment.rows_of(changed).tolist() if len(changed) else ())
 
-    def _rows_of(self, entities: VectorFile) -> IntArray:
-        """Return the row of each entity, -1 if there is none."""
-        found = np.full(len(entities.uuids), -1, np.int32)
-        for shard, (first, end) in entities.shards.items():
-            known, last = self._columns.shards.get(shard, (0, 0))
-            old, uuids = self._columns.uuids[known:last], entities.uuids[first:end]
-            rows = np.searchsorted(old, uuids)
-            inside = np.flatnonzero(rows < len(old))
-            inside = inside[old[rows[inside]] == uuids[inside]]
-            found[first + inside] = rows[inside] + known
+        return passing
+
+    def _codes_of(self, name: str, segment: Segment[VectorSegment]) -> npt.NDArray[np.uint16]:
+        """Return the dictionary code of the value of each row of a segment."""
+        file_id = self.derived("id", object)
+        known = segment.content.codes.get(name)
+        if known is None or known[0] is not file_id:
+            with nullcontext() if self._limit is None else self._limit.lifted():
+                known = segment.content.codes[name] = file_id, self._look_up_codes(name, segment)
+        return known[1]
+
+    def _look_up_codes(self, name: str, segment: Segment[VectorSegment]) -> npt.NDArray[np.uint16]:
+        found = np.full(len(segment), _TESTED_VALUES_MAX, np.uint16)  # a code that no value has
+        codes, all_uuids = self._columns.codes(name), segment.keys.view(_KEY_PARTS)["uuid"]
+        for shard, (first, end) in self._columns.shards.items():
+            if first < end:
+                span, old = segment.span_of(shard, self._collection), self._columns.uuids[first:end]
+                rows = old[:-1].searchsorted(all_uuids[span])
+                is_known = old[rows] == all_uuids[span]
+                found[segment.rows[span][is_known]] = codes[rows[is_known] + first]
         return found
 
     def derived(self, key: Hashable, make: Callable[[], T]) -> T:

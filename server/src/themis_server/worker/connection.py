@@ -12,6 +12,7 @@ from themis_server.worker import memory
 from themis_server.worker.messages import (
     LENGTH_BYTES,
     CloseQuery,
+    Command,
     DescribeLanguage,
     ErrorReply,
     FromWorker,
@@ -23,6 +24,7 @@ from themis_server.worker.messages import (
     RunQuery,
     ToWorker,
     VerifyIndex,
+    WriteSegment,
     decode_from_worker,
     encode_frame,
 )
@@ -102,11 +104,16 @@ class WorkerConnection(asyncio.Protocol):
         self._serve = serve
         return await self._execute(command)
 
+    async def write_segment(self, command: WriteSegment, serve: RequestHandler) -> Outcome:
+        """Write a segment of a search index; raises `WorkerLost`."""
+        self._serve = serve
+        return await self._execute(command)
+
     def close_query(self) -> None:
         """Discard the rest of the result. The worker must not be computing rows."""
         self._send(CloseQuery())
 
-    async def _execute(self, command: RunQuery | NextBatch | DescribeLanguage | VerifyIndex) -> Outcome:
+    async def _execute(self, command: Command) -> Outcome:
         self._send(command)
         return await self._next_outcome()
 

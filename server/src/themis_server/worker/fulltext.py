@@ -1,44 +1,18 @@
-"""Full-text search for one query: an inverted index file, merged with the documents written since it was built.
-
-The node's `derived.registry` replies to `FindDerivedFile` with no file, a file and the keys changed since, or a file to
-build.
-"""
+"""Full-text search in the segments of an inverted index."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from pathlib import Path
 from typing import Any, Final
 
-import msgspec
 import numpy as np
 
-from themis_server.indexes.fulltext.inverted_index import (
-    UUID_BYTES,
-    Field,
-    RowMask,
-    Segment,
-    build_segment,
-    merge_segments,
-    write,
-)
+from themis_server.indexes.fulltext.inverted_index import Field, TextSegment
+from themis_server.indexes.segments import Part, RowMask, key_list
 from themis_server.indexes.vector.ranking import Ranking, pages
 from themis_server.query.store import AllOf, AnyOf, TermMatch, TermWeight, TextQuery
 from themis_server.query.values.relevance import RelevanceFormula
-from themis_server.storage import keys
 from themis_server.storage.pages import KeyReader, Pair, entities_at, paged
-from themis_server.worker.channel import Channel
-from themis_server.worker.memory import MemoryLimit
-from themis_server.worker.messages import (
-    NOT_WRITTEN,
-    DerivedFileInfo,
-    FindDerivedFile,
-    LogWarning,
-    ReportDerivedFileBuilt,
-    WatchDerivedFile,
-)
-from themis_server.worker.open_files import OpenFiles
-from themis_server.worker.snapshot import Snapshot
 
 _MATCHED_FRACTION_MAX: Final = 0.1
 """If a larger fraction of the collection matches, a full scan is faster."""
@@ -47,33 +21,16 @@ _FIRST_BATCH: Final = 64
 _SCORE_TOLERANCE: Final = 1e-9
 """The rounding error that summation order can cause, relative to the highest score."""
 Pairs = list[tuple[bytes, bytes]]
-_file_info = msgspec.msgpack.Decoder(DerivedFileInfo | None)
 
 
 class MergedTextIndex:
     """The inverted index of a collection as of a query's snapshot."""
 
-    def __init__(self, file: Segment, changed: Sequence[bytes], collection: int, snapshot: KeyReader) -> None:
-        """`changed` holds the keys written since the file was built."""
-        self._collection = collection
+    def __init__(self, parts: Sequence[Part[TextSegment]], snapshot: KeyReader) -> None:
         self._view = snapshot
-        live = np.ones(len(file.uuids), np.bool_)
-        self.parts: list[tuple[Segment, RowMask]] = [(file, live)]
+        self._segments = [part.segment for part in parts]
+        self.parts = [(one.content, np.ones(len(one), np.bool_) if live is None else live) for one, live in parts]
         """The segments, each with a mask of its live rows."""
-        if not changed:
-            return
-        delta = []
-        for shard, (first, end) in file.shards.items():
-            prefix = keys.entity_prefix(shard, collection)
-            shard_keys = sorted([key for key in changed if key.startswith(prefix)])
-            uuids = np.array([key[-UUID_BYTES:] for key in shard_keys], f"S{UUID_BYTES}")
-            rows = np.searchsorted(file.uuids[first:end], uuids)
-            known = rows < end - first
-            same = rows[known][file.uuids[first:end][rows[known]] == uuids[known]]
-            live[same + first] = False
-            delta.append((shard, self._read(shard_keys)))
-        self.parts.append((build_segment(list(file.fields), delta), np.ones(0, np.bool_)))
-        self.parts[1] = (self.parts[1][0], np.ones(len(self.parts[1][0].uuids), np.bool_))
 
     def _read(self, storage_keys: Sequence[bytes]) -> Iterator[Pairs]:
         return paged(entities_at(self._view, list(storage_keys)))
@@ -96,7 +53,7 @@ class MergedTextIndex:
     def _ranked(
         self, found: Sequence[Any], formula: RelevanceFormula, weights: Sequence[TermWeight]
     ) -> Iterator[Iterable[Pair]]:
-        scores = [np.zeros(len(segment.uuids)) for segment, _ in self.parts]
+        scores = [np.zeros(segment.rows) for segment, _ in self.parts]
         for attribute, analyzer, word, boost in weights:
             field = Field(attribute, analyzer)
             counts = self.counts(field)
@@ -124,19 +81,13 @@ class MergedTextIndex:
 
     def _keys(self, part: int, rows: Any) -> list[bytes]:
         """Return the keys of rows of a segment."""
-        segment, _ = self.parts[part]
-        shards = [(end, keys.entity_prefix(shard, self._collection)) for shard, (_, end) in segment.shards.items()]
-        uuids = segment.uuids[rows].tolist()
-        return [
-            next(prefix for end, prefix in shards if row < end) + uuid.ljust(UUID_BYTES, b"\0")
-            for row, uuid in zip(rows.tolist(), uuids, strict=True)
-        ]
+        return key_list(self._segments[part].keys_at(rows))
 
 
 class FieldStatistics:
     """A `query.store.TermStatistics`."""
 
-    def __init__(self, parts: Sequence[tuple[Segment, RowMask]], field: Field) -> None:
+    def __init__(self, parts: Sequence[tuple[TextSegment, RowMask]], field: Field) -> None:
         self._parts = [(segment.fields[field], live) for segment, live in parts]
         lengths = [words.lengths[live] for words, live in self._parts]
         self.document_count = sum([int(np.count_nonzero(values)) for values in lengths])
@@ -147,12 +98,12 @@ class FieldStatistics:
         return sum([int(np.count_nonzero(live[words.find(term).rows])) for words, live in self._parts])
 
 
-def _matching_rows(segment: Segment, wanted: TextQuery) -> RowMask:
+def _matching_rows(segment: TextSegment, wanted: TextQuery) -> RowMask:
     """Return a mask of the rows that may match a text query."""
     match wanted:
         case TermMatch(attribute, analyzer, values, least):
             words = segment.fields[Field(attribute, analyzer)]
-            found = np.zeros(len(segment.uuids), np.uint32)
+            found = np.zeros(segment.rows, np.uint32)
             for word in values:
                 found[words.find(word).rows] += 1
             return found >= least
@@ -169,72 +120,3 @@ def fields_of(wanted: TextQuery) -> Iterator[Field]:
     else:
         for part in wanted.of:
             yield from fields_of(part)
-
-
-class FullTextProvider:
-    """Finds or builds the inverted indexes of one query."""
-
-    def __init__(self, files: OpenFiles[Segment], channel: Channel, limit: MemoryLimit) -> None:
-        self._files = files
-        self._channel = channel
-        self._limit = limit
-        self._indexes: dict[int, tuple[frozenset[Field], MergedTextIndex | None]] = {}
-
-    def watch(self, collection: int, fields: Sequence[Field]) -> None:
-        """Have the node track writes to a collection. An index can be built only if this precedes the snapshot."""
-        self._channel.notify(WatchDerivedFile(self._channel.next_number(), collection, "words", _names(fields)))
-
-    def find(self, collection: int, fields: Sequence[Field], snapshot: Snapshot) -> MergedTextIndex | None:
-        """Return the inverted index of some fields; None if there is none."""
-        known = self._indexes.get(collection)
-        if known is None or not known[0].issuperset(fields):
-            known = self._indexes[collection] = (frozenset(fields), self._find(collection, fields, snapshot))
-        return known[1]
-
-    def _find(self, collection: int, fields: Sequence[Field], snapshot: Snapshot) -> MergedTextIndex | None:
-        channel = self._channel
-        wanted = FindDerivedFile(channel.next_number(), collection, "words", _names(fields))
-        found = _file_info.decode(channel.wait_reply(channel.request(wanted)))
-        if found is None:
-            return None
-        try:
-            with self._limit.lifted():  # the file outlives this query
-                if found.build_attributes:
-                    self._build(found, collection, snapshot)
-                return MergedTextIndex(
-                    self._files.open(found.path), [] if found.build_attributes else found.changed, collection, snapshot
-                )
-        except OSError as error:
-            if found.build_attributes:
-                channel.send(LogWarning(f"cannot write the full-text index: {error}"))
-            return None
-
-    def _build(self, wanted: DerivedFileInfo, collection: int, snapshot: Snapshot) -> None:
-        rows = size = 0
-        try:
-            if wanted.base_path:
-                old = MergedTextIndex(self._files.open(wanted.base_path), wanted.changed, collection, snapshot)
-                segment = merge_segments(old.parts)
-            else:
-                segment = build_segment(
-                    [_field(name) for name in wanted.build_attributes],
-                    [(shard, snapshot.scan(collection, shard)) for shard in sorted(snapshot.shards)],
-                )
-            rows, size = len(segment.uuids), write(Path(wanted.path), segment)
-        except OSError:
-            size = NOT_WRITTEN
-            raise
-        finally:
-            made = ReportDerivedFileBuilt(
-                self._channel.next_number(), "words", wanted.path, wanted.build_attributes, rows, size
-            )
-            self._channel.notify(made)
-
-
-def _names(fields: Sequence[Field]) -> tuple[str, ...]:
-    return tuple([f"{field.analyzer}:{field.attribute}" for field in fields])
-
-
-def _field(name: str) -> Field:
-    analyzer, _, attribute = name.partition(":")
-    return Field(attribute, analyzer)

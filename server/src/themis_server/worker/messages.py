@@ -6,10 +6,11 @@ Both ends always run the same release. Only `VerifyIndex` and `IndexReport` also
 from __future__ import annotations
 
 import math
-from typing import Any, Final, Literal
+from typing import Any, Final
 
 import msgspec
 
+from themis_server.indexes.formats import IndexKind
 from themis_server.indexes.secondary.entries import Span
 from themis_server.query.run import WARNINGS_MAX
 from themis_server.query.store import Collection, Mutation, Operation, Receipt, SeriesQuery, TransactionLimits
@@ -83,6 +84,34 @@ class VerifyIndex(msgspec.Struct, array_like=True, frozen=True, tag=8):
     memory_bytes_max: int
 
 
+class BuildSegment(msgspec.Struct, array_like=True, frozen=True, tag=1):
+    """Index the whole collection."""
+
+
+class FlushKeys(msgspec.Struct, array_like=True, frozen=True, tag=2):
+    """Index the entities at some concatenated storage keys, and delete those keys from the older segments."""
+
+    keys: bytes
+
+
+class MergeSegments(msgspec.Struct, array_like=True, frozen=True, tag=3):
+    """Combine consecutive segments."""
+
+    paths: list[str]
+
+
+class WriteSegment(msgspec.Struct, array_like=True, frozen=True, tag=9):
+    """Write the segment of a search index that follows the segments `older`."""
+
+    kind: IndexKind
+    collection: int
+    names: tuple[str, ...]
+    shards: tuple[int, ...]
+    path: str
+    older: list[str]
+    job: BuildSegment | FlushKeys | MergeSegments
+
+
 class Reply(msgspec.Struct, array_like=True, frozen=True, tag=4):
     """The separately encoded result of request `number`."""
 
@@ -99,7 +128,7 @@ class ErrorReply(msgspec.Struct, array_like=True, frozen=True, tag=5):
     fields: dict[str, Any] = {}
 
 
-Command = RunQuery | NextBatch | CloseQuery | DescribeLanguage | VerifyIndex
+Command = RunQuery | NextBatch | CloseQuery | DescribeLanguage | VerifyIndex | WriteSegment
 ToWorker = Command | Reply | ErrorReply
 
 # Worker -> node: the outcomes of commands.
@@ -183,6 +212,15 @@ class IndexReport(msgspec.Struct, array_like=True, frozen=True, tag=8):
     """Entries that exist and should not."""
     uuids: list[bytes] = []
     """A sample of the documents with wrong entries."""
+
+
+class SegmentWritten(msgspec.Struct, array_like=True, frozen=True, tag=9):
+    """The numbers of rows, deletions and bytes of a new segment file."""
+
+    rows: int
+    deleted: int
+    size: int
+    private_bytes: int = 0
 
 
 # Worker -> node: data requests. Each gets a `Reply` (its type ends the docstring) or an `ErrorReply`.
@@ -297,7 +335,7 @@ class FindColumns(msgspec.Struct, array_like=True, frozen=True, tag=21):
 
 
 class DerivedFileInfo(msgspec.Struct, array_like=True, frozen=True):
-    """A derived file and the keys written since it was built; or, with `build_attributes`, a file to build.
+    """A column file and the keys written since it was built; or, with `build_attributes`, a file to build.
 
     A build may start from the file `base_path`; `changed` then holds the keys written since that one.
     """
@@ -322,37 +360,49 @@ class ReportColumnsBuilt(msgspec.Struct, array_like=True, frozen=True, tag=22):
     size: int = 0
 
 
-DerivedKind = Literal["vectors", "words"]
-"""The kinds of derived files other than columns; a request's `names` say which vectors or text fields."""
-
-
-class WatchDerivedFile(msgspec.Struct, array_like=True, frozen=True, tag=31):
-    """Start tracking writes for a derived file: no value. Sent before `OpenSnapshot`."""
+class WatchSearchIndex(msgspec.Struct, array_like=True, frozen=True, tag=31):
+    """Create a search index with some fields, unless there is one: no value. Sent before `OpenSnapshot`."""
 
     number: int
+    kind: IndexKind
     collection: int
-    kind: DerivedKind
     names: tuple[str, ...]
 
 
-class FindDerivedFile(msgspec.Struct, array_like=True, frozen=True, tag=32):
-    """Find a vector or full-text file: `DerivedFileInfo | None`."""
+class LogCursor(msgspec.Struct, array_like=True, frozen=True):
+    """A reader has one version of an index's segments, and the writes in the node's log from `base` to `position`."""
+
+    version: str
+    base: int
+    position: int
+
+
+class FindSearchIndex(msgspec.Struct, array_like=True, frozen=True, tag=32):
+    """Find a search index with some fields: `IndexState | None`. `cursors` are those of the worker's readers."""
 
     number: int
+    kind: IndexKind
     collection: int
-    kind: DerivedKind
     names: tuple[str, ...]
+    cursors: list[LogCursor]
 
 
-class ReportDerivedFileBuilt(msgspec.Struct, array_like=True, frozen=True, tag=33):
-    """Report a built vector or full-text file; size 0 if none was written: no value."""
+class IndexState(msgspec.Struct, array_like=True, frozen=True):
+    """The keys that a reader must read to reach `cursor`: from its own if it `continues`, else from the files."""
+
+    index_id: str
+    names: tuple[str, ...]
+    cursor: LogCursor
+    continues: bool
+    paths: list[str]
+    keys: list[bytes]
+
+
+class ReportProgress(msgspec.Struct, array_like=True, frozen=True, tag=33):
+    """Report how many entities a `BuildSegment` has read: no value."""
 
     number: int
-    kind: DerivedKind
-    path: str
-    names: tuple[str, ...]
-    rows: int = 0
-    size: int = 0
+    rows: int
 
 
 class FindEntries(msgspec.Struct, array_like=True, frozen=True, tag=34):
@@ -479,7 +529,15 @@ class Gather(msgspec.Struct, array_like=True, frozen=True, tag=30):
 
 
 Outcome = (
-    Rows | Lookahead | QueryFailure | RequestFailure | OutOfMemory | InternalFailure | LanguageDescription | IndexReport
+    Rows
+    | Lookahead
+    | QueryFailure
+    | RequestFailure
+    | OutOfMemory
+    | InternalFailure
+    | LanguageDescription
+    | IndexReport
+    | SegmentWritten
 )
 Request = (
     FindCollection
@@ -493,9 +551,9 @@ Request = (
     | ReportScan
     | FindColumns
     | ReportColumnsBuilt
-    | WatchDerivedFile
-    | FindDerivedFile
-    | ReportDerivedFileBuilt
+    | WatchSearchIndex
+    | FindSearchIndex
+    | ReportProgress
     | Gather
     | FindEntries
     | Fetch

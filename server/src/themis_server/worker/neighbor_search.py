@@ -1,23 +1,30 @@
-"""k-nearest-neighbor search in a vector file (IVF or exhaustive) and in the vectors written since it was built."""
+"""k-nearest-neighbor search in the segments of a vector index: by IVF, or exhaustive."""
 
 from __future__ import annotations
 
 import sys
 from collections.abc import Iterator, Sequence
-from itertools import chain
+from itertools import accumulate, chain
 from typing import Final
 
-from themis_server.indexes.vector.ivf import lists_to_probe
-from themis_server.indexes.vector.ranking import Matrix, Measure, Page, PreFilter, Ranking, nulls, pages
-from themis_server.indexes.vector.vector_file import VectorFile, VectorReader
-from themis_server.query.store import VectorQuery
-from themis_server.storage.pages import KeyReader, Pair, entities_at, values_at
-from themis_server.worker.columns import PreFilterSpec
+import numpy as np
 
-_PROBED_FRACTION_MAX: Final = 0.25
+from themis_server.indexes.segments import Part, key_list
+from themis_server.indexes.vector.ivf import lists_to_probe
+from themis_server.indexes.vector.ranking import Measure, Page, PreFilter, Ranking, nulls, pages
+from themis_server.indexes.vector.vector_segment import VectorSegment
+from themis_server.query.store import VectorQuery
+from themis_server.storage.pages import KeyReader, Pair, entities_at
+from themis_server.worker.columns import Passing, PreFilterSpec
+
+EXACT_MAX: Final = 50_000
+"""An index with fewer entities is searched exhaustively, which takes about a millisecond."""
+_PROBED_FRACTION_MAX: Final = 0.5
 """Search exhaustively if more than this fraction of the IVF lists, or the filter's selectivity, must be probed."""
 _SELECTIVITY_SAMPLE: Final = 512
 """The sample size for estimating the selectivity of a filter."""
+_ROW_COST_MIN: Final = 256
+"""Ranking a vector takes at least as long as this many multiplications."""
 Spans = list[tuple[int, int]]
 
 
@@ -29,93 +36,88 @@ class NeighborSearch:
     """One search."""
 
     def __init__(
-        self,
-        vectors: VectorFile,
-        changed: Sequence[bytes],
-        collection: int,
-        view: KeyReader,
-        reader: VectorReader,
-        *,
-        passing: PreFilterSpec | None = None,
-        numbers_max: int = sys.maxsize,
+        self, parts: Sequence[Part[VectorSegment]], passing: Passing | None = None, numbers_max: int = sys.maxsize
     ) -> None:
-        """Prepare the search.
-
-        Args:
-            vectors: the vector file.
-            changed: the keys written since it was built.
-            collection: the id of the collection.
-            view: reads entities.
-            reader: extracts their vectors.
-            passing: which entities of the file can match; None: all.
-            numbers_max: the budget of multiplications, beyond which `BudgetExceeded` is raised.
-        """
-        self._vectors = vectors
-        self._view = view
-        self._collection = collection
+        """`numbers_max` is the budget of multiplications, beyond which `BudgetExceeded` is raised."""
+        self._parts = parts
+        self._segments = [part.segment for part in parts]
+        *self._firsts, self._count = accumulate(map(len, self._segments), initial=0)
         self._numbers_left = numbers_max
-        self._prefilter = PreFilter(
-            len(vectors.uuids), *(passing or PreFilterSpec()), vectors.positions_of(collection, changed)
-        )
-        written = sorted(changed)
-        existing = [(key, stored) for key, stored in zip(written, values_at(view, written), strict=True) if stored]
-        self._delta_keys = [key for key, _ in existing]
-        self._delta = Matrix(*vectors.delta.read(existing, reader)) if existing else None
+        self._prefilters = [
+            PreFilter(
+                len(segment),
+                *(PreFilterSpec() if passing is None else passing(segment)),
+                None if live is None else live.view(np.uint8),
+            )
+            for segment, live in parts
+        ]
 
-    def pages(self, near: VectorQuery) -> Iterator[Iterator[Pair]]:
+    def pages(self, near: VectorQuery, view: KeyReader) -> Iterator[Iterator[Pair]]:
         """Yield entities in the order of `ranked`, read lazily."""
-        return map(self._entities, self.ranked(near))
+        return (entities_at(view, self.keys(page)) for page in self.ranked(near))
 
     def ranked(self, near: VectorQuery) -> Iterator[Page]:
         """Yield pages of row numbers, nearest first: those in the probed IVF lists, then all others.
 
-        Vectors written since the build are numbered after the file's last row. Incomparable vectors come last.
+        The rows of the segments are numbered consecutively. Incomparable vectors come last.
         """
-        measure, ranking, count = Measure(near.metric, list(near.target)), Ranking(near.limit), len(self._vectors.uuids)
-        if self._delta is not None:
-            self._delta.rank(ranking, measure, first=count)
-        spans = self._lists_to_probe(near, measure)
-        if spans:
-            self._rank(ranking, measure, spans, len(near.target))
-            yield from pages(ranking)
-        self._rank(ranking, measure, _complement(spans, count), len(near.target))
+        measure, ranking = Measure(near.metric, list(near.target)), Ranking(near.limit)
+        is_exact = near.recall == 1 or not self._is_large()
+        unprobed: dict[int, Spans] = {}
+        for at, segment in enumerate(self._segments):
+            spans = None if is_exact else _spans_to_probe(segment.content, self._prefilters[at], near, measure)
+            self._rank(at, ranking, measure, spans, len(near.target))
+            if spans is not None:
+                unprobed[at] = _complement(spans, len(segment))
+        yield from pages(ranking)
+        for at, spans in unprobed.items():
+            self._rank(at, ranking, measure, spans, len(near.target))
         yield from pages(ranking)
         yield from nulls(ranking)
 
-    def _lists_to_probe(self, near: VectorQuery, measure: Measure) -> Spans:
-        """Return the row ranges of the IVF lists to probe; empty for an exhaustive search."""
-        groups, starts = self._vectors.lists, self._vectors.starts
-        if near.recall == 1 or not len(groups.centroids):
-            return []
-        selectivity = self._prefilter.part(_SELECTIVITY_SAMPLE)
-        probes = (
-            lists_to_probe(groups.probe_counts[near.metric], near.limit / selectivity, near.recall)
-            if selectivity
-            else None
-        )
-        if probes is None or probes > len(groups.centroids) * min(selectivity, _PROBED_FRACTION_MAX):
-            return []
-        nearest, found = Ranking(probes), list[int]()
-        self._vectors.centroids.rank(nearest, measure)
-        for page in pages(nearest):
-            found += page.tolist()
-            if len(found) >= probes:
-                break
-        return [(starts[group], starts[group + 1]) for group in sorted(found)]
+    def keys(self, page: Page) -> list[bytes]:
+        """Return the sorted storage keys of some row numbers."""
+        rows = np.sort(page)
+        bounds = rows.searchsorted([*self._firsts, self._count]).tolist()
+        found: list[bytes] = []
+        for segment, first, start, end in zip(self._segments, self._firsts, bounds, bounds[1:], strict=False):
+            if start < end:
+                found += key_list(segment.keys_at(rows[start:end] - first))
+        return sorted(found)
 
-    def _rank(self, ranking: Ranking, measure: Measure, spans: Spans, dimension: int) -> None:
-        count_max = self._numbers_left // dimension
-        count = self._vectors.matrix.rank(ranking, measure, spans, self._prefilter, count_max=count_max)
+    def _is_large(self) -> bool:
+        count = 0
+        for segment, live in self._parts:
+            count += len(segment) if live is None else np.count_nonzero(live)
+            if count >= EXACT_MAX:
+                return True
+        return False
+
+    def _rank(self, at: int, ranking: Ranking, measure: Measure, spans: Spans | None, dimension: int) -> None:
+        cost, matrix = max(dimension, _ROW_COST_MIN), self._segments[at].content.matrix
+        count = matrix.rank(
+            ranking, measure, spans, self._prefilters[at], first=self._firsts[at], count_max=self._numbers_left // cost
+        )
         if count is None:
             raise BudgetExceeded
-        self._numbers_left -= count * dimension
+        self._numbers_left -= count * cost
 
-    def _entities(self, page: Page) -> Iterator[Pair]:
-        count = len(self._vectors.uuids)
-        wanted = self._vectors.keys_at(self._collection, page[page < count] if self._delta_keys else page)
-        if len(wanted) < len(page):
-            wanted += [self._delta_keys[row - count] for row in page[page >= count].tolist()]
-        return entities_at(self._view, sorted(wanted))
+
+def _spans_to_probe(vectors: VectorSegment, prefilter: PreFilter, near: VectorQuery, measure: Measure) -> Spans | None:
+    """Return the row ranges of the IVF lists to probe; None for an exhaustive search."""
+    if vectors.centroids is None or not (selectivity := prefilter.part(_SELECTIVITY_SAMPLE)):
+        return None
+    starts = vectors.starts
+    probes = lists_to_probe(vectors.probe_counts[near.metric], near.limit / selectivity, near.recall)
+    if probes is None or probes > len(starts) * min(selectivity, _PROBED_FRACTION_MAX):
+        return None
+    nearest, found = Ranking(probes), list[int]()
+    vectors.centroids.rank(nearest, measure)
+    for page in pages(nearest):
+        found += page.tolist()
+        if len(found) >= probes:
+            break
+    return [(starts[number], starts[number + 1]) for number in sorted(found)]
 
 
 def _complement(spans: Spans, count: int) -> Spans:

@@ -1,4 +1,4 @@
-"""Derived files (columns, vectors, full-text indexes) that stay memory-mapped between queries."""
+"""Column files that stay memory-mapped between queries."""
 
 from __future__ import annotations
 

@@ -14,8 +14,6 @@ import msgspec
 
 from themis_server.errors import ErrorCode
 from themis_server.indexes.columnar.column_file import ColumnFile
-from themis_server.indexes.fulltext.inverted_index import Segment, open_segment
-from themis_server.indexes.vector.vector_file import VectorFile
 from themis_server.query.engine import Explanation, QueryExecution, Statement
 from themis_server.query.errors import (
     Number,
@@ -32,7 +30,6 @@ from themis_server.worker.api_models import query_extra, query_plan
 from themis_server.worker.batches import Batcher
 from themis_server.worker.channel import Channel, RequestError
 from themis_server.worker.columns import ColumnProvider
-from themis_server.worker.fulltext import FullTextProvider
 from themis_server.worker.index_verification import verify_index
 from themis_server.worker.language import describe_language
 from themis_server.worker.messages import (
@@ -49,13 +46,16 @@ from themis_server.worker.messages import (
     Rows,
     RunQuery,
     VerifyIndex,
+    WriteSegment,
 )
 from themis_server.worker.open_files import OpenFiles
+from themis_server.worker.search_indexes import OpenIndexes, SearchIndexProvider
+from themis_server.worker.segment_writer import write_segment
 from themis_server.worker.snapshot import SnapshotSource
 from themis_server.worker.store import NodeStore
-from themis_server.worker.vectors import VectorProvider
 
 _NS_PER_MS: Final = 1_000_000
+_UNLIMITED_BYTES: Final = 1 << 50
 
 _params = msgspec.json.Decoder(dict[str, Any])
 _encode = msgspec.json.Encoder().encode
@@ -86,16 +86,34 @@ def run_worker(sock: socket.socket, engine: Engine, data: Path) -> NoReturn:
         data: the data directory of the node.
     """
     channel, snapshots = Channel(sock), SnapshotSource(data)
-    columns, vectors, fulltext = OpenFiles(ColumnFile), OpenFiles(VectorFile), OpenFiles(open_segment)
+    columns, indexes = OpenFiles(ColumnFile), OpenIndexes()
     process_memory = memory.ProcessMemory()
     while True:
         command = channel.next_command()
         if isinstance(command, RunQuery):
-            _Execution(channel, snapshots, columns, vectors, fulltext, command, process_memory).run(engine, data)
+            _Execution(channel, snapshots, columns, indexes, command, process_memory).run(engine, data)
         elif isinstance(command, DescribeLanguage):
             channel.send(LanguageDescription(describe_language()))
         elif isinstance(command, VerifyIndex):
             channel.send(_verify(command, channel, snapshots, process_memory))
+        elif isinstance(command, WriteSegment):
+            channel.send(_write_segment(command, channel, snapshots, process_memory))
+
+
+def _write_segment(
+    command: WriteSegment, channel: Channel, snapshots: SnapshotSource, process_memory: memory.ProcessMemory
+) -> FromWorker:
+    """Write a segment of a search index; return its size or the failure."""
+    try:
+        with memory.MemoryLimit(process_memory, _UNLIMITED_BYTES) as limit:
+            written = write_segment(command, channel, lambda: snapshots.snapshot(channel, limit))
+    except OSError as error:
+        return RequestFailure(ErrorCode.INTERNAL, f"its file cannot be written: {error.strerror}")
+    except Exception as error:
+        return _failure_of(error)
+    if written is None:
+        return RequestFailure(ErrorCode.NOT_READY, "a shard cannot be read at the moment")
+    return msgspec.structs.replace(written, private_bytes=process_memory.private_bytes())
 
 
 def _verify(
@@ -132,16 +150,14 @@ class _Execution:
         channel: Channel,
         snapshots: SnapshotSource,
         columns: OpenFiles[ColumnFile],
-        vectors: OpenFiles[VectorFile],
-        fulltext: OpenFiles[Segment],
+        indexes: OpenIndexes,
         command: RunQuery,
         process_memory: memory.ProcessMemory,
     ) -> None:
         self._channel = channel
         self._snapshots = snapshots
         self._columns = columns
-        self._vectors = vectors
-        self._fulltext = fulltext
+        self._indexes = indexes
         self._command = command
         self._memory = process_memory
         self._executed_s = 0.0
@@ -176,8 +192,7 @@ class _Execution:
             # The files show the present, and all derived files are read through them.
             lambda: None if request.is_snapshot else self._snapshots.snapshot(channel, limit),
             ColumnProvider(self._columns, channel, limit) if request.use_cache else None,
-            VectorProvider(self._vectors, channel, limit),
-            FullTextProvider(self._fulltext, channel, limit),
+            SearchIndexProvider(self._indexes, channel, limit),
             fragment_count=request.fragment_count,
             has_all_data=request.has_all_shards,
             runtime_s=request.runtime_s,

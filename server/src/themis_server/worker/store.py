@@ -13,12 +13,15 @@ from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import closing
 from itertools import chain, islice
-from typing import Final, TypeVar
+from typing import Any, Final, TypeVar
 
 import msgspec
 
-from themis_server.indexes.fulltext.inverted_index import Field
+from themis_server.indexes.formats import IndexKind
+from themis_server.indexes.fulltext.inverted_index import Field, field_names
 from themis_server.indexes.secondary.entries import Span
+from themis_server.indexes.segments import Part
+from themis_server.indexes.vector.vector_segment import vector_name
 from themis_server.query.store import (
     Collection,
     Columns,
@@ -42,7 +45,7 @@ from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.worker.backoff import Backoff
 from themis_server.worker.channel import Channel
 from themis_server.worker.columns import ColumnProvider
-from themis_server.worker.fulltext import FullTextProvider, MergedTextIndex, fields_of
+from themis_server.worker.fulltext import MergedTextIndex, fields_of
 from themis_server.worker.messages import (
     ApplySchema,
     Commit,
@@ -65,8 +68,9 @@ from themis_server.worker.messages import (
     Unlock,
     WriteChanges,
 )
+from themis_server.worker.neighbor_search import NeighborSearch
+from themis_server.worker.search_indexes import SearchIndexProvider
 from themis_server.worker.snapshot import Snapshot
-from themis_server.worker.vectors import VectorProvider
 
 T = TypeVar("T")
 
@@ -144,8 +148,7 @@ class NodeStore:
         shards: Sequence[int],
         open_snapshot: Callable[[], Snapshot | None],
         columns: ColumnProvider | None = None,
-        vectors: VectorProvider | None = None,
-        fulltext: FullTextProvider | None = None,
+        indexes: SearchIndexProvider | None = None,
         *,
         fragment_count: int = 1,
         has_all_data: bool = False,
@@ -161,8 +164,7 @@ class NodeStore:
             shards: the numbers of the shards to read.
             open_snapshot: returns a snapshot of the local shards, or None if none is readable.
             columns: provides column files; None disables them.
-            vectors: provides vector indexes; None disables them.
-            fulltext: provides inverted indexes; None disables them.
+            indexes: provides vector and full-text indexes; None disables them.
             fragment_count: the number of nodes on which the query's fragments would run.
             has_all_data: whether this node has a replica of every shard.
             runtime_s: the remaining time limit of the query.
@@ -180,8 +182,7 @@ class NodeStore:
         self._shards = shards
         self._open_snapshot = open_snapshot
         self._columns = columns
-        self._vectors = vectors
-        self._fulltext = fulltext
+        self._indexes = indexes
         self._scanned_attributes: dict[int, Sequence[str]] = {}
         """Collection id -> the attributes that its scan reads."""
         self._snapshot: Snapshot | None = None
@@ -352,12 +353,14 @@ class NodeStore:
         self, collection: Collection, query: VectorQuery
     ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read entities in order of vector similarity; None: scan instead."""
-        if self._vectors is None:
+        found = self._search_index("vectors", collection, (vector_name(query.attribute, len(query.target)),))
+        if found is None:
             return None
-        if not self._has_snapshot:
-            self._vectors.watch(collection.id, query)
-        snapshot = self._complete_snapshot(collection)
-        return None if snapshot is None else self._vectors.pages(collection.id, query, snapshot, self._columns)
+        (parts, snapshot), passing = found, None
+        if query.predicates and self._columns is not None:
+            rows = sum([len(part.segment) for part in parts])
+            passing = self._columns.prefilter(collection.id, query.predicates, snapshot, rows)
+        return NeighborSearch(parts, passing).pages(query, snapshot)
 
     def term_statistics(self, collection: Collection, attribute: str, analyzer: str) -> TermStatistics | None:
         """Return the term statistics of an attribute; None if there is no inverted index."""
@@ -374,12 +377,20 @@ class NodeStore:
         return None if found is None else found.pages(query, formula, weights)
 
     def _fulltext_index(self, collection: Collection, fields: Sequence[Field]) -> MergedTextIndex | None:
-        if self._fulltext is None:
+        found = self._search_index("words", collection, field_names(fields))
+        return None if found is None else MergedTextIndex(*found)
+
+    def _search_index(
+        self, kind: IndexKind, collection: Collection, names: tuple[str, ...]
+    ) -> tuple[Sequence[Part[Any]], Snapshot] | None:
+        if self._indexes is None:
             return None
         if not self._has_snapshot:
-            self._fulltext.watch(collection.id, fields)
+            self._indexes.watch(kind, collection.id, names)
         snapshot = self._complete_snapshot(collection)
-        return None if snapshot is None else self._fulltext.find(collection.id, fields, snapshot)
+        if snapshot is None or (parts := self._indexes.find(kind, collection.id, names, snapshot)) is None:
+            return None
+        return parts, snapshot
 
     def fetch(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
         """Read entities by their uuids."""

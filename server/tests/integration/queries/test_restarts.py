@@ -63,7 +63,12 @@ class _Articles:
 
 
 def _files(data: Path) -> dict[Path, int]:
-    return {path: path.stat().st_mtime_ns for kind in KINDS for path in (data / kind).glob("*") if not path.suffix}
+    return {
+        path: path.stat().st_mtime_ns
+        for kind in KINDS
+        for path in (data / kind).glob("*")
+        if path.suffix not in (".note", ".partial")
+    }
 
 
 def test_the_first_searches_after_a_start_use_the_files_and_find_what_was_written(fleet: Fleet) -> None:
@@ -82,7 +87,7 @@ def test_the_first_searches_after_a_start_use_the_files_and_find_what_was_writte
         end()
         articles.shop = Asking(node.start())
         articles.check(to)
-        assert _files(node.data) == files
+        assert _files(node.data).items() >= files.items()
 
 
 def test_text_indexes_of_the_release_before_are_rebuilt(fleet: Fleet) -> None:

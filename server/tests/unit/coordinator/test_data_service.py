@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import AsyncIterator
 from pathlib import Path
-from typing import Any
+from types import SimpleNamespace
+from typing import Any, cast
 
 import msgspec
 import pytest
@@ -18,6 +19,7 @@ from themis_server.coordinator.query_writer import QueryWriter
 from themis_server.coordinator.request import QueryRequest
 from themis_server.coordinator.spill_quota import SpillQuota
 from themis_server.derived.registry import DerivedFileRegistry
+from themis_server.derived.search_indexes import SearchIndexes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.local_state import LocalState
 from themis_server.gateway.series.executor import SeriesExecutor
@@ -89,7 +91,7 @@ class _Worker:
             here,
             EntityCache(node.state, 0),
             nothing,
-            {"vectors": nothing, "words": nothing},
+            cast(SearchIndexes, SimpleNamespace(marks=dict)),
             SeriesExecutor(PointReader(gateway, node.shards)),
             1.0,
             LockManager(gateway.records.swap),

@@ -62,11 +62,11 @@ class _Node:
         self.state = _State(content)
         self.fed = MachineHarness(self.state, by_rules=by_rules)
 
-    def start(self, bytes_max: int = 1000, made_by: str = "", replay_s: float = 0, renew_s: float = 60) -> None:
+    def start(self, bytes_max: int = 1000, replay_s: float = 0, renew_s: float = 60) -> None:
         self.state.watches.clear()
-        self.kept = DerivedFileRegistry(self.state, self.folder, bytes_max, file_per_attribute=True)
+        self.kept = DerivedFileRegistry(self.state, self.folder, bytes_max)
         self.lasting = DerivedFileRecovery(
-            self.kept, self.state, lambda: self.installs, made_by=made_by, replay_s=replay_s, renew_s=renew_s
+            self.kept, self.state, lambda: self.installs, replay_s=replay_s, renew_s=renew_s
         )
 
     async def kill(self) -> None:
@@ -79,13 +79,13 @@ class _Node:
     def write(self, *numbers: int, collection: int = MINE) -> None:
         self.fed.mutate(*[put(number, collection=collection) for number in numbers])
 
-    async def ask(self, name: str = "a") -> DerivedFileInfo:
+    async def ask(self, collection: int = MINE) -> DerivedFileInfo:
         """Ask as a search does, and make the file if it is told to."""
         shards = tuple(self.installs.items())
-        self.kept.record_scan(MINE, [name], shards)
+        self.kept.record_scan(collection, ["a"], shards)
         marks = self.kept.marks()
-        await self.kept.wait_for_recovery(MINE, [name], shards)
-        found = self.kept.find(MINE, [name], shards, marks)
+        await self.kept.wait_for_recovery(collection, shards)
+        found = self.kept.find(collection, ["a"], shards, marks)
         assert found is not None
         if found.build_attributes:
             self.kept.finish_build(
@@ -93,8 +93,8 @@ class _Node:
             )
         return found
 
-    async def make(self, name: str = "a") -> Path:
-        path = Path((await self.ask(name)).path)
+    async def make(self, collection: int = MINE) -> Path:
+        path = Path((await self.ask(collection)).path)
         await _until(lambda: manifest.read(path) is not None)
         return path
 
@@ -118,7 +118,7 @@ async def _until(holds: Callable[[], bool]) -> None:
 
 @pytest.fixture
 async def node(tmp_path: Path) -> AsyncIterator[_Node]:
-    node = _Node(tmp_path / "vectors")
+    node = _Node(tmp_path / "columns")
     node.write(1, 2, 3)
     node.start()
     yield node
@@ -286,8 +286,9 @@ async def test_a_corrupt_file_is_rebuilt(node: _Node, left: Path, suffix: str, h
     assert await node.makes_anew(left)
 
 
-async def test_a_file_of_another_format_is_rebuilt(node: _Node, left: Path) -> None:
-    node.start(made_by="another stemmer")
+async def test_a_file_of_another_format_is_rebuilt(node: _Node, left: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(recovery, "FORMAT", 0)
+    node.start()
     assert await node.makes_anew(left)
 
 
@@ -300,8 +301,8 @@ async def test_a_partial_file_is_removed(node: _Node, left: Path) -> None:
 
 @pytest.mark.parametrize(("bytes_max", "count"), [(14, 2), (13, 1), (0, 0)])
 async def test_the_size_limit_applies_to_recovered_files(node: _Node, bytes_max: int, count: int) -> None:
-    await node.make("a")
-    await node.make("b")
+    await node.make(MINE)
+    await node.make(OTHER)
     await node.kill()
     node.start(bytes_max)
     assert len(list(node.folder.iterdir())) == 2 * count

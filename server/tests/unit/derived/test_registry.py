@@ -88,13 +88,6 @@ def test_other_attributes_are_scanned_once_before_a_new_file_has_them_too(kept: 
     assert (found.path, Path(old).exists()) == (new, False)
 
 
-def test_per_attribute_files_do_not_replace_each_other(state: _State, tmp_path: Path) -> None:
-    kept = DerivedFileRegistry(state, tmp_path / "vectors", 1000, file_per_attribute=True)
-    paths = [_make(kept, name) for name in ("a", "b")]
-    found = [kept.find(7, [name], HERE, kept.marks()) for name in ("a", "b")]
-    assert [one and one.path for one in found] == paths
-
-
 def test_many_writes_trigger_a_rebuild_while_the_old_file_serves(kept: DerivedFileRegistry, state: _State) -> None:
     old = _make(kept, "a")
     state.write(*range(1001))

@@ -13,7 +13,11 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from server.tests.unit.indexes.in_memory import segment_of
+from themis_server.indexes.segments import KEY_BYTES
 from themis_server.indexes.vector.ranking import Matrix, Measure, PreFilter, Ranking, nulls, pages
+from themis_server.indexes.vector.vector_segment import VectorFormat, vector_name
+from themis_server.storage import values
 
 _SCORES = st.lists(st.sampled_from([0.0, 0.5, 0.501, 1.0, 2.0, float("nan")]) | st.floats(-2, 2, width=32), max_size=80)
 _NUMBERS = st.floats(-1e6, 1e6) | st.integers(-1000, 1000)
@@ -27,8 +31,9 @@ def ranked(scores: Any, doubt: float, first: int) -> Ranking:
 
 
 def matrix_of(vectors: Any) -> Matrix:
-    rounded = np.array(vectors, np.float32)
-    return Matrix(rounded, np.linalg.norm(rounded, axis=1))
+    stored = [values.pack(1, msgspec.json.encode({"v": vector})) for vector in np.array(vectors).tolist()]
+    pairs = [(at.to_bytes(KEY_BYTES), one) for at, one in enumerate(stored)]
+    return segment_of(VectorFormat([vector_name("v", len(vectors[0]))]), pairs).content.matrix
 
 
 @given(_SCORES, st.sampled_from([0, 0.01, 1]), st.integers(0, 20))
@@ -108,9 +113,28 @@ def test_rounding_never_brings_a_vector_onto_too_late_a_page(metric: str, dimens
     assert all(min(exact[page]) > max(exact[following]) for page, following in pairwise(parted))
 
 
+@pytest.mark.parametrize("metric", _METRICS)
+@pytest.mark.parametrize("dimension", [2, 48, 1100])
+def test_vectors_that_8_bits_cannot_tell_apart_come_in_order(metric: str, dimension: int) -> None:
+    random = np.random.default_rng(dimension)
+    vectors = random.choice([-1, 1], dimension) * (1 + random.normal(size=(600, dimension)) * 0.02)
+    vectors[::2, 0] *= 30  # an outlier makes the other numbers coarse
+    measure, ranking = Measure(metric, vectors[1].tolist()), Ranking(3)
+    exact = np.array([measure.of(vector) for vector in vectors.tolist()]) * (-1 if metric == "distance" else 1)
+
+    matrix_of(vectors[:200]).rank(ranking, measure)
+    matrix_of(vectors[200:]).rank(ranking, measure, first=200)
+
+    parted = list(pages(ranking))
+    assert len(parted) > 1
+    assert sorted(np.concatenate(parted)) == list(range(600))
+    assert all(min(exact[page]) > max(exact[following]) for page, following in pairwise(parted))
+
+
 def test_a_prefilter_passes_matching_unknown_and_modified_vectors() -> None:
     matrix, measure, ranking = matrix_of([[at] for at in range(8)]), Measure("product", [1]), Ranking(8)
-    prefilter = PreFilter(8, [(np.array([0, 1, 0, 1, 9, 0, 1, 1], np.uint16), b"\0\1")], untested=[2, 5], gone=[3, 5])
+    live = np.array([1, 1, 1, 0, 1, 0, 1, 1], np.uint8)
+    prefilter = PreFilter(8, [(np.array([0, 1, 0, 1, 9, 0, 1, 1], np.uint16), b"\0\1")], untested=[2, 5], live=live)
 
     assert matrix.rank(ranking, measure, [(0, 3), (3, 7)], prefilter, count_max=3) is None
     assert matrix.rank(ranking, measure, [(0, 3), (3, 7)], prefilter, first=100, count_max=4) == 4
@@ -123,11 +147,12 @@ def test_a_prefilter_passes_matching_unknown_and_modified_vectors() -> None:
     [
         lambda: Measure("taxi", [1]),
         lambda: Measure("cosine", [True]),
-        lambda: PreFilter(2, [(np.zeros(3, np.uint16), b"")], [], []),
-        lambda: PreFilter(2, [], [2], []),
+        lambda: PreFilter(2, [(np.zeros(3, np.uint16), b"")], [], None),
+        lambda: PreFilter(2, [], [2], None),
+        lambda: PreFilter(2, [], [], np.ones(3, np.uint8)),
         lambda: matrix_of([[1, 2]]).rank(Ranking(1), Measure("cosine", [1])),
         lambda: matrix_of([[1]]).rank(Ranking(1), Measure("cosine", [1]), [(0, 2)]),
-        lambda: matrix_of([[1]]).rank(Ranking(1), Measure("cosine", [1]), None, PreFilter(2, [], [], [])),
+        lambda: matrix_of([[1]]).rank(Ranking(1), Measure("cosine", [1]), None, PreFilter(2, [], [], None)),
         lambda: Ranking(1).add(np.zeros(4)[::2], 0),
     ],
 )

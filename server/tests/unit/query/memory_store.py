@@ -9,15 +9,17 @@ from typing import Any
 
 import msgspec
 
+from server.tests.unit.indexes.in_memory import segment_of
 from themis_server._generated.names import key_of
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.indexes.columnar.column_file import ColumnFile as ColumnFile
 from themis_server.indexes.columnar.column_file import ColumnFileBuilder
-from themis_server.indexes.fulltext.inverted_index import Field, build_segment
+from themis_server.indexes.fulltext.inverted_index import Field, TextFormat, field_names
 from themis_server.indexes.secondary.entries import EntryExtractor, Index, Span
 from themis_server.indexes.secondary.key_encoding import ordering_prefix
-from themis_server.indexes.vector.ranking import Matrix, Measure, Ranking, nulls, pages
-from themis_server.indexes.vector.vector_file import VectorReader
+from themis_server.indexes.segments import Part
+from themis_server.indexes.vector.ranking import Measure, Ranking, nulls, pages
+from themis_server.indexes.vector.vector_segment import VectorFormat, vector_name
 from themis_server.query.execution.documents import decoder
 from themis_server.query.store import (
     Collection,
@@ -222,9 +224,9 @@ class MemoryStore:
             for uuid, stored in sorted(self.stored[collection.name].items())
             if all(test(value) for (_, test), value in zip(query.predicates, read(stored), strict=True))
         ]
-        vectors, lengths = VectorReader(query.attribute, len(query.target)).read([stored for _, stored in pairs])
-        ranking = Ranking(3)
-        Matrix(vectors, lengths).rank(ranking, Measure(query.metric, list(query.target)))
+        form, prefix = VectorFormat([vector_name(query.attribute, len(query.target))]), entity_prefix(1, collection.id)
+        vectors, ranking = segment_of(form, [(prefix + uuid, stored) for uuid, stored in pairs]).content, Ranking(3)
+        vectors.matrix.rank(ranking, Measure(query.metric, list(query.target)))
         order = [*pages(ranking), *nulls(ranking)]
         return iter([[pairs[at] for at in sorted(places.tolist())] for places in order])
 
@@ -242,13 +244,11 @@ class MemoryStore:
         return self._words(collection).pages(query, formula, weights)
 
     def _words(self, collection: Collection) -> MergedTextIndex:
-        """Half of the entities are in the file, the others were written since."""
+        """The entities alternate between two segments."""
         stored = {entity_prefix(1, collection.id) + uuid: one for uuid, one in self.stored[collection.name].items()}
         fields = [Field(name, analyzer) for name in ("title", "body") for analyzer in ("text_en", "text_de", "text_fr")]
-        early = [(key[-16:], one) for key, one in sorted(stored.items())[::2]]
-        return MergedTextIndex(
-            build_segment(fields, [(1, [early])]), sorted(stored)[1::2], collection.id, _Stored(stored)
-        )
+        form, pairs = TextFormat(field_names(fields)), sorted(stored.items())
+        return MergedTextIndex([Part(segment_of(form, pairs[at::2])) for at in (0, 1)], _Stored(stored))
 
     def fetch(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
         """Read by uuid."""

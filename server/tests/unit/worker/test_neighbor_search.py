@@ -10,17 +10,20 @@ import msgspec
 import numpy as np
 import pytest
 
+from server.tests.unit.indexes.in_memory import segment_of
+from themis_server.indexes import segments
 from themis_server.indexes.columnar.column_file import ColumnFile, ColumnFileBuilder
-from themis_server.indexes.vector import ivf, vector_file
-from themis_server.indexes.vector.vector_file import VectorFile, VectorReader, write
+from themis_server.indexes.vector import ivf
+from themis_server.indexes.vector.vector_segment import VectorFormat, vector_name
 from themis_server.query.store import VectorQuery
 from themis_server.storage import keys, values
+from themis_server.worker import neighbor_search
 from themis_server.worker.columns import MergedColumns
 from themis_server.worker.neighbor_search import BudgetExceeded, NeighborSearch
 
 COLLECTION, DIMENSION, COUNT = 7, 8, 6000
 SHARDS = (1, 2)
-READER = VectorReader("v", DIMENSION)
+FORMAT = VectorFormat([vector_name("v", DIMENSION)])
 RANDOM = np.random.default_rng(3)
 MIDDLES = RANDOM.normal(size=(60, DIMENSION))
 
@@ -40,10 +43,10 @@ class Data:
             for at in range(COUNT)
         }
         self.changed: set[bytes] = set()
-        self.versions: dict[bytes, int] = {}
-        path = folder / "vectors"
-        write(path, [(shard, [self.pairs(shard)]) for shard in SHARDS], READER, DIMENSION)
-        self.vectors = VectorFile(path)
+        pairs = [(key, self.stored(key)) for key in self.documents]
+        self.parts = [
+            segments.Part(segment_of(FORMAT, some)) for some in (pairs[:4000], pairs[4000:5500], pairs[5500:])
+        ]
         builder = ColumnFileBuilder(["n"], COUNT)
         for shard in SHARDS:
             builder.add_shard(shard, [self.pairs(shard)])
@@ -55,31 +58,29 @@ class Data:
         return [(key[-16:], self.stored(key)) for key in sorted(self.documents) if key.startswith(start)]
 
     def stored(self, key: bytes) -> bytes:
-        return values.pack(self.versions.get(key, 1), msgspec.json.encode(self.documents[key]), "")
+        return values.pack(1, msgspec.json.encode(self.documents[key]), "")
 
     def multi_get(self, wanted: Iterable[bytes]) -> list[bytes | None]:
         return [self.stored(key) if key in self.documents else None for key in wanted]
 
     def change(self, key: bytes, document: dict[str, Any] | None) -> None:
         self.changed.add(key)
-        self.versions[key] = len(self.versions) + self.versions.get(key, 1) + 1
+        self.parts = segments.delete(self.parts, segments.key_array(key))
         if document is None:
             del self.documents[key]
         else:
             self.documents[key] = document
+            self.parts.append(segments.Part(segment_of(FORMAT, [(key, self.stored(key))])))
 
     def found(self, near: VectorQuery, *, numbers_max: int = 1 << 40) -> list[bytes]:
         """Return whom a search finds until enough pass all tests, as a query would."""
         passing = None
         if near.predicates:
             current = MergedColumns(self.columns, ["n"], list(self.changed), COLLECTION, self)
-            passing = current.prefilter(near.predicates, self.vectors)
-        changed = list(self.changed)
-        search = NeighborSearch(
-            self.vectors, changed, COLLECTION, self, READER, passing=passing, numbers_max=numbers_max
-        )
+            passing = current.prefilter(near.predicates)
+        search = NeighborSearch(self.parts, passing, numbers_max)
         kept: list[bytes] = []
-        for page in search.pages(near):
+        for page in search.pages(near, self):
             documents = [(uuid, msgspec.json.decode(values.document_of(stored))) for uuid, stored in page]
             kept += [uuid for uuid, one in documents if all(test(one.get(name)) for name, test in near.predicates)]
             if len(kept) >= near.limit:
@@ -104,8 +105,9 @@ class Data:
 @pytest.fixture
 def data(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Data:
     monkeypatch.setattr(ivf, "_PARTITION_MIN", 1000)
+    monkeypatch.setattr(neighbor_search, "EXACT_MAX", 5000)
     made = Data(tmp_path)
-    assert len(made.vectors.lists.centroids) > 50
+    assert [len(part.segment.content.starts) > 30 for part in made.parts] == [True, True, False]
     return made
 
 
@@ -147,25 +149,19 @@ def test_what_was_written_since_is_found_and_what_was_deleted_is_not(data: Data)
 def test_a_limit_of_zero_is_accepted(data: Data) -> None:
     near = VectorQuery("v", vector(), "cosine", 0, 0.9)
     for recall_wanted in (0.9, 1.0):
-        search = NeighborSearch(data.vectors, [], COLLECTION, data, READER)
-        assert list(next(search.pages(near._replace(recall=recall_wanted))))
+        assert list(next(NeighborSearch(data.parts).pages(near._replace(recall=recall_wanted), data)))
 
 
-def test_what_is_written_again_and_again_is_found_where_it_is_now(data: Data, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(vector_file, "_DELTA_MIN", 20)
-    some = list(data.documents)[:30]
-    for turn in range(200):
-        key = some[turn % len(some)]
-        near = VectorQuery("v", vector(), "cosine", 1, 0.9)
-        data.change(key, {"v": near.target, "n": 0})
-        assert key[-16:] in data.found(near)[:2]
-        if turn == 100:
-            data.change(key, None)
-            some.remove(key)
+def test_few_vectors_are_searched_exactly(data: Data, monkeypatch: pytest.MonkeyPatch) -> None:
+    about = [VectorQuery("v", vector(), "cosine", 10, 0.3) for _ in range(20)]
+    assert recall(data, about) < 1
+    monkeypatch.setattr(neighbor_search, "EXACT_MAX", COUNT + 1)
+    assert recall(data, about) == 1
 
 
 def test_a_search_stays_within_its_budget(data: Data) -> None:
     near = VectorQuery("v", vector(), "cosine", 10, 0.9)
-    assert data.found(near, numbers_max=COUNT * DIMENSION // 2)
+    half = COUNT * neighbor_search._ROW_COST_MIN // 2
+    assert data.found(near, numbers_max=half)
     with pytest.raises(BudgetExceeded):
-        data.found(near._replace(recall=1.0), numbers_max=COUNT * DIMENSION // 2)
+        data.found(near._replace(recall=1.0), numbers_max=half)

@@ -470,12 +470,14 @@ class AsyncOperationMethods(AsyncMethods):
         unique: bool | None = None,
         expire_after_s: int | None = None,
         stored: list[str] | Array | None = None,
+        dimensions: int | None = None,
+        analyzer: str | None = None,
         wait: bool | None = None,
         namespace: str | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
     ) -> Index:
-        """Create a secondary index.
+        """Create an index.
 
         The index is built online, and queries use it once it is complete. If an identical index exists, it is returned.
         A unique index guarantees uniqueness once it is `ready`. Over duplicates it becomes `failed`; create it again
@@ -484,6 +486,9 @@ class AsyncOperationMethods(AsyncMethods):
         The fields are attribute paths. A dot descends into an object and `[*]` expands an array: an index on `tags[*]`
         serves `FILTER "new" IN doc.tags`. A compound index serves equality predicates on its leading fields, and a
         range on the next.
+
+        An index of type `vector` or `fulltext` is on top-level attributes. Every node builds it for its replicas, and a
+        search waits for that. Without such an index, the first search builds one.
 
         Args:
             collection: The name of the collection.
@@ -498,6 +503,8 @@ class AsyncOperationMethods(AsyncMethods):
                 deleted. The timestamp is Unix seconds or an ISO 8601 string. Default: 0.
             stored: Additional attributes stored in the entries, so that queries which the index covers read no
                 documents.
+            dimensions: For type `vector`, and required there: the number of elements of each vector.
+            analyzer: For type `fulltext`: the analyzer that searches use for the fields. Default: `text_en`.
             wait: Whether to return only when the index is ready, and fail if its build fails; by default only for a
                 unique index. If the call's timeout passes first, the build goes on.
 
@@ -522,11 +529,15 @@ class AsyncOperationMethods(AsyncMethods):
                     body=IndexCreate(
                         fields=as_builtin(fields),
                         name=None if name is None else check_name(name, "name"),
-                        type=None if type is None else check_choice(type, "type", ("persistent", "ttl", "geo")),
+                        type=None
+                        if type is None
+                        else check_choice(type, "type", ("persistent", "ttl", "geo", "vector", "fulltext")),
                         sparse=sparse,
                         unique=unique,
                         expire_after_s=expire_after_s,
                         stored=None if stored is None else as_builtin(stored),
+                        dimensions=dimensions,
+                        analyzer=analyzer,
                     ),
                     key=idempotency_key,
                 ),
@@ -614,7 +625,7 @@ class AsyncOperationMethods(AsyncMethods):
 
         Every node compares its local collection and index, and reports missing and surplus entries. Reads and writes
         continue. It takes some seconds per million documents, so allow enough time. Drop and recreate an index that is
-        not sound.
+        not sound. Not for the types `vector` and `fulltext`.
 
         Args:
             collection: The name of the collection.

@@ -164,11 +164,13 @@ class HandleOperations(HandleMethods):
         unique: bool | None = None,
         expire_after_s: int | None = None,
         stored: list[str] | Array | None = None,
+        dimensions: int | None = None,
+        analyzer: str | None = None,
         wait: bool | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
     ) -> Index:
-        """Create a secondary index.
+        """Create an index.
 
         The index is built online, and queries use it once it is complete. If an identical index exists, it is returned.
         A unique index guarantees uniqueness once it is `ready`. Over duplicates it becomes `failed`; create it again
@@ -177,6 +179,9 @@ class HandleOperations(HandleMethods):
         The fields are attribute paths. A dot descends into an object and `[*]` expands an array: an index on `tags[*]`
         serves `FILTER "new" IN doc.tags`. A compound index serves equality predicates on its leading fields, and a
         range on the next.
+
+        An index of type `vector` or `fulltext` is on top-level attributes. Every node builds it for its replicas, and a
+        search waits for that. Without such an index, the first search builds one.
 
         Args:
             fields: The indexed attributes, in order.
@@ -190,6 +195,8 @@ class HandleOperations(HandleMethods):
                 deleted. The timestamp is Unix seconds or an ISO 8601 string. Default: 0.
             stored: Additional attributes stored in the entries, so that queries which the index covers read no
                 documents.
+            dimensions: For type `vector`, and required there: the number of elements of each vector.
+            analyzer: For type `fulltext`: the analyzer that searches use for the fields. Default: `text_en`.
             wait: Whether to return only when the index is ready, and fail if its build fails; by default only for a
                 unique index. If the call's timeout passes first, the build goes on.
 
@@ -207,6 +214,8 @@ class HandleOperations(HandleMethods):
             unique=unique,
             expire_after_s=expire_after_s,
             stored=stored,
+            dimensions=dimensions,
+            analyzer=analyzer,
             wait=wait,
             collection=self.name,
             namespace=self.namespace,
@@ -253,7 +262,7 @@ class HandleOperations(HandleMethods):
 
         Every node compares its local collection and index, and reports missing and surplus entries. Reads and writes
         continue. It takes some seconds per million documents, so allow enough time. Drop and recreate an index that is
-        not sound.
+        not sound. Not for the types `vector` and `fulltext`.
 
         Args:
             index: The name of the index.

@@ -57,6 +57,8 @@ class _Index(msgspec.Struct, frozen=True, omit_defaults=True):
     expire_after_s: int | None = None
     stored: list[str] | None = None
     unique: bool = False
+    dimensions: int | None = None
+    analyzer: str | None = None
 
 
 class CollectionDefinition(msgspec.Struct, frozen=True, omit_defaults=True):

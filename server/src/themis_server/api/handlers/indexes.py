@@ -1,4 +1,4 @@
-"""Secondary index endpoints: create, list, get, drop and verify."""
+"""Index endpoints: create, list, get, drop and verify."""
 
 from __future__ import annotations
 
@@ -15,11 +15,13 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.api.call import Call
 from themis_server.api.catalog import run_idempotent, time_of
 from themis_server.api.codec import check_count, decode_body
+from themis_server.api.handlers.search_index_options import search_options
 from themis_server.api.problems import item_error
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.coordinator.index_verifier import IndexVerifier
+from themis_server.coordinator.search_index_status import SearchIndexStatus
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
@@ -54,6 +56,7 @@ class IndexHandlers:
         changes: CatalogChanges,
         verifier: IndexVerifier,
         unique: UniqueIndexBuilder,
+        search_status: SearchIndexStatus,
         clock: Clock,
         *,
         strict_json: bool,
@@ -63,6 +66,7 @@ class IndexHandlers:
         self._changes = changes
         self._verifier = verifier
         self._unique = unique
+        self._search_status = search_status
         self._clock = clock
         self._strict_json = strict_json
 
@@ -87,8 +91,12 @@ class IndexHandlers:
 
     async def _describe(self, handle: CollectionHandle, records: Sequence[IndexRecord]) -> list[models.Index]:
         entries = await self._gateway.scanner.index_progress(handle)
+        searches = await self._search_status.of(handle.collection.id, records)
         described = []
         for index in records:
+            if (status := searches.get(index.number)) is not None:
+                described.append(_search_index_model(index, *status))
+                continue
             fraction = entries.get(index.number, 0.0)
             if index.uniqueness is not None:
                 fraction = min(fraction, await self._unique.progress(handle, index))
@@ -115,7 +123,10 @@ class IndexHandlers:
                 "an index of type geo needs one field with a geometry, or two: a latitude and a longitude",
                 pointer="/fields",
             )
+        dimensions, analyzer = search_options(body, kind)
         stored = () if body.stored is msgspec.UNSET else _validate_stored(body.stored, kind)
+        if dimensions or analyzer:
+            self._gateway.require(Feature.SEARCH_INDEXES)
         self._gateway.require(Feature.UNIQUE_INDEXES if is_unique else Feature.INDEXES)
 
         async def create(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
@@ -134,6 +145,8 @@ class IndexHandlers:
                 expire_after_s=0 if body.expire_after_s is msgspec.UNSET else body.expire_after_s,
                 stored=stored,
                 uniqueness=Uniqueness.RELEASING if is_unique else None,
+                dimensions=dimensions,
+                analyzer=analyzer,
             )
             existing = indexes.find_identical(self._catalog, collection, requested)
             if existing is not None:
@@ -181,6 +194,9 @@ class IndexHandlers:
         handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.DESCRIBE, principal=call.principal)
         collection = handle.collection
         index = indexes.get_index(self._catalog, collection, text)
+        if index.is_search:
+            detail = f"an index of type {index.type} has no entries to verify; drop and create it to have it rebuilt"
+            raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="index")
         reports = await call.cancel_on_disconnect(self._verifier.verify(collection.id, index.number))
         claims = await call.cancel_on_disconnect(self._verify_claims(collection, index))
         nodes = [
@@ -271,6 +287,13 @@ def _name_of(fields: Sequence[str]) -> str:
     return f"{name[: _NAME_MAX - len(digest) - 1] or 'index'}_{digest}"
 
 
+def _search_index_model(index: IndexRecord, fraction: float, problem: str) -> models.Index:
+    if not problem:
+        return _index_model(index, fraction)
+    error = item_error(ThemisServerError(ErrorCode.INTERNAL, f"cannot build the index: {problem}"), with_key=False)
+    return msgspec.structs.replace(_index_model(index, fraction), state="failed", error=error)
+
+
 def _index_model(index: IndexRecord, fraction: float) -> models.Index:
     described = models.Index(
         name=index.name,
@@ -282,6 +305,8 @@ def _index_model(index: IndexRecord, fraction: float) -> models.Index:
         state="ready" if fraction == 1 else "building",
         progress=round(fraction, 4) if fraction < 1 else 1.0,
         expire_after_s=index.expire_after_s if index.type == TTL else None,
+        dimensions=index.dimensions or None,
+        analyzer=index.analyzer or None,
         created_at=time_of(index.created_ms),
     )
     if (failure := index.failure) is None:

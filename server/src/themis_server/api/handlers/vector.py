@@ -14,13 +14,13 @@ from themis_server.api.codec import check_count, check_integers, decode_body
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.coordinator.vector_search import DEFAULT_RECALL, TextQuery, VectorSearch
+from themis_server.indexes.vector.vector_segment import DIMENSIONS_MAX
 
 _NAMESPACE: Final = "default"
 _ATTRIBUTE: Final = "embedding"
 _TEXT_ATTRIBUTE: Final = "text"
 _ANALYZER: Final = "text_en"
 _NEAREST: Final = 10
-_DIMENSION_MAX: Final = 16_384
 
 _encode: Final = msgspec.json.Encoder().encode
 _search: Final = msgspec.json.Decoder(models.VectorSearch)
@@ -51,7 +51,7 @@ class VectorHandlers:
         body = decode_body(_search, raw, strict=self._strict_json)
         where = decode_body(_filter_decoder, raw, strict=False).filter
         check_integers(raw)
-        check_count(body.embedding, "/embedding", _DIMENSION_MAX)
+        check_count(body.embedding, "/embedding", DIMENSIONS_MAX)
         namespace = _NAMESPACE if body.namespace is msgspec.UNSET else body.namespace
         call.use(namespace)
         found = self._vector_search.nearest(

@@ -1,21 +1,15 @@
-"""The inverted index of a collection, in an immutable, memory-mapped file that processes share.
+"""The contents of a full-text index segment: an inverted index of each field, which is an attribute with an analyzer.
 
-    header      row count per shard, and the fields: see `_Header`
-    uuids       16 bytes each; by shard, then in key order
-    a field     the length of each row in terms; the offset of each term's postings; the postings' rows and term
-                frequencies; then the term dictionary, as a JSON array
-
-A field is an attribute with an analyzer. Writes since the file was built form a second, small `Segment` in memory.
+A field has five sections: the length of each row in terms; the offset of each term's postings; the postings' rows and
+term frequencies; and the term dictionary, as a JSON array.
 """
 
 from __future__ import annotations
 
-import mmap
 from array import array
 from collections.abc import Iterable, Sequence
 from functools import cached_property
 from itertools import chain
-from pathlib import Path
 from typing import Any, Final, NamedTuple
 
 import msgspec
@@ -23,17 +17,15 @@ import numpy as np
 import numpy.typing as npt
 
 from themis_server.indexes.fulltext.analyzers import strings_in, term_cache, tokenize
+from themis_server.indexes.segments import Buffer, Rows, SectionWriter
 from themis_server.storage.attributes import text_reader
 
-UUID_BYTES: Final = 16
-_ALIGNMENT: Final = 8
-_LENGTH_BYTES: Final = 8
+_SECTIONS: Final = 5
 _ROW_BITS: Final = 32
 _ROW_MASK: Final = (1 << _ROW_BITS) - 1
 _NULL: Final = b"null"
 
 IntArray = npt.NDArray[np.integer[Any]]
-RowMask = npt.NDArray[np.bool_]
 _value: Final = msgspec.json.Decoder().decode
 
 
@@ -78,12 +70,10 @@ class FieldIndex:
         return Postings(self.postings.rows[start:end], self.postings.counts[start:end])
 
 
-class Segment(NamedTuple):
+class TextSegment(NamedTuple):
     """An inverted index over a set of entities."""
 
-    shards: dict[int, tuple[int, int]]
-    """The row range [first, end) of each shard."""
-    uuids: npt.NDArray[np.bytes_]
+    rows: int
     fields: dict[Field, FieldIndex]
 
 
@@ -100,33 +90,58 @@ class _TermIds(dict[str, list[int]]):
         return numbers
 
 
-def build_segment(
-    fields: Sequence[Field], shards: Iterable[tuple[int, Iterable[Sequence[tuple[bytes, bytes]]]]]
-) -> Segment:
-    """Index all entities of `shards`, given as pages of (uuid, stored value) pairs."""
-    columns = text_reader([field.attribute for field in fields]).scan([]).columns
-    numbered = [_TermIds(field.analyzer) for field in fields]
-    found, lengths = [array("I") for _ in fields], [array("I") for _ in fields]
-    uuids, row_ranges, first = bytearray(), dict[int, tuple[int, int]](), 0
-    for shard, pages in shards:
+def field_names(fields: Iterable[Field]) -> tuple[str, ...]:
+    """Return the names of the fields of an index."""
+    return tuple(sorted({f"{field.analyzer}:{field.attribute}" for field in fields}))
+
+
+class TextFormat:
+    """A `SegmentFormat` for inverted indexes."""
+
+    def __init__(self, names: Sequence[str]) -> None:
+        """`names` is a result of `field_names`."""
+        self._fields = [Field(attribute, analyzer) for analyzer, attribute in [name.split(":", 1) for name in names]]
+
+    def build(self, pages: Iterable[Sequence[bytes]], out: SectionWriter) -> None:
+        """Tokenize and invert the strings of entities."""
+        fields = self._fields
+        attributes = list(dict.fromkeys([field.attribute for field in fields]))  # a reader needs distinct names
+        columns = text_reader(attributes).scan([]).columns
+        numbered = [_TermIds(field.analyzer) for field in fields]
+        found, lengths = [array("I") for _ in fields], [array("I") for _ in fields]
         for page in pages:
-            uuids += b"".join([uuid for uuid, _ in page])
-            for term_ids, words, counts, texts in zip(
-                numbered, found, lengths, columns([stored for _, stored in page]), strict=True
-            ):
-                for text in texts:
+            texts = dict(zip(attributes, columns(page), strict=True))
+            for field, term_ids, words, counts in zip(fields, numbered, found, lengths, strict=True):
+                for text in texts[field.attribute]:
                     before = len(words)
                     if text != _NULL:
                         for string in strings_in(_value(text)):
                             words.extend(chain.from_iterable(map(term_ids.__getitem__, tokenize(string))))
                     counts.append(len(words) - before)
-        end = len(uuids) // UUID_BYTES
-        row_ranges[shard], first = (first, end), end
-    field_indexes = {
-        field: _invert(np.frombuffer(words, np.uint32), np.frombuffer(counts, np.uint32), list(term_ids.by_term))
-        for field, term_ids, words, counts in zip(fields, numbered, found, lengths, strict=True)
-    }
-    return Segment(row_ranges, np.frombuffer(bytes(uuids), f"S{UUID_BYTES}"), field_indexes)
+        for term_ids, words, counts in zip(numbered, found, lengths, strict=True):
+            _write(_invert(np.frombuffer(words, np.uint32), np.frombuffer(counts, np.uint32), [*term_ids.by_term]), out)
+
+    def merge(self, parts: Sequence[tuple[TextSegment, Rows]], out: SectionWriter) -> None:
+        """Renumber and combine postings."""
+        for field in self._fields:
+            _write(_merge_field([(segment.fields[field], rows) for segment, rows in parts]), out)
+
+    def open(self, sections: Sequence[Buffer]) -> TextSegment:
+        """Return the inverted indexes of a segment."""
+        fields = {}
+        for at, field in enumerate(self._fields):
+            lengths, starts, rows, counts, terms = sections[at * _SECTIONS : (at + 1) * _SECTIONS]
+            postings = Postings(np.frombuffer(rows, np.uint32), np.frombuffer(counts, np.uint32))
+            fields[field] = FieldIndex(
+                np.frombuffer(lengths, np.uint32), np.frombuffer(starts, np.int64), postings, terms
+            )
+        return TextSegment(len(fields[self._fields[0]].lengths), fields)
+
+
+def _write(words: FieldIndex, out: SectionWriter) -> None:
+    for numbers in (words.lengths, words.starts.astype(np.int64), *words.postings):
+        out.add([numbers.tobytes()])
+    out.add([words.terms_json])
 
 
 def _invert(words: IntArray, lengths: IntArray, texts: list[str]) -> FieldIndex:
@@ -148,101 +163,17 @@ def _field_index(posting_keys: IntArray, counts: IntArray, lengths: IntArray, te
     return FieldIndex(lengths, starts, postings, msgspec.json.encode(texts))
 
 
-def merge_segments(parts: Sequence[tuple[Segment, RowMask]]) -> Segment:
-    """Merge segments over the same shards, keeping the rows that each segment's mask selects."""
-    row_ranges, first = dict[int, tuple[int, int]](), 0
-    moved = [np.zeros(len(segment.uuids), np.int64) for segment, _ in parts]
-    uuids = []
-    for shard in parts[0][0].shards:
-        ranges = [segment.shards[shard] for segment, _ in parts]
-        rows = [start + np.flatnonzero(live[start:end]) for (_, live), (start, end) in zip(parts, ranges, strict=True)]
-        found = np.concatenate([segment.uuids[live_rows] for (segment, _), live_rows in zip(parts, rows, strict=True)])
-        order = np.argsort(found, kind="stable")
-        to = np.empty(len(order), np.int64)
-        to[order] = np.arange(first, first + len(order))
-        for live_rows, new in zip(rows, moved, strict=True):
-            new[live_rows], to = to[: len(live_rows)], to[len(live_rows) :]
-        uuids.append(found[order])
-        row_ranges[shard], first = (first, first + len(order)), first + len(order)
-    fields = {
-        field: _merge_field([(segment.fields[field], live) for segment, live in parts], moved, first)
-        for field in parts[0][0].fields
-    }
-    return Segment(row_ranges, np.concatenate(uuids), fields)
-
-
-def _merge_field(parts: Sequence[tuple[FieldIndex, RowMask]], moved: Sequence[IntArray], rows: int) -> FieldIndex:
+def _merge_field(parts: Sequence[tuple[FieldIndex, Rows]]) -> FieldIndex:
     numbers: dict[str, int] = {}
-    lengths = np.zeros(rows, np.uint32)
-    posting_keys, counts = [], []
-    for (words, live), to in zip(parts, moved, strict=True):
-        lengths[to[live]] = words.lengths[live]
+    posting_keys, counts, first = [], [], 0
+    for words, rows in parts:
+        moved = np.full(len(words.lengths), -1)
+        moved[rows] = np.arange(first, first := first + len(rows))
         renumbered = np.array([numbers.setdefault(word, len(numbers)) for word in words.term_ids], np.int64)
-        keep = live[words.postings.rows]
-        number = np.repeat(renumbered, np.diff(words.starts))[keep]
-        posting_keys.append((number << _ROW_BITS) | to[words.postings.rows[keep]])
+        to = moved[words.postings.rows]
+        keep = to >= 0
+        posting_keys.append((np.repeat(renumbered, np.diff(words.starts))[keep] << _ROW_BITS) | to[keep])
         counts.append(words.postings.counts[keep])
-    all_keys = np.concatenate(posting_keys)
+    all_keys, lengths = np.concatenate(posting_keys), np.concatenate([words.lengths[rows] for words, rows in parts])
     order = np.argsort(all_keys, kind="stable")
     return _field_index(all_keys[order], np.concatenate(counts)[order], lengths, list(numbers))
-
-
-class _FieldHeader(msgspec.Struct, array_like=True):
-    attribute: str
-    analyzer: str
-    terms: int
-    postings: int
-    texts_bytes: int
-
-
-class _Header(msgspec.Struct, array_like=True):
-    shards: list[tuple[int, int]]
-    """Pairs of shard and row count."""
-    fields: list[_FieldHeader]
-
-
-def write(path: Path, segment: Segment) -> int:
-    """Write the file; return its size. Raises `OSError`."""
-    headers, parts = [], [segment.uuids.tobytes()]
-    for field, words in segment.fields.items():
-        headers.append(_FieldHeader(*field, len(words.starts) - 1, len(words.postings.rows), len(words.terms_json)))
-        parts += [
-            words.lengths.tobytes(),
-            words.starts.astype(np.int64).tobytes(),
-            words.postings.rows.tobytes(),
-            words.postings.counts.tobytes(),
-            bytes(words.terms_json),
-        ]
-    shards = [(shard, end - first) for shard, (first, end) in segment.shards.items()]
-    header = msgspec.msgpack.encode(_Header(shards, headers))
-    with path.open("wb") as file:
-        for part in (len(header).to_bytes(_LENGTH_BYTES), header, *parts):
-            file.write(part + bytes(-len(part) % _ALIGNMENT))
-        return file.tell()
-
-
-def open_segment(path: Path) -> Segment:
-    """Memory-map an index file; raises `OSError`."""
-    with path.open("rb") as file:
-        content = mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_READ)
-    at = _LENGTH_BYTES + int.from_bytes(content[:_LENGTH_BYTES])
-    header = msgspec.msgpack.decode(content[_LENGTH_BYTES:at], type=_Header)
-
-    def take(kind: str, count: int) -> npt.NDArray[Any]:
-        nonlocal at
-        found = np.frombuffer(content, kind, count, at + -at % _ALIGNMENT)
-        at += -at % _ALIGNMENT + found.nbytes
-        return found
-
-    shards, rows = dict[int, tuple[int, int]](), 0
-    for shard, count in header.shards:
-        shards[shard], rows = (rows, rows + count), rows + count
-    uuids = take(f"S{UUID_BYTES}", rows)
-    fields = {}
-    for field in header.fields:
-        lengths, starts = take("u4", rows), take("i8", field.terms + 1)
-        postings = Postings(take("u4", field.postings), take("u4", field.postings))
-        fields[Field(field.attribute, field.analyzer)] = FieldIndex(
-            lengths, starts, postings, take("u1", field.texts_bytes).data
-        )
-    return Segment(shards, uuids, fields)

@@ -1,1 +1,1 @@
-"""Vector indexes: a memory-mapped matrix, its IVF partitioning, and top-k ranking."""
+"""Vector indexes: segments of quantized vectors, their IVF partitioning, and top-k ranking."""

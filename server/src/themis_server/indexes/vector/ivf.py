@@ -6,7 +6,7 @@ The number of lists to probe for a given recall is calibrated at build time, fro
 from __future__ import annotations
 
 import math
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import Any, Final, NamedTuple, cast
 
 import numpy as np
@@ -14,10 +14,12 @@ import numpy.typing as npt
 
 Floats = npt.NDArray[np.float32]
 Positions = npt.NDArray[np.integer[Any]]
+ReadVectors = Callable[[Positions | slice], Floats]
+"""Returns some of the vectors, which need not fit in memory together."""
 
 METRICS: Final = ("cosine", "product", "distance")
-_PARTITION_MIN: Final = 50_000
-"""Below this, an exhaustive search takes about a millisecond."""
+_PARTITION_MIN: Final = 8000
+"""Fewer vectors are scanned in about the time that choosing lists and scanning those would take."""
 _SAMPLE: Final = 64
 """Training vectors sampled per centroid."""
 _ITERATIONS: Final = 8
@@ -38,10 +40,10 @@ class IvfLists(NamedTuple):
 
     order: Positions
     """Row numbers, list by list; the last list holds vectors without a direction."""
-    starts: Positions
+    starts: list[int]
     """The offset of each list, and the end of the last."""
     centroids: Floats
-    """The mean of each list except the last; empty if there are too few vectors to partition."""
+    """The mean of each list except the last."""
     probe_counts: dict[str, list[list[int]]]
     """By metric and for each of `_NEIGHBOR_COUNTS`: the lists to probe for each percent of recall."""
 
@@ -64,35 +66,35 @@ def _proximity(metric: str, products: Floats, lengths: Floats) -> Floats:
         return products
 
 
-def partition(vectors: Floats, lengths: Floats) -> IvfLists:
-    """Partition vectors into IVF lists. Vectors of zero or unknown length go to the last list."""
-    rows = len(vectors)
-    points = np.isfinite(lengths) & (lengths > 0)
-    if np.count_nonzero(points) < _PARTITION_MIN or np.isinf(lengths).any():
-        return IvfLists(np.arange(rows), np.array([0, rows]), np.empty((0, vectors.shape[1]), np.float32), {})
+def partition(read: ReadVectors, lengths: Floats) -> IvfLists | None:
+    """Partition vectors into IVF lists; None if they are too few. Those of zero or unknown length go to the last."""
+    rows = len(lengths)
+    if rows < _PARTITION_MIN or np.isinf(lengths).any() or np.count_nonzero(points := lengths > 0) < _PARTITION_MIN:
+        return None
     random = np.random.default_rng(rows)
     count = math.isqrt(rows)
-    centroids = _train_centroids(vectors, lengths, np.flatnonzero(points), count, random)
-    assignment = np.full(rows, count, np.int32)
+    centroids = _train_centroids(read, lengths, np.flatnonzero(points), count, random)
+    assignment = np.empty(rows, np.int32)
     for at in range(0, rows, _BATCH_ROWS):
-        assignment[at : at + _BATCH_ROWS] = np.argmax(vectors[at : at + _BATCH_ROWS] @ centroids.T, axis=1)
+        assignment[at : at + _BATCH_ROWS] = np.argmax(read(slice(at, at + _BATCH_ROWS)) @ centroids.T, axis=1)
     assignment[~points] = count
     order = np.argsort(assignment, kind="stable")
-    starts = np.concatenate([[0], np.cumsum(np.bincount(assignment, minlength=count + 1))])
+    starts = [0, *np.cumsum(np.bincount(assignment, minlength=count + 1)).tolist()]
     for number in range(count):
         members = order[starts[number] : starts[number + 1]]
         if len(members):
-            centroids[number] = vectors[members].mean(axis=0)
+            centroids[number] = read(members[:: len(members) // _BATCH_ROWS + 1]).mean(axis=0)
     samples = random.choice(np.flatnonzero(points), _CALIBRATION_QUERIES, replace=False)
-    return IvfLists(order, starts, centroids, _calibrate(vectors, lengths, centroids, assignment, np.sort(samples)))
+    return IvfLists(order, starts, centroids, _calibrate(read, lengths, centroids, assignment, np.sort(samples)))
 
 
 def _train_centroids(
-    vectors: Floats, lengths: Floats, rows: Positions, count: int, random: np.random.Generator
+    read: ReadVectors, lengths: Floats, rows: Positions, count: int, random: np.random.Generator
 ) -> Floats:
     """Train unit-length centroids on a sample, by spherical k-means."""
     selected = np.sort(random.choice(rows, min(len(rows), count * _SAMPLE), replace=False))
-    sample = vectors[selected] / lengths[selected, None]
+    sample = read(selected)
+    sample /= lengths[selected, None]
     centroids = sample[random.choice(len(sample), count, replace=False)]
     for _ in range(_ITERATIONS):
         nearest = np.concatenate(
@@ -104,34 +106,20 @@ def _train_centroids(
         order = np.argsort(nearest, kind="stable")
         groups, starts = np.unique(nearest[order], return_index=True)
         centroids = sample[random.choice(len(sample), count, replace=False)]  # reseed empty clusters
-        centroids[groups] = np.add.reduceat(sample[order], starts, axis=0)
+        centroids[groups] = [sample[members].sum(axis=0) for members in np.split(order, starts[1:])]
         centroids /= np.maximum(np.linalg.norm(centroids, axis=1, keepdims=True), np.float32(1e-30))
     return cast(Floats, centroids)
 
 
 def _calibrate(
-    vectors: Floats, lengths: Floats, centroids: Floats, assignment: npt.NDArray[np.int32], samples: Positions
+    read: ReadVectors, lengths: Floats, centroids: Floats, assignment: npt.NDArray[np.int32], samples: Positions
 ) -> dict[str, list[list[int]]]:
     """Measure how many lists must be probed to find the exact neighbors of the sample vectors."""
-    queries, count = vectors[samples], len(centroids)
+    queries, count = read(samples), len(centroids)
     centroid_lengths = np.linalg.norm(centroids, axis=1)
     levels = np.linspace(0, 1, _LEVELS + 1)
     found = {}
-    for metric in METRICS:
-        best, positions = np.empty((len(samples), 0), np.float32), np.empty((len(samples), 0), np.int64)
-        for at in range(0, len(vectors), 16 * _BATCH_ROWS):
-            selected = slice(at, at + 16 * _BATCH_ROWS)
-            near = _proximity(metric, queries @ vectors[selected].T, lengths[selected])
-            near[~np.isfinite(near)] = -np.inf
-            in_batch = np.flatnonzero((samples >= at) & (samples < at + 16 * _BATCH_ROWS))
-            near[in_batch, samples[in_batch] - at] = -np.inf  # a sample is not its own neighbor
-            best = np.concatenate([best, near], axis=1)
-            positions = np.concatenate(
-                [positions, np.tile(np.arange(at, at + near.shape[1]), (len(samples), 1))], axis=1
-            )
-            top = np.argpartition(-best, _NEIGHBOR_COUNTS[-1], axis=1)[:, : _NEIGHBOR_COUNTS[-1]]
-            best, positions = np.take_along_axis(best, top, 1), np.take_along_axis(positions, top, 1)
-        positions = np.take_along_axis(positions, np.argsort(-best, axis=1), 1)
+    for metric, positions in _exact_neighbors(read, lengths, samples).items():
         nearest = np.argsort(-_proximity(metric, queries @ centroids.T, centroid_lengths), axis=1)
         rank = np.empty_like(nearest)
         np.put_along_axis(rank, nearest, np.arange(count)[None, :], 1)
@@ -140,3 +128,25 @@ def _calibrate(
             np.quantile(ranks[:, :wanted], levels, method="higher").astype(int).tolist() for wanted in _NEIGHBOR_COUNTS
         ]
     return found
+
+
+def _exact_neighbors(read: ReadVectors, lengths: Floats, samples: Positions) -> dict[str, Positions]:
+    """Return for each metric and sample the rows of its nearest other vectors, nearest first."""
+    queries, wanted, step = read(samples), _NEIGHBOR_COUNTS[-1], 4 * _BATCH_ROWS
+    best = dict.fromkeys(METRICS, np.full((len(samples), wanted), -np.inf, np.float32))
+    rows: dict[str, Positions] = dict.fromkeys(METRICS, np.zeros((len(samples), wanted), np.int64))
+    for at in range(0, len(lengths), step):
+        products = queries @ read(slice(at, at + step)).T
+        products[:, np.flatnonzero(~(lengths[at : at + step] > 0))] = np.nan
+        inside = np.flatnonzero((samples >= at) & (samples < at + step))
+        products[inside, samples[inside] - at] = np.nan  # a sample is not its own neighbor
+        for metric in METRICS:
+            near = np.concatenate([best[metric], _proximity(metric, products, lengths[at : at + step])], axis=1)
+            np.fmax(near, -np.inf, out=near)
+            top = np.argpartition(near, -wanted, axis=1)[:, -wanted:]
+            kept = np.take_along_axis(rows[metric], np.minimum(top, wanted - 1), 1)
+            best[metric], rows[metric] = (
+                np.take_along_axis(near, top, 1),
+                np.where(top < wanted, kept, top - wanted + at),
+            )
+    return {metric: np.take_along_axis(rows[metric], np.argsort(-best[metric], axis=1), 1) for metric in METRICS}

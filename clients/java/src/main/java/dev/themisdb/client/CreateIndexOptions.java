@@ -24,6 +24,8 @@ public final class CreateIndexOptions {
   private final @Nullable Boolean unique;
   private final @Nullable Duration expireAfter;
   private final @Nullable List<String> stored;
+  private final @Nullable Integer dimensions;
+  private final @Nullable String analyzer;
   private final @Nullable Boolean waitUntilReady;
 
   private CreateIndexOptions(Builder builder) {
@@ -33,6 +35,8 @@ public final class CreateIndexOptions {
     unique = builder.unique;
     expireAfter = builder.expireAfter;
     stored = builder.stored;
+    dimensions = builder.dimensions;
+    analyzer = builder.analyzer;
     waitUntilReady = builder.waitUntilReady;
   }
 
@@ -104,6 +108,25 @@ public final class CreateIndexOptions {
   }
 
   /**
+   * For type {@code vector}, and required there: the number of elements of each vector.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable Integer dimensions() {
+    return dimensions;
+  }
+
+  /**
+   * For type {@code fulltext}: the analyzer that searches use for the fields. Default: {@code
+   * text_en}.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable String analyzer() {
+    return analyzer;
+  }
+
+  /**
    * Whether to return only when the index is ready, and fail if its build fails; by default only
    * for a unique index. If the call's timeout passes first, the build goes on.
    *
@@ -122,6 +145,8 @@ public final class CreateIndexOptions {
     private @Nullable Boolean unique;
     private @Nullable Duration expireAfter;
     private @Nullable List<String> stored;
+    private @Nullable Integer dimensions;
+    private @Nullable String analyzer;
     private @Nullable Boolean waitUntilReady;
 
     private Builder() {}
@@ -193,6 +218,29 @@ public final class CreateIndexOptions {
      */
     public Builder stored(List<String> stored) {
       this.stored = List.copyOf(stored);
+      return this;
+    }
+
+    /**
+     * For type {@code vector}, and required there: the number of elements of each vector.
+     *
+     * @param dimensions what to take
+     * @return this
+     */
+    public Builder dimensions(int dimensions) {
+      this.dimensions = dimensions;
+      return this;
+    }
+
+    /**
+     * For type {@code fulltext}: the analyzer that searches use for the fields. Default: {@code
+     * text_en}.
+     *
+     * @param analyzer what to take
+     * @return this
+     */
+    public Builder analyzer(String analyzer) {
+      this.analyzer = analyzer;
       return this;
     }
 

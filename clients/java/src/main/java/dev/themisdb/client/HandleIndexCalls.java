@@ -47,7 +47,7 @@ abstract class HandleIndexCalls extends HandleBatchCalls {
   }
 
   /**
-   * Creates a secondary index.
+   * Creates an index.
    *
    * @param fields the indexed attributes, in order
    * @return an index
@@ -57,7 +57,7 @@ abstract class HandleIndexCalls extends HandleBatchCalls {
   }
 
   /**
-   * Creates a secondary index.
+   * Creates an index.
    *
    * @param fields the indexed attributes, in order
    * @param options the options of this call
@@ -68,7 +68,7 @@ abstract class HandleIndexCalls extends HandleBatchCalls {
   }
 
   /**
-   * Creates a secondary index.
+   * Creates an index.
    *
    * @param fields the indexed attributes, in order
    * @param more what may be given beside that
@@ -79,7 +79,7 @@ abstract class HandleIndexCalls extends HandleBatchCalls {
   }
 
   /**
-   * Creates a secondary index.
+   * Creates an index.
    *
    * <p>The index is built online, and queries use it once it is complete. If an identical index
    * exists, it is returned. A unique index guarantees uniqueness once it is {@code ready}. Over
@@ -88,6 +88,10 @@ abstract class HandleIndexCalls extends HandleBatchCalls {
    * <p>The fields are attribute paths. A dot descends into an object and {@code [*]} expands an
    * array: an index on {@code tags[*]} serves {@code FILTER "new" IN doc.tags}. A compound index
    * serves equality predicates on its leading fields, and a range on the next.
+   *
+   * <p>An index of type {@code vector} or {@code fulltext} is on top-level attributes. Every node
+   * builds it for its replicas, and a search waits for that. Without such an index, the first
+   * search builds one.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#INDEX_EXISTS}, {@link ErrorCode#INDEX_LIMIT}, or what any call fails with.
@@ -107,6 +111,8 @@ abstract class HandleIndexCalls extends HandleBatchCalls {
     ask.member("unique", more.unique(), null);
     ask.member("expire_after_s", RequestBuilder.seconds(more.expireAfter()), null);
     ask.member("stored", more.stored(), null);
+    ask.member("dimensions", more.dimensions(), null);
+    ask.member("analyzer", more.analyzer(), null);
     return run(() -> Provisioning.untilReady(core(), ask, name(), more.waitUntilReady()));
   }
 
@@ -184,7 +190,8 @@ abstract class HandleIndexCalls extends HandleBatchCalls {
    *
    * <p>Every node compares its local collection and index, and reports missing and surplus entries.
    * Reads and writes continue. It takes some seconds per million documents, so allow enough time.
-   * Drop and recreate an index that is not sound.
+   * Drop and recreate an index that is not sound. Not for the types {@code vector} and {@code
+   * fulltext}.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#INDEX_NOT_FOUND}, or what any call fails with.

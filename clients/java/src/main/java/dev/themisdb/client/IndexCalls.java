@@ -51,7 +51,7 @@ abstract class IndexCalls extends AdminCalls {
   }
 
   /**
-   * Creates a secondary index.
+   * Creates an index.
    *
    * @param collection the name of the collection
    * @param fields the indexed attributes, in order
@@ -62,7 +62,7 @@ abstract class IndexCalls extends AdminCalls {
   }
 
   /**
-   * Creates a secondary index.
+   * Creates an index.
    *
    * @param collection the name of the collection
    * @param fields the indexed attributes, in order
@@ -74,7 +74,7 @@ abstract class IndexCalls extends AdminCalls {
   }
 
   /**
-   * Creates a secondary index.
+   * Creates an index.
    *
    * @param collection the name of the collection
    * @param fields the indexed attributes, in order
@@ -86,7 +86,7 @@ abstract class IndexCalls extends AdminCalls {
   }
 
   /**
-   * Creates a secondary index.
+   * Creates an index.
    *
    * <p>The index is built online, and queries use it once it is complete. If an identical index
    * exists, it is returned. A unique index guarantees uniqueness once it is {@code ready}. Over
@@ -95,6 +95,10 @@ abstract class IndexCalls extends AdminCalls {
    * <p>The fields are attribute paths. A dot descends into an object and {@code [*]} expands an
    * array: an index on {@code tags[*]} serves {@code FILTER "new" IN doc.tags}. A compound index
    * serves equality predicates on its leading fields, and a range on the next.
+   *
+   * <p>An index of type {@code vector} or {@code fulltext} is on top-level attributes. Every node
+   * builds it for its replicas, and a search waits for that. Without such an index, the first
+   * search builds one.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#INDEX_EXISTS}, {@link ErrorCode#INDEX_LIMIT}, or what any call fails with.
@@ -116,6 +120,8 @@ abstract class IndexCalls extends AdminCalls {
     ask.member("unique", more.unique(), null);
     ask.member("expire_after_s", RequestBuilder.seconds(more.expireAfter()), null);
     ask.member("stored", more.stored(), null);
+    ask.member("dimensions", more.dimensions(), null);
+    ask.member("analyzer", more.analyzer(), null);
     return run(() -> Provisioning.untilReady(core(), ask, collection, more.waitUntilReady()));
   }
 
@@ -198,7 +204,8 @@ abstract class IndexCalls extends AdminCalls {
    *
    * <p>Every node compares its local collection and index, and reports missing and surplus entries.
    * Reads and writes continue. It takes some seconds per million documents, so allow enough time.
-   * Drop and recreate an index that is not sound.
+   * Drop and recreate an index that is not sound. Not for the types {@code vector} and {@code
+   * fulltext}.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#INDEX_NOT_FOUND}, or what any call fails with.

@@ -25,13 +25,15 @@ import org.jspecify.annotations.Nullable;
  * @param stored additional attributes stored in the entries; missing if there are none; null if
  *     absent
  * @param state ready: queries use it, and a unique index holds. failed: a unique index could not be
- *     built, and has no effect
+ *     built, and has no effect; or a node cannot build a vector or full-text index at present
  * @param progress the fraction of the collection that is indexed
  * @param createdAt when it was created (RFC 3339)
  * @param unique whether no two documents may have the same values. Missing before release 0.4; null
  *     if absent
  * @param error why the build failed; null if absent
  * @param duplicates up to 10 values that made the build fail; null if absent
+ * @param dimensions for type vector, the number of elements of each vector; null if absent
+ * @param analyzer for type fulltext, the analyzer of its fields; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -50,7 +52,9 @@ public record Index(
         Instant createdAt,
     @Nullable Boolean unique,
     @Nullable ItemError error,
-    @Nullable List<Duplicate> duplicates) {
+    @Nullable List<Duplicate> duplicates,
+    @Nullable Integer dimensions,
+    @Nullable String analyzer) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -63,13 +67,15 @@ public record Index(
    * @param stored additional attributes stored in the entries; missing if there are none; null if
    *     absent
    * @param state ready: queries use it, and a unique index holds. failed: a unique index could not
-   *     be built, and has no effect
+   *     be built, and has no effect; or a node cannot build a vector or full-text index at present
    * @param progress the fraction of the collection that is indexed
    * @param createdAt when it was created (RFC 3339)
    * @param unique whether no two documents may have the same values. Missing before release 0.4;
    *     null if absent
    * @param error why the build failed; null if absent
    * @param duplicates up to 10 values that made the build fail; null if absent
+   * @param dimensions for type vector, the number of elements of each vector; null if absent
+   * @param analyzer for type fulltext, the analyzer of its fields; null if absent
    */
   public Index {
     Objects.requireNonNull(name, "name");
@@ -93,7 +99,7 @@ public record Index(
    * @param stored additional attributes stored in the entries; missing if there are none; null if
    *     absent
    * @param state ready: queries use it, and a unique index holds. failed: a unique index could not
-   *     be built, and has no effect
+   *     be built, and has no effect; or a node cannot build a vector or full-text index at present
    * @param progress the fraction of the collection that is indexed
    * @param createdAt when it was created (RFC 3339)
    */
@@ -117,6 +123,8 @@ public record Index(
         state,
         progress,
         createdAt,
+        null,
+        null,
         null,
         null,
         null);

@@ -8,7 +8,9 @@ import com.fasterxml.jackson.annotation.JsonValue;
 /**
  * The index type. {@code persistent} serves equality and range lookups. {@code ttl} does too, and
  * deletes expired documents. {@code geo} is a geospatial index on one field with GeoJSON or
- * [longitude, latitude], or on two fields, latitude and longitude.
+ * [longitude, latitude], or on two fields, latitude and longitude. {@code vector} serves
+ * nearest-neighbor searches on one field, by any metric. {@code fulltext} serves text searches on
+ * its fields.
  */
 public enum IndexType {
   /** {@code persistent}. */
@@ -18,7 +20,13 @@ public enum IndexType {
   TTL("ttl"),
 
   /** {@code geo}. */
-  GEO("geo");
+  GEO("geo"),
+
+  /** {@code vector}. */
+  VECTOR("vector"),
+
+  /** {@code fulltext}. */
+  FULLTEXT("fulltext");
 
   private final String wire;
 

@@ -288,7 +288,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Create a secondary index. */
+  /** Create an index. */
   CREATE_INDEX(
       "createIndex",
       "POST",

@@ -1,0 +1,81 @@
+"""Declared vector and full-text indexes: what they cover, and how far the nodes have built them.
+
+The peer method `index.status` (MessagePack) reports on the called node.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable, Sequence
+from typing import Final
+
+import msgspec
+
+from themis_server.derived.search_index import IndexKey
+from themis_server.derived.search_indexes import BuildStatus, SearchIndexes
+from themis_server.gateway.cluster_health import ClusterHealth
+from themis_server.gateway.node_calls import NodeCalls
+from themis_server.indexes.fulltext.inverted_index import Field, field_names
+from themis_server.indexes.vector.vector_segment import vector_name
+from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.catalog_records import VECTOR, IndexRecord
+from themis_server.peer.identity import Identity
+
+STATUS: Final = "index.status"
+
+_encode: Final = msgspec.msgpack.Encoder().encode
+_decode_keys: Final = msgspec.msgpack.Decoder(list[IndexKey]).decode
+_decode_statuses: Final = msgspec.msgpack.Decoder(list[BuildStatus]).decode
+
+
+def key_of(collection: int, index: IndexRecord) -> IndexKey:
+    """Return what a search index in the catalog covers."""
+    if index.type == VECTOR:
+        return IndexKey("vectors", collection, (vector_name(index.fields[0], index.dimensions),))
+    return IndexKey("words", collection, field_names([Field(field, index.analyzer) for field in index.fields]))
+
+
+def declared_in(catalog: Catalog) -> set[IndexKey]:
+    """Return the search indexes of all collections."""
+    return {
+        key_of(collection, index)
+        for collection, found in catalog.indexes.items()
+        if collection in catalog.by_id
+        for index in found.record.indexes
+        if index.is_search
+    }
+
+
+class SearchIndexStatus:
+    """Asks all nodes about their builds. Event loop only."""
+
+    def __init__(self, me: str, indexes: SearchIndexes, standing: ClusterHealth, calls: NodeCalls) -> None:
+        self._node_id = me
+        self._indexes = indexes
+        self._standing = standing
+        self._calls = calls
+
+    def handlers(self) -> dict[str, Callable[[Identity, bytes], Awaitable[bytes]]]:
+        """Return the handlers of the peer methods."""
+
+        async def status(_: Identity, payload: bytes) -> bytes:
+            return _encode([self._indexes.status(key) for key in _decode_keys(payload)])
+
+        return {STATUS: status}
+
+    async def of(self, collection: int, records: Sequence[IndexRecord]) -> dict[int, BuildStatus]:
+        """Return, by index number, the status of the search indexes on the slowest node that responds."""
+        wanted = {index.number: key_of(collection, index) for index in records if index.is_search}
+        if not wanted:
+            return {}
+        peers = [node for node in self._standing.topology.nodes if node.node_id != self._node_id]
+        replies = await self._calls.read_each(peers, STATUS, _encode(list(wanted.values())), _decode_statuses)
+        by_node = {self._node_id: [self._indexes.status(key) for key in wanted.values()], **replies}
+        return {
+            number: _combined({node_id: found[at] for node_id, found in by_node.items() if found is not None})
+            for at, number in enumerate(wanted)
+        }
+
+
+def _combined(by_node: dict[str, BuildStatus]) -> BuildStatus:
+    errors = [f"on {node_id}, {status.error}" for node_id, status in by_node.items() if status.error]
+    return BuildStatus(min([status.progress for status in by_node.values()]), "; ".join(errors))

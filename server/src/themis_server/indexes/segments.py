@@ -1,0 +1,249 @@
+"""Segments: the immutable parts of a vector or full-text index, in memory or in a file that processes map.
+
+An index is a list of segments, oldest first. Each has rows, one for each entity, and the keys that it deletes from
+older segments. An update is a deletion and a new row. A `SegmentFormat` decides what a row holds.
+
+    the format's sections
+    keys        the storage keys of the rows, sorted
+    rows        4 bytes each: the row of each key
+    positions   4 bytes each: the position of each row's key
+    deleted     storage keys, sorted
+    footer      the offset and size of each section as MessagePack, then the size of that in 8 bytes
+"""
+
+from __future__ import annotations
+
+import mmap
+from collections.abc import Iterable, Iterator, Sequence
+from pathlib import Path
+from tempfile import TemporaryFile
+from typing import Any, BinaryIO, Final, Generic, NamedTuple, Protocol, TypeVar
+
+import msgspec
+import numpy as np
+import numpy.typing as npt
+
+from themis_server.storage import keys as layout
+from themis_server.storage.pages import Pair
+
+T = TypeVar("T")
+Keys = npt.NDArray[np.bytes_]
+Rows = npt.NDArray[np.integer[Any]]
+RowMask = npt.NDArray[np.bool_]
+Buffer = bytes | memoryview
+
+KEY_BYTES: Final = len(layout.entity_prefix(0, 0)) + 16
+_KEY: Final = np.dtype(f"S{KEY_BYTES}")
+NO_KEYS: Final[Keys] = np.empty(0, _KEY)
+_ALIGNMENT: Final = 64
+_LENGTH_BYTES: Final = 8
+_MERGE_RATIO: Final = 2
+"""A segment is merged with the newer ones once they are this many times as large: tiers grow threefold."""
+_DELETED_SHARE_MAX: Final = 0.25
+"""All segments are merged when the newer ones delete more than this share of the rows of the oldest."""
+
+
+class SectionWriter(Protocol):
+    """Where a format puts a new segment. Both methods raise `OSError`."""
+
+    def add(self, chunks: Iterable[Buffer]) -> None:
+        """Append a section."""
+        ...
+
+    def spool(self, chunks: Iterable[Buffer]) -> Buffer:
+        """Store intermediate data that may not fit in memory, and return it."""
+        ...
+
+
+class SegmentFormat(Protocol[T]):
+    """The contents of the segments of one index.
+
+    `build` and `merge` may reorder the rows. They then return the input position of each row, and otherwise None.
+    """
+
+    def build(self, pages: Iterable[Sequence[bytes]], out: SectionWriter) -> Rows | None:
+        """Write one row for each stored entity; there may be none."""
+        ...
+
+    def merge(self, parts: Sequence[tuple[T, Rows]], out: SectionWriter) -> Rows | None:
+        """Write some rows, given in ascending order, of each of several segments."""
+        ...
+
+    def open(self, sections: Sequence[Buffer]) -> T:
+        """Return the contents of a segment, without copying the sections."""
+        ...
+
+
+class Segment(Generic[T]):
+    """An open segment."""
+
+    def __init__(self, form: SegmentFormat[T], sections: Sequence[Buffer]) -> None:
+        *own, keys, rows, positions, deleted = sections
+        self.content = form.open(own)
+        self.keys: Keys = np.frombuffer(keys, _KEY)
+        self.rows: Rows = np.frombuffer(rows, np.uint32)
+        """The row of each of `keys`."""
+        self._positions = np.frombuffer(positions, np.uint32)
+        self.deleted: Keys = np.frombuffer(deleted, _KEY)
+
+    def __len__(self) -> int:
+        return len(self.keys)
+
+    def keys_at(self, rows: Rows) -> Keys:
+        """Return the keys of some rows."""
+        return self.keys[self._positions[rows]]
+
+    def rows_of(self, wanted: Keys) -> Rows:
+        """Return the rows of those keys that it has."""
+        if not len(self.keys):
+            return self.rows
+        at = self.keys[:-1].searchsorted(wanted)
+        found: Rows = self.rows[at[self.keys[at] == wanted]]
+        return found
+
+    def span_of(self, shard: int, collection: int) -> slice:
+        """Return where the entities of a shard are in `keys`."""
+        return slice(*self.keys.searchsorted(np.array(layout.entity_range(shard, collection), _KEY)).tolist())
+
+
+class Part(NamedTuple, Generic[T]):
+    """A segment as a search sees it."""
+
+    segment: Segment[T]
+    live: RowMask | None = None
+    """Which rows count; None: all. Never modified."""
+
+    def live_rows(self) -> Rows:
+        """Return the rows that count, in ascending order."""
+        return np.arange(len(self.segment)) if self.live is None else np.flatnonzero(self.live)
+
+    def without(self, rows: Rows) -> Part[T]:
+        """Return the part with some rows deleted."""
+        if not len(rows):
+            return self
+        live = np.ones(len(self.segment), np.bool_) if self.live is None else self.live.copy()
+        live[rows] = False
+        return Part(self.segment, live)
+
+
+def key_array(joined: Buffer) -> Keys:
+    """Return concatenated storage keys as an array."""
+    return np.frombuffer(joined, _KEY)
+
+
+def key_list(keys: Keys) -> list[bytes]:
+    """Return storage keys as a list. numpy's own conversion drops trailing zeros."""
+    joined = keys.tobytes()
+    return [joined[at : at + KEY_BYTES] for at in range(0, len(joined), KEY_BYTES)]
+
+
+def delete(parts: Iterable[Part[T]], keys: Keys) -> list[Part[T]]:
+    """Return the parts without the rows of some keys."""
+    return [part.without(part.segment.rows_of(keys)) for part in parts] if len(keys) else list(parts)
+
+
+def stack(segments: Iterable[Segment[T]]) -> list[Part[T]]:
+    """Return consecutive segments, each without the rows that a later one deletes."""
+    parts: list[Part[T]] = []
+    for segment in segments:
+        parts = [*delete(parts, segment.deleted), Part(segment)]
+    return parts
+
+
+def present_in(segments: Iterable[Segment[T]], keys: Keys) -> Keys:
+    """Return those keys that any of the segments has, sorted."""
+    return np.unique(np.concatenate([NO_KEYS, *[segment.keys_at(segment.rows_of(keys)) for segment in segments]]))
+
+
+def merge_start(sizes: Sequence[tuple[int, int]]) -> int | None:
+    """Return from where on segments should be merged, given the rows and deletions of each; None if no merge is due."""
+    start, newer, deleted = None, 0, 0
+    for at in reversed(range(len(sizes))):
+        rows, deletions = sizes[at]
+        size = max(rows + deletions, 1)
+        if newer >= _MERGE_RATIO * size or (not at and deleted > _DELETED_SHARE_MAX * rows):
+            start = at
+        newer, deleted = newer + size, deleted + deletions
+    return start
+
+
+def build(form: SegmentFormat[T], pages: Iterable[Sequence[Pair]], deleted: Keys, out: SectionWriter) -> None:
+    """Write a segment from pages of (storage key, stored entity)."""
+    keys = bytearray()
+
+    def entities() -> Iterator[list[bytes]]:
+        for page in pages:
+            keys.extend(b"".join([key for key, _ in page]))
+            yield [stored for _, stored in page]
+
+    order = form.build(entities(), out)
+    _add_keys(key_array(memoryview(keys)), order, deleted, out)
+
+
+def merge(form: SegmentFormat[T], parts: Sequence[Part[T]], deleted: Keys, out: SectionWriter) -> None:
+    """Write a segment from the live rows of others."""
+    kept = [(part.segment, part.live_rows()) for part in parts]
+    order = form.merge([(segment.content, rows) for segment, rows in kept], out)
+    _add_keys(np.concatenate([segment.keys_at(rows) for segment, rows in kept]), order, deleted, out)
+
+
+def _add_keys(keys: Keys, order: Rows | None, deleted: Keys, out: SectionWriter) -> None:
+    by_row = keys if order is None else keys[order]
+    rows = by_row.argsort(kind="stable").astype(np.uint32)
+    positions = np.empty_like(rows)
+    positions[rows] = np.arange(len(rows))
+    for section in (by_row[rows], rows, positions, deleted):
+        out.add([section.tobytes()])
+
+
+class MemoryWriter:
+    """A `SectionWriter` for a segment in memory."""
+
+    def __init__(self) -> None:
+        self.sections: list[Buffer] = []
+
+    def add(self, chunks: Iterable[Buffer]) -> None:
+        """Append a section."""
+        self.sections.append(b"".join(chunks))
+
+    def spool(self, chunks: Iterable[Buffer]) -> Buffer:
+        """Join the chunks."""
+        return b"".join(chunks)
+
+
+class FileWriter:
+    """A `SectionWriter` for a segment file."""
+
+    def __init__(self, file: BinaryIO, folder: Path) -> None:
+        """`folder` takes the spooled data."""
+        self._file = file
+        self._folder = folder
+        self._sections: list[tuple[int, int]] = []
+
+    def add(self, chunks: Iterable[Buffer]) -> None:
+        """Append a section."""
+        self._file.write(bytes(-self._file.tell() % _ALIGNMENT))
+        start = self._file.tell()
+        self._file.writelines(chunks)
+        self._sections.append((start, self._file.tell() - start))
+
+    def spool(self, chunks: Iterable[Buffer]) -> Buffer:
+        """Write the chunks to a file without a name, which a failure cannot leave behind, and map it."""
+        with TemporaryFile(dir=self._folder) as file:
+            file.writelines(chunks)
+            file.flush()
+            return memoryview(mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_READ)) if file.tell() else b""
+
+    def finish(self) -> None:
+        """Write the footer."""
+        footer = msgspec.msgpack.encode(self._sections)
+        self._file.write(footer + len(footer).to_bytes(_LENGTH_BYTES))
+
+
+def open_file(form: SegmentFormat[T], path: Path) -> Segment[T]:
+    """Memory-map a segment file; raises `OSError`."""
+    with path.open("rb") as file:
+        content = memoryview(mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_READ))
+    footer = content[-_LENGTH_BYTES - int.from_bytes(content[-_LENGTH_BYTES:]) : -_LENGTH_BYTES]
+    sections = msgspec.msgpack.decode(footer, type=list[tuple[int, int]])
+    return Segment(form, [content[start : start + size] for start, size in sections])

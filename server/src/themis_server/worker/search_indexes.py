@@ -1,0 +1,78 @@
+"""Finds the vector and full-text indexes of a query. The node's `derived.search_indexes` builds and maintains them."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any, Final, NamedTuple
+
+import msgspec
+
+from themis_server.indexes.formats import FORMATS, IndexKind
+from themis_server.indexes.segments import Part
+from themis_server.lru import LruCache
+from themis_server.worker.channel import Channel
+from themis_server.worker.memory import MemoryLimit
+from themis_server.worker.messages import FindSearchIndex, IndexState, LogWarning, WatchSearchIndex
+from themis_server.worker.segment_reader import SegmentReader
+from themis_server.worker.snapshot import Snapshot
+
+_READERS_MAX: Final = 16
+_ATTEMPTS_MAX: Final = 3
+"""A merge may delete a file between the node's reply and its opening."""
+_index_state = msgspec.msgpack.Decoder(IndexState | None)
+
+
+class _ReaderKey(NamedTuple):
+    index_id: str
+    shards: frozenset[int]
+
+
+class OpenIndexes(LruCache[_ReaderKey, SegmentReader[Any]]):
+    """The readers that a worker keeps between queries."""
+
+    def __init__(self) -> None:
+        super().__init__(_READERS_MAX)
+
+
+class SearchIndexProvider:
+    """The search indexes of one query."""
+
+    def __init__(self, readers: OpenIndexes, channel: Channel, limit: MemoryLimit) -> None:
+        self._readers = readers
+        self._channel = channel
+        self._limit = limit
+        self._found: dict[tuple[IndexKind, int, tuple[str, ...]], tuple[Snapshot, Sequence[Part[Any]] | None]] = {}
+
+    def watch(self, kind: IndexKind, collection: int, names: tuple[str, ...]) -> None:
+        """Have the node create an index unless it has one. The query can use it only if this precedes its snapshot."""
+        self._channel.notify(WatchSearchIndex(self._channel.next_number(), kind, collection, names))
+
+    def find(
+        self, kind: IndexKind, collection: int, names: tuple[str, ...], snapshot: Snapshot
+    ) -> Sequence[Part[Any]] | None:
+        """Return an index with at least these fields as of a snapshot, waiting for its build; None: scan instead."""
+        known = self._found.get((kind, collection, names))
+        if known is None or known[0] is not snapshot:
+            known = self._found[kind, collection, names] = snapshot, self._find(kind, collection, names, snapshot)
+        return known[1]
+
+    def _find(
+        self, kind: IndexKind, collection: int, names: tuple[str, ...], snapshot: Snapshot
+    ) -> Sequence[Part[Any]] | None:
+        channel, readers, problem = self._channel, self._readers, ""
+        cursors = [reader.cursor for key, reader in readers.items() if key.shards == snapshot.shards and reader.cursor]
+        for _ in range(_ATTEMPTS_MAX):
+            wanted = FindSearchIndex(channel.next_number(), kind, collection, names, cursors)
+            with self._limit.lifted():  # the reader outlives this query
+                state = _index_state.decode(channel.wait_reply(channel.request(wanted)))
+                if state is None:
+                    return None
+                key = _ReaderKey(state.index_id, snapshot.shards)
+                reader = readers.get(key) or SegmentReader(FORMATS[kind](state.names), collection, snapshot.shards)
+                readers.put(key, reader)
+                try:
+                    return reader.update(state, snapshot)
+                except OSError as error:
+                    problem = str(error)
+        channel.send(LogWarning(f"cannot read a search index: {problem}"))
+        return None
