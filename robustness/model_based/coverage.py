@@ -68,6 +68,7 @@ PATHS: Final = (
     _probe("geo index, nearest first", "query.execution.geo_search:geo_nearest_scan", "nearest_places"),
     _probe("projection pushdown", "query.execution.documents:FieldReader.scan", "scan"),
     _rule("ask-once", "uncorrelated"),
+    _rule("count-by-index", "count_by_index"),
     _rule("count-groups", "grouping"),
     _rule("count-without-reading", "count"),
     _rule("filter-before-joining", "join"),

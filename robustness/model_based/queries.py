@@ -17,6 +17,7 @@ from robustness.model_based.model.expressions import (
     attribute,
     call,
     compare,
+    either,
     field,
     literal,
     member_of,
@@ -98,6 +99,20 @@ def by_index(build: Builder) -> Query:
     return _finished(build, [*body, *build.filters("d", build.collection, 1)])
 
 
+def by_either_index(build: Builder) -> Query:
+    """A disjunction in which each operand fits an index."""
+    paths = [_any_index(build).fields[0] for _ in range(2)]
+    one, other = [build.comparison("d", build.collection, path, ("==", "==", "IN", "<")) for path in paths]
+    return _finished(build, [build.scan(), where(either(one, other))])
+
+
+def count_by_index(build: Builder) -> Query:
+    """The number of documents in a range of an index."""
+    index = _any_index(build)
+    body = [build.scan(), *_index_filters(build, index, build.shape.randint(0, len(index.fields)), ("==", "IN"))]
+    return build.select([*body, clauses.collect({}, {}, count_into="c")], variable("c"))
+
+
 def covered(build: Builder) -> Query:
     """Only what the entries of an index hold."""
     index = build.shape.choice([index for index in build.collection.indexes if index.stored])
@@ -113,6 +128,8 @@ def top_by_index(build: Builder) -> Query:
     body = [build.scan(), *_index_filters(build, index, equal, ("==",), bounds_min=0)]
     descending = build.chance(0.5)
     order = [SortKey(field("d", path), descending) for path in index.fields[equal:]]
+    if build.chance(0.3):  # only the first key is that of the index
+        order = [order[0], *build.order("d", collection)[:1]]
     body += build.filters("d", collection, 1)
     return build.select(body, build.projection("d", collection), order, build.window())
 

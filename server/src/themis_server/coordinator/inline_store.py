@@ -143,5 +143,5 @@ class InlineStore:
         raise NeedsWorker
 
     gather = collections = graph = count = points = _needs_worker
-    scan = scan_values = columns = index_lookup = ordered_index_scan = _needs_worker
+    scan = scan_values = columns = index_lookup = index_union = index_count = ordered_index_scan = _needs_worker
     term_statistics = fulltext_search = _needs_worker

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from math import prod
 from typing import Final
 
 import msgspec
@@ -10,6 +11,8 @@ import msgspec
 from themis_server.indexes.secondary.entries import Index, parse_field
 from themis_server.query.codegen.projection import Projection, projections_of, variable_uses
 from themis_server.query.execution.profiling import Profiler
+from themis_server.query.optimizer.scans import following_conditions
+from themis_server.query.planner.analysis import conjuncts
 from themis_server.query.planner.steps import (
     AggregateCall,
     Block,
@@ -20,6 +23,7 @@ from themis_server.query.planner.steps import (
     Gather,
     GeoRange,
     GraphSearch,
+    IndexRange,
     Limit,
     Loop,
     Modify,
@@ -37,9 +41,9 @@ from themis_server.query.planner.steps import (
 )
 from themis_server.query.printer import to_aql
 from themis_server.query.store import Store
-from themis_server.query.tree import Array, Binary, Bind, Literal, Name, Node
+from themis_server.query.tree import Array, Attribute, Binary, Bind, Literal, Name, Node
 from themis_server.query.values.casts import to_number
-from themis_server.query.walk import children, map_children
+from themis_server.query.walk import children, map_children, nodes
 
 _SELECTIVITY: Final = {"==": 0.1, "IN": 0.1, "!=": 0.9, "<": 0.33, "<=": 0.33, ">": 0.33, ">=": 0.33}
 """The assumed selectivity of each comparison. There are no value statistics."""
@@ -134,8 +138,9 @@ class _Explainer:
         self._profiler = profiler
         self._projections = projections_of(variable_uses(block, is_output=True))
         self._gathered_rows = 0.0
+        self._build_filters: set[int] = set()
         self._enforced: set[int] = set()
-        """The `id()` of expressions that an access method already enforces: filters on them drop no rows."""
+        """The `id()` of the conditions that the estimate of a scan already includes."""
 
     def steps(self) -> list[ExplainedStep]:
         found: list[ExplainedStep] = []
@@ -148,7 +153,10 @@ class _Explainer:
         return found
 
     def _explain(self, block: Block, depth: int, rows: float, found: list[ExplainedStep]) -> float:
-        for step in block.steps:
+        for at, step in enumerate(block.steps):
+            if isinstance(step, Scan):
+                conditions = [part for one in following_conditions(block.steps, at) for part in conjuncts(one)]
+                self._enforced |= {id(one) for one in conditions if _is_served(one, step)}
             for inner in _subqueries(step):
                 self._gathered_rows = self._explain(inner, depth + 1, 1.0, found)
             rows, note = self._estimate(step, rows)
@@ -173,14 +181,9 @@ class _Explainer:
             case GraphSearch():
                 return rows * _ARRAY_LENGTH, self._graph_note(step)
             case Filter(condition):
-                if id(condition) in self._enforced:
+                if id(condition) in self._build_filters:
                     return rows, "applied while building the hash table"
-                selectivity = _DEFAULT_SELECTIVITY
-                if isinstance(condition, Binary):
-                    if not self._enforced.isdisjoint((id(condition.left), id(condition.right))):
-                        return rows, ""
-                    selectivity = _SELECTIVITY.get(condition.operator, _DEFAULT_SELECTIVITY)
-                return rows * selectivity, ""
+                return rows * prod(map(self._selectivity, conjuncts(condition))), ""
             case Limit(offset, count):
                 left = max(rows - offset, 0)
                 return left if count is None else min(left, count), ""
@@ -191,6 +194,11 @@ class _Explainer:
             case Modify():
                 return rows, "after reading all input rows"
         return rows, ""
+
+    def _selectivity(self, condition: Node) -> float:
+        if id(condition) in self._enforced:
+            return 1.0
+        return _SELECTIVITY.get(condition.operator if isinstance(condition, Binary) else "", _DEFAULT_SELECTIVITY)
 
     def _estimate_scan(self, step: Scan, rows: float) -> tuple[float, str]:
         count = self._store.count(step.collection)
@@ -209,17 +217,16 @@ class _Explainer:
                 return rows * count * _INDEX_SELECTIVITY, f"geo {note}"
             return rows * min(count, first), f"geo {note}, nearest first"
         if step.index_range is not None:
-            self._enforced |= {
-                id(node) for node in (*step.index_range.equal, step.index_range.low, step.index_range.high) if node
-            }
-            index, equalities = step.index_range.index, len(step.index_range.equal)
+            index, ranges = step.index_range.index, (step.index_range, *step.index_range.union)
             if step.index_range.limit is not None:
                 return rows * min(count, step.index_range.limit), f"ordered index scan using {index.name}{columns}"
-            selectivity = _INDEX_SELECTIVITY**equalities * (
-                _SELECTIVITY["<"] if step.index_range.low or step.index_range.high else 1
-            )
-            note = f"index range scan using {index.name} ({', '.join(index.fields)}){columns}"
-            if columns and not projection.entity and index.covers(projection.fields):
+            selectivity = min(sum(map(_range_selectivity, ranges)), 1)
+            indexes = dict.fromkeys([one.index for one in ranges])
+            names = " and ".join([f"{one.name} ({', '.join(one.fields)})" for one in indexes])
+            if step.index_range.counted is not None:
+                return rows * max(count * selectivity, min(count, 1)), f"index-only count using {names}"
+            note = f"index {'union' if step.index_range.union else 'range scan'} using {names}{columns}"
+            if columns and not projection.entity and len(indexes) == 1 and index.covers(projection.fields):
                 note += ", covering index"
             if alternatives := " or ".join([alternative.index.name for alternative in step.index_range.alternatives]):
                 note += f"; or using {alternatives} if far more selective"
@@ -235,7 +242,7 @@ class _Explainer:
                 f"{ranked}full-text search on {', '.join(step.fulltext.attributes)}{columns}",
             )
         if step.build_keys:
-            self._enforced |= {id(node) for node in step.build_filters}
+            self._build_filters |= {id(node) for node in step.build_filters}
             note = " and ".join([self._text(value) for value in step.build_keys])
             return rows * min(count, _ROWS_PER_KEY), f"hash join on {note}{columns}{self._semi_joins(step)}"
         return (
@@ -322,6 +329,27 @@ class _Explainer:
 
     def _text(self, node: Node) -> str:
         return to_aql(_as_tree(node))
+
+
+def _range_selectivity(within: IndexRange) -> float:
+    return _INDEX_SELECTIVITY ** len(within.equal) * (_SELECTIVITY["<"] if within.low or within.high else 1)
+
+
+def _is_served(condition: Node, scan: Scan) -> bool:
+    """Whether the access method of a scan, and so its estimate, takes a condition after it into account."""
+    within = scan.index_range
+    if scan.knn is not None or (within is not None and within.limit is not None):
+        return True  # it reads until enough rows have passed all filters
+    if scan.fulltext is not None:
+        return any(isinstance(one, Attribute) and one.name in scan.fulltext.attributes for one in nodes(condition))
+    values: list[Node | None] = list(scan.probe_keys)
+    if scan.key is not None:
+        values = list(nodes(scan.key))
+    elif isinstance(within, GeoRange):
+        values = list(nodes(within.shape))
+    elif within is not None:
+        values = [value for one in (within, *within.union) for value in (*one.equal, one.low, one.high)]
+    return not set(map(id, values)).isdisjoint(map(id, nodes(condition)))
 
 
 def _as_tree(node: Node) -> Node:

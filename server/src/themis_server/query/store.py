@@ -14,7 +14,7 @@ import numpy as np
 import numpy.typing as npt
 
 from themis_server.indexes.columnar.packed_references import PackedReferences
-from themis_server.indexes.secondary.entries import Index, Span
+from themis_server.indexes.secondary.entries import Index, IndexRanges, ScanOrder, Span
 from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.timeseries.fills import Fill
 from themis_server.timeseries.times import Unit
@@ -384,13 +384,24 @@ class Store(Protocol):
         """
         ...
 
+    def index_union(
+        self, collection: Collection, ranges: IndexRanges, part_max: float
+    ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
+        """Like `index_scan` for the spans of several indexes; each entity comes once."""
+        ...
+
+    def index_count(self, collection: Collection, index: int, spans: Sequence[Span]) -> int | None:
+        """Count the entries in disjoint spans of an index; None if the index cannot be used."""
+        ...
+
     def ordered_index_scan(
-        self, collection: Collection, index: int, span: Span, *, descends: bool, fixed_bytes: int
+        self, collection: Collection, index: int, span: Span, order: ScanOrder
     ) -> Iterator[Iterable[tuple[bytes, bytes]] | None] | None:
         """Read the entities in a span of an index, in index order.
 
-        Entries with the same `ordering_prefix` after `fixed_bytes` form one batch, with ties in scan order. If a batch
-        would be too large, None is yielded and the scan ends. Returns None if the index cannot be used.
+        Order is guaranteed between batches, and each is in scan order. Entries with the same `ordering_prefix` are in
+        one batch. If that would be too large, None is yielded and the scan ends. Returns None if the index cannot be
+        used.
         """
         ...
 

@@ -15,7 +15,7 @@ import msgspec
 from themis_server.storage import keys
 from themis_server.storage.engine import BatchReader, Reader
 from themis_server.storage.hash_ranges import HashRanges, Ranges
-from themis_server.storage.pages import PagedReader, Pair
+from themis_server.storage.pages import PAGE_KEYS, PagedReader, Pair
 
 FIRST_EPOCH: Final = 1
 """The epoch of ranges that no move has changed."""
@@ -157,9 +157,15 @@ class OwnedPages:
             return self._reader.scan_values(start, end)
         return ([value for _, value in page] for page in self.scan(start, end))
 
-    def scan_keys(self, start: bytes, end: bytes, *, descends: bool = False) -> Iterator[list[bytes]]:
+    def scan_keys(
+        self, start: bytes, end: bytes, *, descends: bool = False, first: int = PAGE_KEYS
+    ) -> Iterator[list[bytes]]:
         """Like `scan`, but yields only keys, optionally in descending order."""
-        owned, pages = self._rows.owned_at(start), self._reader.scan_keys(start, end, descends=descends)
+        owned, pages = self._rows.owned_at(start), self._reader.scan_keys(start, end, descends=descends, first=first)
         if owned is None:
             return pages
         return filter(None, ([key for key in page if key[_UUID] in owned] for page in pages))
+
+    def scan_ranges(self, ranges: Sequence[tuple[bytes, bytes]]) -> Iterator[list[bytes]]:
+        """Like `scan_keys` for one range after another."""
+        return chain.from_iterable(self.scan_keys(*bounds) for bounds in ranges)

@@ -5,7 +5,7 @@ A value's size is unknown until it is read, so values are read in small steps an
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import chain, islice
 from operator import itemgetter
 from typing import Final, Protocol, TypeVar
@@ -19,6 +19,7 @@ STEP: Final = 25
 _PAGE_BYTES: Final = 4 << 20
 """A page ends with the step that brings it to this size."""
 _PAGE_ITEMS: Final = 500
+PAGE_KEYS: Final = 500
 _UUID_BYTES: Final = 16
 _stored: Final = itemgetter(1)
 
@@ -42,8 +43,14 @@ class PagedReader(KeyReader, Protocol):
         """Like `scan`, but yields only values."""
         ...
 
-    def scan_keys(self, start: bytes, end: bytes, *, descends: bool = False) -> Iterator[list[bytes]]:
-        """Like `scan`, but yields only keys, optionally in descending order."""
+    def scan_keys(
+        self, start: bytes, end: bytes, *, descends: bool = False, first: int = PAGE_KEYS
+    ) -> Iterator[list[bytes]]:
+        """Like `scan`, but yields only keys, optionally in descending order. Pages grow from `first` keys."""
+        ...
+
+    def scan_ranges(self, ranges: Sequence[tuple[bytes, bytes]]) -> Iterator[list[bytes]]:
+        """Like `scan_keys` for one range after another. A page may span several."""
         ...
 
 

@@ -19,23 +19,22 @@ from __future__ import annotations
 
 import os
 import shutil
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from itertools import islice, takewhile
+from itertools import chain, islice, takewhile
 from pathlib import Path
 from typing import Final
 
 from rocksdict import AccessType, Rdict, RdictIter, ReadOptions  # type: ignore[attr-defined, unused-ignore]
 
 from themis_server.storage.engine import EngineError
-from themis_server.storage.pages import paged, paged_values
+from themis_server.storage.pages import PAGE_KEYS, paged, paged_values
 from themis_server.storage.tuning import Role, options_for
 
 _CACHE_BYTES: Final = 8 << 20
 _WRITE_BUFFER_BYTES: Final = 64 << 20
 _ALL_FILES: Final = -1
 _READAHEAD_BYTES: Final = 256 << 10
-_PAGE_KEYS: Final = 500
 _ATTEMPTS_MAX: Final = 20
 
 
@@ -142,21 +141,27 @@ class ReadOnlyInstance:
         has_any = verifier.valid() and verifier.key() >= start
         _check(verifier, reached_end=verifier.value() == last if has_any else last is None)
 
-    def scan_keys(self, start: bytes, end: bytes, *, descends: bool = False) -> Iterator[list[bytes]]:
+    def scan_keys(
+        self, start: bytes, end: bytes, *, descends: bool = False, first: int = PAGE_KEYS
+    ) -> Iterator[list[bytes]]:
         """Like `scan`, but yields only keys, optionally in descending order; raises `EngineError`."""
-        options = _options(end)
-        first, last = end if descends else start, None
-        found: Iterator[bytes] = iter(self._db.keys(descends, first, options))  # type: ignore[arg-type]
+        options = _options(end, is_bulk=False)
+        origin, last, size = end if descends else start, None, first
+        found: Iterator[bytes] = iter(self._db.keys(descends, origin, options))  # type: ignore[arg-type]
         if descends:  # rocksdict finds nothing if both a lower and an upper bound are set
             found = takewhile(start.__le__, found)
         verifier = self._db.iter(options)
-        while page := list(islice(found, _PAGE_KEYS)):
-            last = page[-1]
+        while page := list(islice(found, size)):
+            last, size = page[-1], min(2 * size, PAGE_KEYS)
             yield page
-        (verifier.seek_for_prev if descends else verifier.seek)(first if last is None else last)
+        (verifier.seek_for_prev if descends else verifier.seek)(origin if last is None else last)
         if last is not None and verifier.valid():
             (verifier.prev if descends else verifier.next)()
         _check(verifier, reached_end=not verifier.valid() or (descends and verifier.key() < start))
+
+    def scan_ranges(self, ranges: Sequence[tuple[bytes, bytes]]) -> Iterator[list[bytes]]:
+        """Like `scan_keys` for one range after another."""
+        return chain.from_iterable(self.scan_keys(*bounds) for bounds in ranges)
 
 
 def _own_directory(info_logs: Path) -> Path:
@@ -182,13 +187,14 @@ def _is_running(pid: int) -> bool:
     return True
 
 
-def _options(end: bytes) -> ReadOptions:
+def _options(end: bytes, *, is_bulk: bool = True) -> ReadOptions:
     options = ReadOptions()
     options.set_iterate_upper_bound(end)
     options.set_total_order_seek(True)
-    options.set_readahead_size(_READAHEAD_BYTES)
-    # Keep scans from evicting hot blocks.
-    options.fill_cache(False)  # type: ignore[call-arg, unused-ignore]  # the package's types lack its argument
+    if is_bulk:  # an index range is usually short, and RocksDB starts to read ahead by itself in a long one
+        options.set_readahead_size(_READAHEAD_BYTES)
+        # Keep scans from evicting hot blocks.
+        options.fill_cache(False)  # type: ignore[call-arg, unused-ignore]  # the package's types lack its argument
     return options
 
 

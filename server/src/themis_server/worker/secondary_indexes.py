@@ -1,22 +1,25 @@
-"""Secondary index reads in a worker's snapshot: range lookups, covering lookups and ordered scans."""
+"""Secondary index reads in a snapshot: range lookups, covering lookups, counts and ordered scans."""
 
 from __future__ import annotations
 
 import heapq
 from collections.abc import Iterator, Sequence
-from itertools import groupby, islice
+from itertools import chain, islice
 from operator import itemgetter
 from typing import Final
 
-from themis_server.indexes.secondary.entries import Span
+from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.key_encoding import ordering_prefix
 from themis_server.indexes.secondary.layouts import IndexLayout, decode
+from themis_server.indexes.secondary.lookup import document_keys, is_complete, shard_keys
 from themis_server.storage import keys
 from themis_server.storage.pages import PagedReader, Pair, entities_at, paged, values_at
 
 _BATCH_MAX: Final = 256
-_FIRST_ORDERED_BATCH: Final = 16
-"""The size of the first batch of an ordered scan; later batches grow."""
+_SECOND_ORDERED_BATCH: Final = 8
+"""An ordered scan first reads what is wanted. If filters have dropped some of that, batches grow from this size."""
+_PAGE_SLACK: Final = 3
+"""What a shard's first page holds beyond its even share."""
 _FIRST_EQUAL_BATCH: Final = 64
 _MATCHES_ALWAYS_ALLOWED: Final = 1000
 """An index is always used for up to this many matches, however small the collection."""
@@ -25,6 +28,8 @@ _EXCERPTS_BYTES_MAX: Final = 32 << 20
 _TIES_MAX: Final = 10_000
 _UUID_BYTES: Final = 16
 _COUNT_BYTES: Final = 8
+_ENTRY_AT: Final = len(keys.index_prefix(0, 0, 0))
+_entry_and_uuid: Final = itemgetter(slice(_ENTRY_AT, None))
 
 Pairs = list[tuple[bytes, bytes]]
 """Documents as (uuid, stored form)."""
@@ -35,7 +40,7 @@ class IndexReader:
 
     def __init__(self, state: PagedReader, shards: Sequence[int]) -> None:
         self._state = state
-        self._shards = shards
+        self._shards = tuple(shards)
 
     def layout(self, shard: int, collection: int) -> IndexLayout:
         """Return the indexes of a collection in a shard, with their build progress."""
@@ -48,31 +53,37 @@ class IndexReader:
         for page in self._state.scan(prefix, keys.after_prefix(prefix)):
             yield from [value + key[len(prefix) :] for key, value in page]
 
-    def lookup(self, collection: int, index: int, spans: Sequence[Span], part_max: float) -> Iterator[Pairs] | None:
-        """Return the documents with entries in `spans`, in scan order.
+    def lookup(self, collection: int, ranges: IndexRanges, part_max: float) -> Iterator[Pairs] | None:
+        """Return the documents with entries in any of the ranges, in scan order.
 
-        None if the index is incomplete, or more than the fraction `part_max` of the collection matches.
+        None if an index is incomplete, or more than the fraction `part_max` of the collection matches.
         """
-        wanted = self.lookup_keys(collection, index, spans, part_max)
+        wanted = self.lookup_keys(collection, ranges, part_max)
         return None if wanted is None else self.fetch(wanted)
 
-    def lookup_keys(self, collection: int, index: int, spans: Sequence[Span], part_max: float) -> list[bytes] | None:
+    def lookup_keys(self, collection: int, ranges: IndexRanges, part_max: float) -> list[bytes] | None:
         """Like `lookup`, but return the storage keys."""
-        if not self._is_complete(collection, index):
-            return None
-        left = self._matches_max(collection, part_max)
-        wanted: list[bytes] = []
-        for shard in self._shards:
-            prefix, uuids = keys.index_prefix(shard, collection, index), set[bytes]()
-            for span in spans:
-                for page in self._state.scan_keys(prefix + span.start, prefix + span.end):
-                    uuids.update([key[-_UUID_BYTES:] for key in page])
-                    if len(uuids) > left:
+        entries: list[bytes] = []
+        entries_max = 0
+        for index, spans in ranges:
+            if not self._is_complete(collection, index):
+                return None
+            for page in self._pages(collection, index, spans):
+                entries += page
+                if len(entries) > _MATCHES_ALWAYS_ALLOWED:
+                    entries_max = entries_max or self._matches_max(collection, part_max)
+                    if len(entries) > entries_max:
                         return None
-            left -= len(uuids)
-            key_prefix = keys.entity_prefix(shard, collection)
-            wanted += [key_prefix + uuid for uuid in sorted(uuids)]
-        return wanted
+        return document_keys(entries)
+
+    def count(self, collection: int, index: int, spans: Sequence[Span]) -> int | None:
+        """Return the number of entries in disjoint spans; None if the index is incomplete."""
+        return sum(map(len, self._pages(collection, index, spans))) if self._is_complete(collection, index) else None
+
+    def _pages(self, collection: int, index: int, spans: Sequence[Span]) -> Iterator[list[bytes]]:
+        """Return the keys of the entries in some spans, shard by shard."""
+        _, prefixes = shard_keys(self._shards, collection, index)
+        return self._state.scan_ranges([(prefix + start, prefix + end) for prefix in prefixes for start, end in spans])
 
     def lookup_covered(
         self, collection: int, index: int, spans: Sequence[Span], part_max: float
@@ -110,15 +121,9 @@ class IndexReader:
 
         Equal entries are sorted by uuid, so reading shard by shard gives scan order.
         """
-        return (
-            self._fetch_lazily(self._keys(collection, index, entry)) if self._is_complete(collection, index) else None
-        )
-
-    def _keys(self, collection: int, index: int, span: Span) -> Iterator[bytes]:
-        for shard in self._shards:
-            prefix, key_prefix = keys.index_prefix(shard, collection, index), keys.entity_prefix(shard, collection)
-            for page in self._state.scan_keys(prefix + span.start, prefix + span.end):
-                yield from [key_prefix + key[-_UUID_BYTES:] for key in page]
+        if not self._is_complete(collection, index):
+            return None
+        return self._fetch_lazily(chain.from_iterable(map(document_keys, self._pages(collection, index, [entry]))))
 
     def _fetch_lazily(self, wanted: Iterator[bytes]) -> Iterator[Pairs]:
         size = _FIRST_EQUAL_BATCH
@@ -127,54 +132,32 @@ class IndexReader:
             size = _BATCH_MAX
 
     def scan_ordered(
-        self, collection: int, index: int, span: Span, *, descends: bool, fixed_bytes: int
+        self, collection: int, index: int, span: Span, order: ScanOrder
     ) -> Iterator[Iterator[Pair] | None] | None:
-        """Return the documents of a span in entry order, with ties in scan order; None if the index is incomplete.
+        """Implement `query.store.Store.ordered_index_scan`; None if the index is incomplete."""
+        return self._ordered(collection, index, span, order) if self._is_complete(collection, index) else None
 
-        Entries that do not determine the order of their documents come in one batch; if there are too many of them, the
-        last item is None. The first `fixed_bytes` of each entry belong to fields that are not sort keys.
-        """
-        if not self._is_complete(collection, index):
-            return None
-        return self._ordered(collection, index, span, descends, fixed_bytes)
-
-    def _ordered(
-        self, collection: int, index: int, span: Span, descends: bool, fixed_bytes: int
-    ) -> Iterator[Iterator[Pair] | None]:
-        entries = heapq.merge(
-            *[self._entries(at, collection, index, span, descends) for at in range(len(self._shards))],
-            key=itemgetter(0) if descends else None,
-            reverse=descends,
-        )
-        wanted: list[bytes] = []
-        size = _FIRST_ORDERED_BATCH
-        for _, ties in groupby(entries, lambda item: ordering_prefix(item[0], fixed_bytes)):
-            tied = []
-            for item in ties:
-                tied.append(item)
-                if len(tied) > _TIES_MAX:
+    def _ordered(self, collection: int, index: int, span: Span, order: ScanOrder) -> Iterator[Iterator[Pair] | None]:
+        """Merge the shards lazily. Each first gives little more than its share of what is wanted."""
+        _, prefixes = shard_keys(self._shards, collection, index)
+        size, growing = min(max(order.wanted, 1), _BATCH_MAX), _SECOND_ORDERED_BATCH
+        scan, descends, first = self._state.scan_keys, order.descends, size // len(prefixes) + _PAGE_SLACK
+        shards = [scan(prefix + span.start, prefix + span.end, descends=descends, first=first) for prefix in prefixes]
+        entries = heapq.merge(*map(chain.from_iterable, shards), key=_entry_and_uuid, reverse=descends)
+        batch = list(islice(entries, size))
+        while batch:
+            tie = ordering_prefix(batch[-1][_ENTRY_AT:-_UUID_BYTES], order.fixed_bytes, order.fields)
+            while (following := next(entries, None)) is not None and following.startswith(tie, _ENTRY_AT):
+                batch.append(following)
+                if len(batch) > _TIES_MAX:
                     yield None
                     return
-            wanted += [keys.entity_prefix(self._shards[at], collection) + uuid for _, at, uuid in sorted(tied)]
-            if len(wanted) >= size:
-                yield entities_at(self._state, wanted)
-                wanted, size = [], min(2 * size, _BATCH_MAX)
-        yield entities_at(self._state, wanted)
-
-    def _entries(
-        self, at: int, collection: int, index: int, span: Span, descends: bool
-    ) -> Iterator[tuple[bytes, int, bytes]]:
-        prefix = keys.index_prefix(self._shards[at], collection, index)
-        length = len(prefix)
-        for page in self._state.scan_keys(prefix + span.start, prefix + span.end, descends=descends):
-            for key in page:
-                yield key[length:-_UUID_BYTES], at, key[-_UUID_BYTES:]
+            yield entities_at(self._state, document_keys(batch))
+            batch = [] if following is None else [following, *islice(entries, growing - 1)]
+            growing = min(2 * growing, _BATCH_MAX)
 
     def _is_complete(self, collection: int, index: int) -> bool:
-        stored = self._state.multi_get([keys.indexes(shard, collection) for shard in self._shards])
-        return all(
-            any(built.index.number == index and built.is_complete for built in decode(raw).built) for raw in stored
-        )
+        return is_complete(self._state, self._shards, collection, index)
 
     def _count(self, collection: int) -> int:
         counts = self._state.multi_get([keys.count(shard, collection) for shard in self._shards])

@@ -19,7 +19,7 @@ import msgspec
 
 from themis_server.indexes.formats import IndexKind
 from themis_server.indexes.fulltext.inverted_index import Field, field_names
-from themis_server.indexes.secondary.entries import Span
+from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Span
 from themis_server.indexes.segments import Part
 from themis_server.indexes.vector.vector_segment import vector_name
 from themis_server.query.store import (
@@ -293,11 +293,12 @@ class NodeStore:
         local_shards = frozenset[int]() if snapshot is None else snapshot.shards
         remote_shards = tuple([shard for shard in self._shards if shard not in local_shards])
         if snapshot is not None and not remote_shards:
-            read = snapshot.indexes.lookup_covered if covered else snapshot.indexes.lookup
-            return read(collection.id, index, spans, part_max)
+            if covered:
+                return snapshot.indexes.lookup_covered(collection.id, index, spans, part_max)
+            return snapshot.indexes.lookup(collection.id, [(index, spans)], part_max)
         if self.has_all_data:  # the local replicas will soon be readable again
             return None
-        local_keys = [] if snapshot is None else snapshot.indexes.lookup_keys(collection.id, index, spans, part_max)
+        local_keys = [] if snapshot is None else snapshot.indexes.lookup_keys(collection.id, [(index, spans)], part_max)
         if local_keys is None:
             return None
         channel, numbers = self._channel, []
@@ -340,14 +341,26 @@ class NodeStore:
         snapshot = self._complete_snapshot(collection)
         return None if snapshot is None else snapshot.indexes.scan_equal(collection.id, index, entry)
 
+    def index_union(
+        self, collection: Collection, ranges: IndexRanges, part_max: float
+    ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
+        """Read the entities with entries in the spans of several indexes; None: scan instead."""
+        snapshot = self._complete_snapshot(collection)
+        return None if snapshot is None else snapshot.indexes.lookup(collection.id, ranges, part_max)
+
+    def index_count(self, collection: Collection, index: int, spans: Sequence[Span]) -> int | None:
+        """Count the entries in some spans; None: read the entities instead."""
+        snapshot = self._complete_snapshot(collection)
+        return None if snapshot is None else snapshot.indexes.count(collection.id, index, spans)
+
     def ordered_index_scan(
-        self, collection: Collection, index: int, span: Span, *, descends: bool, fixed_bytes: int
+        self, collection: Collection, index: int, span: Span, order: ScanOrder
     ) -> Iterator[Iterable[tuple[bytes, bytes]] | None] | None:
         """Read the entities of a span in entry order; None: scan instead."""
         snapshot = self._complete_snapshot(collection)
         if snapshot is None:
             return None
-        return snapshot.indexes.scan_ordered(collection.id, index, span, descends=descends, fixed_bytes=fixed_bytes)
+        return snapshot.indexes.scan_ordered(collection.id, index, span, order)
 
     def vector_search(
         self, collection: Collection, query: VectorQuery

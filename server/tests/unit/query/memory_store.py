@@ -15,7 +15,7 @@ from themis_server._generated.urn import uuid_to_bytes
 from themis_server.indexes.columnar.column_file import ColumnFile as ColumnFile
 from themis_server.indexes.columnar.column_file import ColumnFileBuilder
 from themis_server.indexes.fulltext.inverted_index import Field, TextFormat, field_names
-from themis_server.indexes.secondary.entries import EntryExtractor, Index, Span
+from themis_server.indexes.secondary.entries import EntryExtractor, Index, IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.key_encoding import ordering_prefix
 from themis_server.indexes.segments import Part
 from themis_server.indexes.vector.ranking import Measure, Ranking, nulls, pages
@@ -199,8 +199,26 @@ class MemoryStore:
                 found.append((uuid, stored))
         return found
 
+    def index_union(
+        self, collection: Collection, ranges: IndexRanges, part_max: float
+    ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
+        """Read the entities with entries in the spans of several indexes."""
+        found = sorted({pair for index, spans in ranges for pair in self._in_spans(collection, index, spans)})
+        return iter([found]) if len(found) <= max(part_max * len(self.stored[collection.name]), self.few) else None
+
+    def index_count(self, collection: Collection, index: int, spans: Sequence[Span]) -> int | None:
+        """Count the entries in some spans; one that is in several counts for each."""
+        self.asked.append(f"count {index} of {collection.name}")
+        reader = EntryExtractor(collection.indexes[index - 1], self.namespace)
+        return sum(
+            span.start <= entry + uuid < span.end
+            for uuid, stored in self.stored[collection.name].items()
+            for entry in reader.entries(msgspec.json.decode(values.document_of(stored)))
+            for span in spans
+        )
+
     def ordered_index_scan(
-        self, collection: Collection, index: int, span: Span, *, descends: bool, fixed_bytes: int
+        self, collection: Collection, index: int, span: Span, order: ScanOrder
     ) -> Iterator[Sequence[tuple[bytes, bytes]] | None] | None:
         """Read the entities of a span in its order, a few at a time."""
         self.asked.append(f"order {index} of {collection.name}")
@@ -209,8 +227,10 @@ class MemoryStore:
         for uuid, stored in sorted(self.stored[collection.name].items()):
             for entry in reader.entries(msgspec.json.decode(values.document_of(stored))):
                 if span.start <= entry + uuid < span.end:
-                    found.setdefault(ordering_prefix(entry, fixed_bytes), []).append((uuid, stored))
-        pages: list[Sequence[tuple[bytes, bytes]] | None] = [found[entry] for entry in sorted(found, reverse=descends)]
+                    found.setdefault(ordering_prefix(entry, order.fixed_bytes, order.fields), []).append((uuid, stored))
+        pages: list[Sequence[tuple[bytes, bytes]] | None] = [
+            found[entry] for entry in sorted(found, reverse=order.descends)
+        ]
         return iter(pages if self.few else [*pages[:2], None])
 
     def vector_search(

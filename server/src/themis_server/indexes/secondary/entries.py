@@ -11,14 +11,14 @@ Entries can be lossy (see `indexes.secondary.key_encoding`), so callers recheck 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Sequence
-from itertools import product
+from itertools import chain, product
 from math import prod
 from typing import Any, Final, NamedTuple
 
 import msgspec
 
 from themis_server.indexes.geo import cells
-from themis_server.indexes.secondary.key_encoding import encode_sortable, ordering_prefix
+from themis_server.indexes.secondary.key_encoding import encode_sortable, is_exact_scalar, ordering_prefix
 from themis_server.storage.keys import after_prefix
 from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference
 from themis_server.storage.values import document_of, pack
@@ -26,7 +26,6 @@ from themis_server.storage.values import document_of, pack
 ENTRIES_MAX: Final = 1000
 """A document with more entries in one index gets only `OVERFLOW_ENTRY`, which every lookup reads."""
 OVERFLOW_ENTRY: Final = b"\x00"
-_AFTER_OVERFLOW: Final = b"\x01"
 FIELDS_MAX: Final = 16
 FIELD_BYTES_MAX: Final = 1024
 
@@ -176,10 +175,27 @@ class Span(NamedTuple):
     end: bytes
 
 
+OVERFLOW_SPAN: Final = Span(OVERFLOW_ENTRY, b"\x01")
+
+
+IndexRanges = Sequence[tuple[int, Sequence[Span]]]
+"""Spans of several indexes, each given by its number."""
+
+
 class EntrySpan(Span):
     """A span that holds exactly one entry, `start`. The entity cache can answer these."""
 
     __slots__ = ()
+
+
+class ScanOrder(NamedTuple):
+    """How an ordered scan sorts: by the `fields` values that follow the first `fixed_bytes` of each entry."""
+
+    fixed_bytes: int
+    fields: int
+    descends: bool
+    wanted: int
+    """How many documents will probably be needed."""
 
 
 class IndexCondition(NamedTuple):
@@ -203,14 +219,39 @@ def spans(index: Index, condition: IndexCondition) -> list[Span] | None:
             return [EntrySpan(entry, after_prefix(entry))]
     if prod(map(len, condition.equal)) > _SPANS_MAX or (index.sparse and _matches_nulls(index, condition)):
         return None
-    found = [Span(OVERFLOW_ENTRY, _AFTER_OVERFLOW)] if any(_STAR in field for field in index.fields) else []
-    for prefix in set(
-        map(b"".join, product(*[[encode_sortable(value) for value in values] for values in condition.equal]))
-    ):
+    found = [OVERFLOW_SPAN] if any(_STAR in field for field in index.fields) else []
+    for prefix in _prefixes(condition):
         start = prefix + ordering_prefix(encode_sortable(condition.low)) if condition.has_low else prefix
         last = prefix + ordering_prefix(encode_sortable(condition.high)) if condition.has_high else prefix
         found.append(Span(start, after_prefix(last) if last else b"\xff"))
     return found
+
+
+def exact_spans(index: Index, condition: IndexCondition, *, is_open: tuple[bool, bool]) -> list[Span] | None:
+    """Return disjoint ranges with exactly the matching entries, apart from `OVERFLOW_SPAN`; None if there are none.
+
+    `is_open` tells whether the low and the high bound themselves are excluded.
+    """
+    values = chain(*condition.equal, (condition.low, condition.high))
+    if prod(map(len, condition.equal)) > _SPANS_MAX or not all(map(is_exact_scalar, values)):
+        return None
+    if index.sparse and _matches_nulls(index, condition):
+        return None
+    found = []
+    for prefix in _prefixes(condition):
+        start, end = prefix, after_prefix(prefix) if prefix else b"\xff"
+        if condition.has_low:
+            start = prefix + encode_sortable(condition.low)
+            start = after_prefix(start) if is_open[0] else start
+        if condition.has_high:
+            end = prefix + encode_sortable(condition.high)
+            end = end if is_open[1] else after_prefix(end)
+        found.append(Span(start, end))
+    return found
+
+
+def _prefixes(condition: IndexCondition) -> set[bytes]:
+    return set(map(b"".join, product(*[map(encode_sortable, values) for values in condition.equal])))
 
 
 def equality_spans(index: Index, value: str | int) -> list[Span] | None:

@@ -15,6 +15,7 @@ what they find.
 from __future__ import annotations
 
 import struct
+import sys
 from contextlib import suppress
 from typing import Any, Final
 
@@ -63,11 +64,23 @@ def decode_string(entry: bytes) -> str | None:
     return entry[1:-2].replace(b"\0\xff", b"\0").decode("utf-8", "surrogatepass")
 
 
-def ordering_prefix(entry: bytes, start: int = 0) -> bytes:
-    """Return concatenated encodings up to and including the first lossy value at or after `start`."""
+def is_exact_scalar(value: Any) -> bool:
+    """Whether a value is a scalar whose encoding compares with that of any other value as the values do."""
+    kind = value.__class__
+    if kind is str:
+        return len(_string(value)) < BYTES_MAX
+    return bool(-_EXACT < value < _EXACT) if kind is int or kind is float else kind is not list and kind is not dict
+
+
+def ordering_prefix(entry: bytes, start: int = 0, values_max: int = sys.maxsize) -> bytes:
+    """Return concatenated encodings up to and including the first lossy value at or after `start`.
+
+    From there on they include at most `values_max` values.
+    """
     at, is_exact = start, True
-    while is_exact and at < len(entry):
+    while is_exact and at < len(entry) and values_max:
         at, is_exact = _extent(entry, at, min(at + BYTES_MAX, len(entry)), DEPTH_MAX)
+        values_max -= 1
     return entry[:at]
 
 
@@ -78,7 +91,7 @@ def _extent(entry: bytes, at: int, limit: int, depth: int) -> tuple[int, bool]:
     tag = entry[at]
     if tag == _NUMBER:
         end = at + _NUMBER_BYTES
-        return (end, _number(-_EXACT) < entry[at:end] < _number(_EXACT)) if end <= limit else (limit, False)
+        return (end, _INEXACT_BELOW < entry[at:end] < _INEXACT_ABOVE) if end <= limit else (limit, False)
     if tag == _STRING:
         end = entry.find(b"\x00\x01", at, limit)
         return (limit, False) if end < 0 else (end + 2, True)
@@ -128,6 +141,10 @@ def _number(value: float) -> bytes:
     except (OverflowError, struct.error):  # an integer beyond the range of a double
         bits = int.from_bytes(_double.pack(float("inf") if value > 0 else float("-inf")))
     return b"\x05" + (bits ^ (_ALL if bits & _SIGN else _SIGN)).to_bytes(8)
+
+
+_INEXACT_BELOW: Final = _number(-_EXACT)
+_INEXACT_ABOVE: Final = _number(_EXACT)
 
 
 def _string(value: str) -> bytes:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from functools import lru_cache
 from typing import Final
 
@@ -10,6 +10,7 @@ from themis_server.indexes.secondary import layouts
 from themis_server.indexes.secondary.entries import Span
 from themis_server.storage import keys
 from themis_server.storage.engine import BatchReader
+from themis_server.storage.pages import KeyReader
 
 Pairs = list[tuple[bytes, bytes]]
 """Documents as (uuid, stored value) pairs."""
@@ -35,38 +36,43 @@ def lookup_keys(
     engine: BatchReader, shards: Sequence[int], collection: int, index: int, spans: Sequence[Span], count_max: int
 ) -> list[bytes] | None:
     """Return the keys of the documents that `lookup_documents` returns."""
-    layout_keys, prefixes = _shard_keys(tuple(shards), collection, index)
-    if not _is_complete(tuple(engine.multi_get(layout_keys)), index):
+    layout_keys, prefixes = shard_keys(tuple(shards), collection, index)
+    if not _has_complete(tuple(engine.multi_get(layout_keys)), index):
         return None
     ranges = [(prefix + start, prefix + end) for start, end in spans for prefix in prefixes]
     entries = engine.keys_within(ranges, count_max + 1)
     # Check again: the index may have been dropped meanwhile.
-    if len(entries) > count_max or not _is_complete(tuple(engine.multi_get(layout_keys)), index):
+    if len(entries) > count_max or not _has_complete(tuple(engine.multi_get(layout_keys)), index):
         return None
+    return document_keys(entries)
+
+
+def document_keys(entries: Iterable[bytes]) -> list[bytes]:
+    """Return the keys of the documents that some entry keys belong to, in scan order."""
     # An entry key and its document's key have the same shard and collection bytes.
     return sorted({b"E%b%b" % (entry[_SHARD_AND_COLLECTION], entry[_UUID]) for entry in entries})
 
 
-def is_complete(engine: BatchReader, shards: Sequence[int], collection: int, index: int) -> bool:
+def is_complete(engine: KeyReader, shards: Sequence[int], collection: int, index: int) -> bool:
     """Whether the index is complete in all of these shards."""
-    return _is_complete(tuple(engine.multi_get(_shard_keys(tuple(shards), collection, index)[0])), index)
+    return _has_complete(tuple(engine.multi_get(shard_keys(tuple(shards), collection, index)[0])), index)
 
 
 def uuids_by_span(
     engine: BatchReader, shard: int, collection: int, index: int, spans: Sequence[Span], count_max: int
 ) -> list[bytes] | None:
     """Return the concatenated uuids of the first `count_max` entries of each span; None if the index is incomplete."""
-    layout_keys, (prefix,) = _shard_keys((shard,), collection, index)
-    if not _is_complete(tuple(engine.multi_get(layout_keys)), index):
+    layout_keys, (prefix,) = shard_keys((shard,), collection, index)
+    if not _has_complete(tuple(engine.multi_get(layout_keys)), index):
         return None
     found = [engine.keys_within([(prefix + start, prefix + end)], count_max) for start, end in spans]
-    if not _is_complete(tuple(engine.multi_get(layout_keys)), index):  # it may have been dropped meanwhile
+    if not _has_complete(tuple(engine.multi_get(layout_keys)), index):  # it may have been dropped meanwhile
         return None
     return [b"".join([entry[_UUID] for entry in entries]) for entries in found]
 
 
 @lru_cache(1024)
-def _shard_keys(shards: tuple[int, ...], collection: int, index: int) -> tuple[list[bytes], list[bytes]]:
+def shard_keys(shards: tuple[int, ...], collection: int, index: int) -> tuple[list[bytes], list[bytes]]:
     """Return each shard's layout key and entry key prefix."""
     return [keys.indexes(shard, collection) for shard in shards], [
         keys.index_prefix(shard, collection, index) for shard in shards
@@ -74,7 +80,7 @@ def _shard_keys(shards: tuple[int, ...], collection: int, index: int) -> tuple[l
 
 
 @lru_cache(1024)
-def _is_complete(stored: tuple[bytes | None, ...], index: int) -> bool:
+def _has_complete(stored: tuple[bytes | None, ...], index: int) -> bool:
     """Whether the index is complete in all of these stored layouts."""
     return all(
         any(built.index.number == index and built.is_complete for built in layouts.decode(layout).built)

@@ -22,7 +22,13 @@ from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES, DocumentR
 from themis_server.query.execution.gather import row_decoder
 from themis_server.query.execution.profiling import Profiler
 from themis_server.query.optimizer.scans import following_conditions
-from themis_server.query.planner.analysis import conjuncts, has_writing_subquery, is_constant, single_attribute
+from themis_server.query.planner.analysis import (
+    conjuncts,
+    has_writing_subquery,
+    is_constant,
+    single_attribute,
+    used_variables,
+)
 from themis_server.query.planner.steps import (
     Block,
     Collect,
@@ -89,6 +95,8 @@ class BlockWriter:
         self._invariant: set[str] = set()
         """The names that the current function sets before its first loop. They stay valid, so no buffer holds them."""
         self._documents: dict[int, tuple[DocumentBinding, str]] = {}
+        self._counters: dict[int, str] = {}
+        """By variable, the index scanners that may return empty rows in place of documents that pass the filters."""
         self.hash_tables: dict[int, str] = {}
         """The Python name of each join's hash table, by the id of its scan variable."""
 
@@ -133,7 +141,9 @@ class BlockWriter:
                 pass
             case Filter(condition):
                 self.read(condition)
-                write.function.line(f"if not {write.truth(condition)}: continue")
+                counters = [self._counters[one] for one in used_variables(condition) if one in self._counters]
+                unless = "".join([f"not {counter}.is_counting and " for counter in counters])
+                write.function.line(f"if {unless}not {write.truth(condition)}: continue")
             case Compute(variable, value):
                 self.read(value)
                 expression = write.value(value)
@@ -317,9 +327,7 @@ class BlockWriter:
         if isinstance(step.index_range, GeoRange):
             source = f"({self._geo_scan(step.index_range, collection, read)} or {source})"
         elif step.index_range is not None:
-            source = (
-                f"({self._index_scan(step.index_range, collection, read, is_joined=bool(step.build_keys))} or {source})"
-            )
+            source = f"({self._index_scan(step, step.index_range, collection, read)} or {source})"
         if not self._at:
             self._constant_filters = list(filter(is_constant, following_conditions(self.steps, 0)))
             if self._constant_filters:
@@ -371,24 +379,25 @@ class BlockWriter:
             else f"geo_radius_scan({where}, {write.value(geo_range.radius)})"
         )
 
-    def _index_scan(self, index_range: IndexRange, collection: str, read: str, *, is_joined: bool) -> str:
+    def _index_scan(self, step: Scan, index_range: IndexRange, collection: str, read: str) -> str:
         """Generate an index scan, which evaluates to None if a full scan is needed."""
         write = self.write
-        for one in (index_range, *index_range.alternatives):
-            self.read(*one.equal, one.low, one.high, in_loop=False)
+        self.read(index_range, in_loop=False)
         index = write.constant(index_range.index)
-        found = write.once(f"IndexScanner(run, {collection}, {read}, {index}, is_joined={is_joined})")
+        found = write.once(f"IndexScanner(run, {collection}, {read}, {index}, is_joined={bool(step.build_keys)})")
         if index_range.limit is not None:
             self._sort_buffer = write.once("[]")
             arguments = f"{self._sort_buffer}, {index_range.limit}, {self._index_arguments(index_range)}"
-            return f"{found}.scan_ordered({arguments}, descends={index_range.descending})"
-        alternatives = "".join(
-            [
-                f"({write.constant(alternative.index)}, {self._index_arguments(alternative)}), "
-                for alternative in index_range.alternatives
-            ]
-        )
-        return f"{found}.scan({self._index_arguments(index_range)}, ({alternatives}))"
+            return f"{found}.scan_ordered({arguments}, {index_range.sorted_fields}, descends={index_range.descending})"
+        candidates = [
+            ", ".join([f"({write.constant(one.index)}, {self._index_arguments(one)})" for one in (first, *first.union)])
+            for first in (index_range, *index_range.alternatives)
+        ]
+        scan = f"{found}.scan([{', '.join([f'[{union}]' for union in candidates])}])"
+        if index_range.counted is None or not self.entity(step)[0].is_projected:
+            return scan
+        self._counters[step.variable.id] = found
+        return f"{found}.count({self._index_arguments(index_range)}, {index_range.counted}) or {scan}"
 
     def _index_arguments(self, index_range: IndexRange) -> str:
         """Generate the arguments of an index scan: the prefix values and two bounds."""

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain, groupby
 from operator import itemgetter
-from typing import Any
+from typing import Any, Final
 
-from themis_server.indexes.secondary.entries import Index, IndexCondition, spans
+from themis_server.indexes.secondary.entries import Index, IndexCondition, ScanOrder, spans
 from themis_server.query.execution.index_scan import count_lookups
 from themis_server.query.execution.numeric_strings import check_sorting
 from themis_server.query.execution.row_buffer import RowBuffer
@@ -17,6 +17,8 @@ from themis_server.query.run import Run
 from themis_server.query.store import Collection
 from themis_server.query.values.order import compare
 from themis_server.storage.pages import Pair, paged
+
+_FIRST_BATCH: Final = 16
 
 
 class IncrementalSort:
@@ -34,9 +36,8 @@ class IncrementalSort:
         """Return the documents in index order; None if the index cannot be used, and all rows are one batch."""
         everything = spans(self._index, IndexCondition([], None, None, False, False))
         assert everything is not None
-        batches = self._run.store.ordered_index_scan(
-            collection, self._index.number, everything[0], descends=self._descends, fixed_bytes=0
-        )
+        order = ScanOrder(0, len(self._index.fields), self._descends, _FIRST_BATCH)
+        batches = self._run.store.ordered_index_scan(collection, self._index.number, everything[0], order)
         return None if batches is None else chain.from_iterable(map(read, self._pages(collection, batches)))
 
     def _pages(self, collection: Collection, batches: Iterator[Iterable[Pair] | None]) -> Iterator[Sequence[Pair]]:

@@ -3,13 +3,24 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from itertools import chain, islice
+from functools import partial
+from itertools import chain, islice, repeat, starmap
 from typing import Any, Final
 
-from themis_server.indexes.secondary.entries import Index, IndexCondition, Span, parse_field, spans, value_at
+from themis_server.indexes.secondary.entries import (
+    OVERFLOW_SPAN,
+    Index,
+    IndexCondition,
+    ScanOrder,
+    Span,
+    exact_spans,
+    parse_field,
+    spans,
+    value_at,
+)
 from themis_server.indexes.secondary.key_encoding import encode_sortable
 from themis_server.query.execution.documents import FieldReader
-from themis_server.query.execution.numeric_strings import check_ordering, excluded_mismatch
+from themis_server.query.execution.numeric_strings import check_ordering, excluded_mismatch, mismatches
 from themis_server.query.execution.scan import Read, scan_pages
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
@@ -28,7 +39,8 @@ _REMOTE_PROBE_COST: Final = 1000
 """The same when part of the index is on other nodes."""
 _TYPE_SAMPLE_MAX: Final = 100
 
-Alternative = tuple[Index, Sequence[Sequence[Any]], tuple[Any] | None, tuple[Any] | None]
+Lookup = tuple[Index, Sequence[Sequence[Any]], tuple[Any] | None, tuple[Any] | None]
+"""An index, the allowed values of its leading fields, and inclusive bounds on the next."""
 
 
 class IndexScanner:
@@ -41,47 +53,70 @@ class IndexScanner:
         self._read = read
         self._index = index
         self._is_joined = is_joined
-        self._is_checked = False
+        self.is_counting = False
+        """Whether the current rows come from `count`, and so need no filter."""
+        self._checked: set[tuple[int, int]] = set()
         self._probes = 0
         self._probes_min, self._probe_cost = _PROBES_MIN, _PROBE_COST
         if not run.store.has_all_data:
             self._probes_min, self._probe_cost = _REMOTE_PROBES_MIN, _REMOTE_PROBE_COST
         self._probes_max = self._probes_min if is_joined else None
 
-    def scan(
-        self,
-        equal: Sequence[Sequence[Any]],
-        low: tuple[Any] | None = None,
-        high: tuple[Any] | None = None,
-        alternatives: Sequence[Alternative] = (),
-    ) -> Iterator[Any] | None:
-        """Return the documents that match the prefix values, with the next field between the bounds.
+    def scan(self, candidates: Sequence[Sequence[Lookup]]) -> Iterator[Any] | None:
+        """Return the documents that one of the candidates finds, each of which is a union of lookups.
 
-        There may be false positives. Returns None if the index is unusable or not selective. `alternatives` are other
-        indexes with their arguments; one is used instead if it is far more selective.
+        There may be false positives. Returns None if no candidate is usable and selective. A later one is used only if
+        it is far more selective.
         """
         if self._probes_max is not None and self._is_over_budget():
             return None
-        candidates = [(candidate, _spans(*candidate)) for candidate in [(self._index, equal, low, high), *alternatives]]
-        run, read = self._run, self._read
-        for fraction in _SELECTIVITY_STEPS if alternatives else (SELECTIVITY_MAX,):
-            for candidate, ranges in candidates:
-                if ranges is not None:
-                    index = candidate[0]
-                    covered = isinstance(read, FieldReader) and index.covers(read.names)
-                    pages = run.store.index_scan(self._collection, index.number, ranges, fraction, covered=covered)
-                    if pages is not None and self._check_types(*candidate):
-                        return chain.from_iterable(map(read, count_lookups(run, pages)))
+        usable = [(union, ranges) for union in candidates if (ranges := _ranges(union)) is not None]
+        for fraction in _SELECTIVITY_STEPS if len(usable) > 1 else (SELECTIVITY_MAX,):
+            for union, ranges in usable:
+                pages = self._pages(union[0][0], ranges, fraction)
+                if pages is not None and all(starmap(self._check_types, union)):
+                    return chain.from_iterable(map(self._read, count_lookups(self._run, pages)))
         return None
+
+    def _pages(self, first: Index, ranges: dict[int, list[Span]], fraction: float) -> Iterator[Sequence[Pair]] | None:
+        store, read = self._run.store, self._read
+        if len(ranges) > 1:
+            return store.index_union(self._collection, list(ranges.items()), fraction)
+        covered = isinstance(read, FieldReader) and first.covers(read.names)
+        return store.index_scan(self._collection, first.number, ranges[first.number], fraction, covered=covered)
+
+    def count(
+        self,
+        equal: Sequence[Sequence[Any]],
+        low: tuple[Any] | None,
+        high: tuple[Any] | None,
+        is_open: tuple[bool, bool],
+    ) -> Iterator[Any] | None:
+        """Return a row of nulls for each match, without reading documents; None if they must be read."""
+        assert isinstance(self._read, FieldReader)
+        index, self.is_counting = self._index, False
+        ranges = exact_spans(index, _condition(equal, low, high), is_open=is_open)
+        if ranges is None or (self._probes_max is not None and self._is_over_budget()):
+            return None
+        # Only their documents tell whether these entries match, or deserve a warning.
+        doubtful = [OVERFLOW_SPAN] if any(parse_field(field).each for field in index.fields) else []
+        for mismatch in mismatches(low, high):
+            doubtful += _spans(index, equal, (mismatch.low,), (mismatch.high,)) or ()
+        count_entries = partial(self._run.store.index_count, self._collection, index.number)
+        if (doubtful and count_entries(doubtful) != 0) or (count := count_entries(ranges)) is None:
+            return None
+        self.is_counting = True
+        return repeat((None,) * len(self._read.names), count)
 
     def _check_types(
         self, index: Index, equal: Sequence[Sequence[Any]], low: tuple[Any] | None, high: tuple[Any] | None
     ) -> bool:
         """Give the warning that a full scan would give for mistyped values, such as string prices and `price < 100`.
 
-        The index is probed once per query. Returns False if there are so many candidates that a full scan is needed.
+        Each field is probed once per query. Returns False if there are so many candidates that a full scan is needed.
         """
-        mismatch = None if self._is_checked else excluded_mismatch(low, high)
+        field = index.number, len(equal)
+        mismatch = None if field in self._checked else excluded_mismatch(low, high)
         if mismatch is None:
             return True
         ranges = _spans(index, equal, (mismatch.low,), (mismatch.high,))
@@ -92,7 +127,7 @@ class IndexScanner:
         )
         if pages is None:
             return False
-        self._is_checked = True
+        self._checked.add(field)
         names = parse_field(index.fields[len(equal)]).names
         read = attributes.reader(names[:1])
         for _, stored in islice(chain.from_iterable(pages), _TYPE_SAMPLE_MAX):
@@ -106,21 +141,25 @@ class IndexScanner:
         equal: Sequence[Sequence[Any]],
         low: tuple[Any] | None,
         high: tuple[Any] | None,
+        fields: int,
         *,
         descends: bool,
     ) -> Iterator[Any] | None:
-        """Return documents in index order until `rows` has `count` entries; None if a full scan is needed."""
+        """Return documents in the order of `fields` index fields until `rows` has `count` entries; None: scan."""
         ranges = _spans(self._index, equal, low, high)
         if ranges is None:
             return None
         run, collection = self._run, self._collection
         fixed_bytes = sum([len(encode_sortable(value)) for (value,) in equal])
-        pages = run.store.ordered_index_scan(
-            collection, self._index.number, ranges[0], descends=descends, fixed_bytes=fixed_bytes
-        )
+        # The range includes a bound that the filter may exclude.
+        order = ScanOrder(fixed_bytes, fields, descends, count + ((high if descends else low) is not None))
+        pages = run.store.ordered_index_scan(collection, self._index.number, ranges[0], order)
         if pages is None or not self._check_types(self._index, equal, low, high):
             return None
-        return chain.from_iterable(map(self._read, read_until(run, collection, rows, count, pages)))
+        first = next(pages, ())
+        if first is None:
+            return None
+        return chain.from_iterable(map(self._read, read_until(run, collection, rows, count, chain([first], pages))))
 
     def _is_over_budget(self) -> bool:
         """Count a probe, and return whether building a hash table has become cheaper."""
@@ -134,7 +173,22 @@ class IndexScanner:
 def _spans(
     index: Index, equal: Sequence[Sequence[Any]], low: tuple[Any] | None, high: tuple[Any] | None
 ) -> list[Span] | None:
-    return spans(index, IndexCondition(equal, low and low[0], high and high[0], low is not None, high is not None))
+    return spans(index, _condition(equal, low, high))
+
+
+def _condition(equal: Sequence[Sequence[Any]], low: tuple[Any] | None, high: tuple[Any] | None) -> IndexCondition:
+    return IndexCondition(equal, low and low[0], high and high[0], low is not None, high is not None)
+
+
+def _ranges(union: Sequence[Lookup]) -> dict[int, list[Span]] | None:
+    """Return the spans of some lookups by index number; None if one cannot be served."""
+    ranges: dict[int, list[Span]] = {}
+    for lookup in union:
+        found = _spans(*lookup)
+        if found is None:
+            return None
+        ranges.setdefault(lookup[0].number, []).extend(found)
+    return ranges
 
 
 def read_until(

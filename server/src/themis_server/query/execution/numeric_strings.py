@@ -57,6 +57,12 @@ class TypeMismatch(NamedTuple):
     high: Any
 
 
+def mismatches(*bounds: tuple[Any] | None) -> list[TypeMismatch]:
+    """Return the values to warn of when they are compared with any of some bounds."""
+    found = [excluded_mismatch(bound, bound) for bound in bounds]
+    return list({one.low: one for one in found if one is not None}.values())
+
+
 def excluded_mismatch(low: tuple[Any] | None, high: tuple[Any] | None) -> TypeMismatch | None:
     """Return the values to warn of that an index range with these bounds leaves out."""
     if high is not None and high[0].__class__ in NUMBERS:

@@ -14,7 +14,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from themis_server.indexes.secondary.entries import Span
+from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Span
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.overlay import Overlay
 from themis_server.query.execution.read_set import ReadSet
@@ -232,13 +232,24 @@ class TrackingStore:
         pages = None if self._is_altered(collection) else self._store.index_lookup(collection, index, entry)
         return self._track(collection, pages) if pages is not None and self._is_written(collection) else pages
 
+    def index_union(
+        self, collection: Collection, ranges: IndexRanges, part_max: float
+    ) -> Iterator[Sequence[Pair]] | None:
+        """Read the entities with entries in the spans of several indexes."""
+        pages = None if self._is_altered(collection) else self._store.index_union(collection, ranges, part_max)
+        return self._track(collection, pages) if pages is not None and self._is_written(collection) else pages
+
+    def index_count(self, collection: Collection, index: int, spans: Sequence[Span]) -> int | None:
+        """Count index entries, unless the query writes the collection: entries have no versions."""
+        return None if self._is_written(collection) else self._store.index_count(collection, index, spans)
+
     def ordered_index_scan(
-        self, collection: Collection, index: int, span: Span, *, descends: bool, fixed_bytes: int
+        self, collection: Collection, index: int, span: Span, order: ScanOrder
     ) -> Iterator[Iterable[Pair] | None] | None:
         """Read the entities of a span in the order of their entries."""
         if self._is_altered(collection):
             return None
-        batches = self._store.ordered_index_scan(collection, index, span, descends=descends, fixed_bytes=fixed_bytes)
+        batches = self._store.ordered_index_scan(collection, index, span, order)
         if batches is None:
             return None
         return (None if batch is None else self._track_batch(collection, batch) for batch in batches)

@@ -265,6 +265,7 @@ class _IndexLookup:
 
     def __init__(self, run: Run, collection: Collection, index: Index, positions: Sequence[int]) -> None:
         self._scanner = IndexScanner(run, collection, as_stored, index, is_joined=not run.store.has_all_data)
+        self._index = index
         self._positions = positions
         assert isinstance(run.store, TrackingStore)
         self._store = run.store
@@ -285,7 +286,7 @@ class _IndexLookup:
     def candidates(self, values: Sequence[Any]) -> list[Pair] | None:
         """Return the candidates for an example; None if the index is unusable or not selective."""
         with self._store.untracked():
-            pairs = self._scanner.scan([[values[position]] for position in self._positions])
+            pairs = self._scanner.scan([[(self._index, [[values[at]] for at in self._positions], None, None)]])
             return None if pairs is None else list(pairs)
 
 

@@ -5,7 +5,7 @@ and fragmentation after them. The examples in the rules' docstrings are EXPLAIN 
 
     predicate_pushdown   moves filters towards the scans
     key_lookup           primary key lookups
-    index_selection      range scans and ordered scans of secondary indexes
+    index_selection      range scans, unions, ordered scans and counts of secondary indexes
     index_order          sorts that stream from an index
     geo_index            geospatial index scans
     edge_index           edge indexes for graph searches
@@ -34,7 +34,7 @@ from themis_server.query.optimizer.fulltext_search import select_fulltext_search
 from themis_server.query.optimizer.geo_index import select_geo_index, select_geo_nearest
 from themis_server.query.optimizer.hash_join import add_semi_joins, filter_build_side, select_hash_join
 from themis_server.query.optimizer.index_order import select_index_order
-from themis_server.query.optimizer.index_selection import select_index, select_ordered_index
+from themis_server.query.optimizer.index_selection import select_index, select_index_count, select_ordered_index
 from themis_server.query.optimizer.join_ordering import LARGEST_FIRST
 from themis_server.query.optimizer.key_lookup import select_key_lookup
 from themis_server.query.optimizer.modify_by_key import modify_by_key
@@ -74,6 +74,7 @@ RULES: Final = (
     Rule("nearest-first", select_vector_search),
     Rule("search-by-words", select_fulltext_search),
     Rule("count-without-reading", count_from_statistics),
+    Rule("count-by-index", select_index_count),
     Rule("change-by-key", modify_by_key),
     Rule("ask-once", cache_subqueries),
 )

@@ -31,8 +31,8 @@ def select_fulltext_search(steps: tuple[Step, ...], is_nested: bool) -> tuple[St
 
     After:
         FOR u IN users                             about 1 row; full-text search on bio
-          FILTER "fox" IN WORDS(u.bio, "text_en")  about 0 rows
-          RETURN u                                 about 0 rows
+          FILTER "fox" IN WORDS(u.bio, "text_en")  about 1 row
+          RETURN u                                 about 1 row
 
     Does not apply in subqueries, if the scan has another access method, to nested attributes, to the identity analyzer,
     or if the terms depend on a variable.

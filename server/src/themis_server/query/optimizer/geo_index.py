@@ -38,8 +38,8 @@ def select_geo_index(steps: Steps, is_nested: bool) -> Steps:
 
     After:
         FOR s IN shops                              about 2 rows; geo index scan using at (at)
-          FILTER GEO_DISTANCE(s.at, [7, 50]) < 900  about 1 row
-          RETURN s                                  about 1 row
+          FILTER GEO_DISTANCE(s.at, [7, 50]) < 900  about 2 rows
+          RETURN s                                  about 2 rows
 
     Does not apply if the scan uses a key or another index. A distance bound cannot use a sparse index, because a
     document without a location has a null distance, which satisfies the bound.

@@ -29,8 +29,8 @@ def select_hash_join(steps: Steps, is_nested: bool) -> Steps:
     After:
         FOR o IN orders          about 900 rows; full scan of 900 documents, semi-join filter on by
           FOR u IN users         about 9,000 rows; hash join on u.id
-            FILTER u.id == o.by  about 900 rows
-            RETURN [o, u]        about 900 rows
+            FILTER u.id == o.by  about 9,000 rows
+            RETURN [o, u]        about 9,000 rows
 
     Does not apply to a scan that runs only once, to a key lookup, or if the query writes the collection between rows.
     """
@@ -65,16 +65,16 @@ def filter_build_side(steps: Steps, is_nested: bool) -> Steps:
     Before:
         FOR o IN orders          about 900 rows; full scan of 900 documents, semi-join filter on by
           FOR u IN users         about 9,000 rows; hash join on u.id
-            FILTER u.id == o.by  about 900 rows
-            FILTER u.age > 30    about 297 rows
-            RETURN [o, u]        about 297 rows
+            FILTER u.id == o.by  about 9,000 rows
+            FILTER u.age > 30    about 2,970 rows
+            RETURN [o, u]        about 2,970 rows
 
     After:
         FOR o IN orders          about 900 rows; full scan of 900 documents, semi-join filter on by
           FOR u IN users         about 9,000 rows; hash join on u.id
-            FILTER u.id == o.by  about 900 rows
-            FILTER u.age > 30    about 900 rows; applied while building the hash table
-            RETURN [o, u]        about 900 rows
+            FILTER u.id == o.by  about 9,000 rows
+            FILTER u.age > 30    about 9,000 rows; applied while building the hash table
+            RETURN [o, u]        about 9,000 rows
 
     Does not apply to filters that use other variables or may warn or fail, or if the scan may use a key or index.
     """
@@ -102,14 +102,14 @@ def add_semi_joins(steps: Steps, is_nested: bool) -> Steps:
     Before:
         FOR o IN orders          about 900 rows; full scan of 900 documents, only by, sum
           FOR u IN users         about 9,000 rows; hash join on u.id
-            FILTER u.id == o.by  about 900 rows
-            RETURN [o.sum, u]    about 900 rows
+            FILTER u.id == o.by  about 9,000 rows
+            RETURN [o.sum, u]    about 9,000 rows
 
     After:
         FOR o IN orders          about 900 rows; full scan of 900 documents, only by, sum, semi-join filter on by
           FOR u IN users         about 9,000 rows; hash join on u.id
-            FILTER u.id == o.by  about 900 rows
-            RETURN [o.sum, u]    about 900 rows
+            FILTER u.id == o.by  about 9,000 rows
+            RETURN [o.sum, u]    about 9,000 rows
 
     Does not apply if either side uses a key or index, if the join keys are not plain top-level attributes, or across
     anything but pure scans, FILTERs and LETs.

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from itertools import takewhile
+from operator import eq
 from typing import Final, NamedTuple
 
 import msgspec
@@ -11,7 +12,18 @@ import msgspec
 from themis_server.indexes.secondary.entries import Field, Index, parse_field
 from themis_server.query.optimizer.scans import following_conditions, rewrite_scans
 from themis_server.query.planner.analysis import conjuncts, is_pure, used_variables
-from themis_server.query.planner.steps import Compute, Filter, GeoRange, IndexRange, Scan, Sort, Step, Subplan, Variable
+from themis_server.query.planner.steps import (
+    Compute,
+    Filter,
+    GeoRange,
+    IndexRange,
+    Limit,
+    Scan,
+    Sort,
+    Step,
+    Subplan,
+    Variable,
+)
 from themis_server.query.tree import Attribute, Binary, Call, Element, Expansion, Node
 from themis_server.query.walk import nodes
 from themis_server.storage.references import EDGE_ENDPOINTS
@@ -19,6 +31,7 @@ from themis_server.storage.references import EDGE_ENDPOINTS
 Steps = tuple[Step, ...]
 
 _ALTERNATIVES_MAX: Final = 3
+_UNION_MAX: Final = 32
 _MIRRORED: Final = {"==": "==", "<": ">", "<=": ">=", ">": "<", ">=": "<="}
 
 
@@ -35,7 +48,8 @@ class _Constraint(NamedTuple):
 def select_index(steps: Steps, is_nested: bool) -> Steps:
     """Index selection: scan the range of an index that matches equalities on a prefix and a range on the next field.
 
-    The index that matches most fields wins; up to three alternatives are compared at run time. The filters remain.
+    The index that matches most fields wins; up to three alternatives are compared at run time. A disjunction is the
+    union of a range for each operand. The filters remain.
 
     Query:
         FOR i IN items FILTER i.price < 5 RETURN i
@@ -56,15 +70,12 @@ def select_index(steps: Steps, is_nested: bool) -> Steps:
     def rewrite(at: int, scan: Scan) -> Scan:
         if scan.key is not None or not scan.collection.indexes:
             return scan
-        constraints = _constraints(steps, at, scan.variable)
-        candidates = [
-            index_range
-            for index in _ordered_indexes(scan)
-            if (index_range := _match_index(index, constraints)) is not None
-        ]
+        conditions = _conditions(steps, at)
+        candidates = list(_distinct(_matches(scan, conditions)))
+        candidates += [union for one in conditions if (union := _match_union(scan, one, conditions)) is not None]
         if not candidates:
             return scan
-        best, *alternatives = _distinct(sorted(candidates, key=_rank, reverse=True))
+        best, *alternatives = sorted(candidates, key=_rank, reverse=True)
         return msgspec.structs.replace(
             scan, index_range=msgspec.structs.replace(best, alternatives=tuple(alternatives[:_ALTERNATIVES_MAX]))
         )
@@ -90,43 +101,96 @@ def select_ordered_index(steps: Steps, is_nested: bool) -> Steps:
           LIMIT 3       about 3 rows
           RETURN i      about 3 rows
 
-    Does not apply in subqueries, to mixed sort directions, to sparse or array indexes, or if another index matches more
-    equalities. The sort keys must be exactly the index fields that follow an equality prefix.
+    Does not apply in subqueries, to sparse or array indexes, or if another index matches more equalities. The first
+    sort keys must be the index fields that follow an equality prefix. If not all are, it applies only where no other
+    index serves the filters.
     """  # noqa: E501
     scan = steps[0]
     if is_nested or not isinstance(scan, Scan) or scan.key is not None or not scan.collection.indexes:
         return steps
     sort = next((step for step in steps[1:] if not isinstance(step, Filter | Compute)), None)
-    if not isinstance(sort, Sort) or sort.limit is None or len({key.descending for key in sort.keys}) != 1:
+    chosen = scan.index_range
+    if not isinstance(sort, Sort) or sort.limit is None or isinstance(chosen, GeoRange):
         return steps
-    sorted_by = [_field(key.value, scan.variable) for key in sort.keys]
-    constraints = _constraints(steps, 0, scan.variable)
+    descending = sort.keys[0].descending
+    sorted_by = [_field(key.value, scan.variable) if key.descending == descending else None for key in sort.keys]
+    constraints = _constraints(_conditions(steps, 0), scan.variable)
+    best: IndexRange | None = None
     for index in _ordered_indexes(scan):
         fields = [parse_field(field) for field in index.fields]
-        equal = [
-            found.equal
-            for found in takewhile(_is_single_value, [constraints.get(field, _Constraint()) for field in fields])
-        ]
-        for prefix in range(len(equal), -1, -1):
-            # A further index field would change the order of rows that SORT considers equal.
-            is_ordered = fields[prefix:] == sorted_by
-            if is_ordered and not index.sparse and not any(field.each for field in fields):
-                if isinstance(scan.index_range, GeoRange) or (
-                    scan.index_range is not None and len(scan.index_range.equal) > prefix
-                ):
-                    return steps
+        if index.sparse or any(field.each for field in fields):
+            continue
+        single = takewhile(_is_single_value, [constraints.get(field, _Constraint()) for field in fields])
+        equal = [found.equal for found in single if found.equal is not None]
+        for prefix in range(len(equal), -1 if chosen is None else len(chosen.equal) - 1, -1):
+            common = len(list(takewhile(bool, map(eq, fields[prefix:], sorted_by))))
+            # There may be many ties in some of the keys, and all would have to be read.
+            is_risky = common < len(sorted_by) and chosen is not None and (chosen.index != index or chosen.union)
+            if common and not is_risky and (best is None or (prefix, common) > (len(best.equal), best.sorted_fields)):
                 bounds = constraints.get(fields[prefix], _Constraint())
-                index_range = IndexRange(
+                best = IndexRange(
                     index=index,
-                    equal=tuple([value for value in equal[:prefix] if value is not None]),
+                    equal=tuple(equal[:prefix]),
                     is_list=(False,) * prefix,
                     low=bounds.low,
                     high=bounds.high,
                     limit=sort.limit,
-                    descending=sort.keys[0].descending,
+                    descending=descending,
+                    sorted_fields=common,
                 )
-                return (msgspec.structs.replace(scan, index_range=index_range), *steps[1:])
-    return steps
+    return steps if best is None else (msgspec.structs.replace(scan, index_range=best), *steps[1:])
+
+
+def select_index_count(steps: Steps, is_nested: bool) -> Steps:
+    """Index-only count: if documents are only filtered, and by exactly an index range, count the entries in it.
+
+    Query:
+        FOR i IN items FILTER i.price < 5 COLLECT WITH COUNT INTO n RETURN n
+
+    Before:
+        FOR i IN items                   about 165 rows; index range scan using price (price), only price
+          FILTER i.price < 5             about 165 rows
+          COLLECT AGGREGATE n = COUNT()  about 1 row
+          RETURN n                       about 1 row
+
+    After:
+        FOR i IN items                   about 165 rows; index-only count using price (price)
+          FILTER i.price < 5             about 165 rows
+          COLLECT AGGREGATE n = COUNT()  about 1 row
+          RETURN n                       about 1 row
+
+    Does not apply before a LIMIT. Documents are still read if a value is an array, an object or a long string.
+    """
+
+    def rewrite(at: int, scan: Scan) -> Scan:
+        within, later = scan.index_range, steps[at + 1 + len(list(following_conditions(steps, at))) :]
+        if not isinstance(within, IndexRange) or within.limit is not None or within.union:
+            return scan
+        if any(isinstance(step, Limit) or scan.variable.id in used_variables(step) for step in later):
+            return scan
+        used = [one for one in following_conditions(steps, at) if scan.variable.id in used_variables(one)]
+        counted = _open_bounds(within, [part for one in used for part in conjuncts(one)], scan.variable)
+        return msgspec.structs.replace(scan, index_range=msgspec.structs.replace(within, counted=counted))
+
+    return rewrite_scans(steps, rewrite)
+
+
+def _open_bounds(within: IndexRange, conditions: Sequence[Node], document: Variable) -> tuple[bool, bool] | None:
+    """Return whether each bound is excluded; None unless the range has one entry for each match of the conditions."""
+    fields, prefix = [parse_field(field) for field in within.index.fields], len(within.equal)
+    if any(field.each for field in fields[prefix:]) or any(field.names[0] in EDGE_ENDPOINTS for field in fields):
+        return None
+    enforced = set(zip(fields, map(_Constraint, within.equal, within.is_list), strict=False))
+    for field in fields[prefix : prefix + 1]:
+        enforced |= {(field, _Constraint(low=within.low)), (field, _Constraint(high=within.high))}
+    open_low = open_high = False
+    for condition in conditions:
+        found = next((one for one in _constraints_of(condition, document) if one in enforced), None)
+        if found is None:
+            return None
+        if isinstance(condition, Binary) and condition.operator in ("<", ">"):
+            open_low, open_high = open_low or found[1].low is not None, open_high or found[1].high is not None
+    return open_low, open_high
 
 
 def _ordered_indexes(scan: Scan) -> list[Index]:
@@ -138,14 +202,48 @@ def _is_single_value(constraint: _Constraint) -> bool:
     return constraint.equal is not None and not constraint.is_list
 
 
-def _constraints(steps: Steps, at: int, document: Variable) -> dict[Field, _Constraint]:
-    """Return the constraints that the filters directly after a scan put on each field."""
+def _conditions(steps: Steps, at: int) -> list[Node]:
+    """Return the conjuncts of the filters directly after a scan."""
+    return [part for condition in following_conditions(steps, at) for part in conjuncts(condition)]
+
+
+def _constraints(conditions: Sequence[Node], document: Variable) -> dict[Field, _Constraint]:
+    """Return the constraints that a conjunction puts on each field."""
     constraints: dict[Field, _Constraint] = {}
-    for condition in following_conditions(steps, at):
-        for part in conjuncts(condition):
-            for field, found in _constraints_of(part, document):
-                constraints[field] = _combine(constraints.get(field, _Constraint()), found)
+    for condition in conditions:
+        for field, found in _constraints_of(condition, document):
+            constraints[field] = _combine(constraints.get(field, _Constraint()), found)
     return constraints
+
+
+def _matches(scan: Scan, conditions: Sequence[Node]) -> list[IndexRange]:
+    """Return the range of each index that a conjunction narrows, best first."""
+    constraints = _constraints(conditions, scan.variable)
+    found = [_match_index(index, constraints) for index in _ordered_indexes(scan)]
+    return sorted([one for one in found if one is not None], key=_rank, reverse=True)
+
+
+def _match_union(scan: Scan, condition: Node, conditions: Sequence[Node]) -> IndexRange | None:
+    """Return a range for each operand of a disjunction; None unless each operand narrows an index."""
+    operands, ranges = list(_disjuncts(condition)), []
+    if not 1 < len(operands) <= _UNION_MAX:
+        return None
+    shared = _matches(scan, conditions)
+    for operand in operands:
+        found = next((one for one in _matches(scan, [*conjuncts(operand), *conditions]) if one not in shared), None)
+        if found is None:
+            return None
+        ranges.append(found)
+    weakest, *others = sorted(ranges, key=_rank)  # the first stands for the union when ranges are compared
+    return msgspec.structs.replace(weakest, union=tuple(others))
+
+
+def _disjuncts(node: Node) -> Iterator[Node]:
+    if isinstance(node, Binary) and node.operator == "||":
+        yield from _disjuncts(node.left)
+        yield from _disjuncts(node.right)
+    else:
+        yield node
 
 
 def _match_index(index: Index, constraints: Mapping[Field, _Constraint]) -> IndexRange | None:

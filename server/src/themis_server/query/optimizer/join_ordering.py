@@ -32,14 +32,14 @@ def order_joins(block: Block, count: Callable[[Collection], int]) -> Block:
     Before:
         FOR u IN users                     about 100 rows; full scan of 100 documents, only id, semi-join filter on id
           FOR o IN orders                  about 1,000 rows; hash join on o.by, only by
-            FILTER u.id == o.by            about 100 rows
+            FILTER u.id == o.by            about 1,000 rows
             COLLECT AGGREGATE n = COUNT()  about 1 row
             RETURN n                       about 1 row
 
     After:
         FOR o IN orders                    about 900 rows; full scan of 900 documents, only by, semi-join filter on by
           FOR u IN users                   about 9,000 rows; hash join on u.id, only id
-            FILTER u.id == o.by            about 900 rows
+            FILTER u.id == o.by            about 9,000 rows
             COLLECT AGGREGATE n = COUNT()  about 1 row
             RETURN n                       about 1 row
 

@@ -27,8 +27,8 @@ def select_key_lookup(steps: Steps, is_nested: bool) -> Steps:
 
     After:
         FOR u IN users            about 1 row; key lookup
-          FILTER u._key == "ann"  about 0 rows
-          RETURN u                about 0 rows
+          FILTER u._key == "ann"  about 1 row
+          RETURN u                about 1 row
 
     Does not apply if the value is impure or depends on the scanned document.
     """

@@ -84,7 +84,9 @@ def can_inline(block: Block) -> bool:
         match step:
             case Scan(variable, key=key, build_keys=()) if key is not None:
                 size = value_count(key)
-            case Scan(index_range=within) if within is not None and within.limit is None:
+            case Scan(index_range=within) if (
+                within is not None and within.limit is None and not getattr(within, "union", ())
+            ):
                 size = sum(map(value_count, children(within)))
             case Scan(knn=nearest, build_keys=()) if nearest is not None:
                 size = sum(map(value_count, children(nearest)))

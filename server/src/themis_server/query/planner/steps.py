@@ -63,8 +63,14 @@ class IndexRange(Node, frozen=True):
     limit: int | None = None
     """If set, the scan is in index order and only this many rows are needed."""
     descending: bool = False
+    sorted_fields: int = 0
+    """With `limit`: how many fields after `equal` determine the order."""
     alternatives: tuple[IndexRange, ...] = ()
     """Other usable indexes. The most selective depends on the values, so it is chosen at run time."""
+    union: tuple[IndexRange, ...] = ()
+    """For a disjunction, the ranges of its further operands."""
+    counted: tuple[bool, bool] | None = None
+    """Set if only the number of matches is needed: whether `low` and `high` themselves are excluded."""
 
 
 class IndexOrder(Node, frozen=True):

@@ -36,7 +36,9 @@ _CONDITIONS = st.lists(
             "d.a == @one", "@one == d.a", "d.a IN [@one, @two]", "d.a IN @two", "d.a < @one", "d.a >= @two",
             "@one > d.a", "d.b.c == @two", "d.b.c <= @one", "@one IN d.tags", "@one IN d.tags[*]",
             "@two IN d.parts[*].n", "d._from == 'people/alice'", "d._from IN ['people/alice', 'none']",
-            "d._from == null", "d._from < 'x'", "d.a != @one", "d.a == d.b.c",
+            "d._from == null", "d._from < 'x'", "d.a != @one", "d.a == d.b.c", "d.a > @one",
+            "(d.a == @one || d.a == @two)", "(d.a < @one || d.b.c == @two)",
+            "(@one IN d.tags || d.x == 1 && d.a > @two)", "(d.a == @one || d.b.c != @two)", "d.x == 1",
         ]
     ),
     min_size=1,
@@ -89,7 +91,8 @@ def test_an_ordered_index_scan_gives_the_same_top_k(
         store.index("things", *fields, sparse=sparse)
     store.index("things", "x", "a")
     way = "DESC" if descends else "ASC"
-    for where, keys in (("", f"d.x {way}"), (conditions[0], f"d.a {way}"), (conditions[0], f"d.b.c {way}, d.a {way}")):
+    orders = [f"d.a {way}", f"d.b.c {way}, d.a {way}", f"d.x {way}, d.a", f"d.x {way}, d._key DESC"]
+    for where, keys in [("", f"d.x {way}"), *[(conditions[0], order) for order in orders]]:
         text = f"FOR d IN things {where and f'FILTER {where}'} SORT {keys} LIMIT {count} RETURN d"
         params = {name: value for name, value in (("one", one), ("two", two)) if f"@{name}" in text}
 
@@ -105,7 +108,55 @@ def test_a_top_k_sort_uses_an_ordered_index_scan() -> None:
         "Alice"
     ]
     assert run_query("FOR p IN people SORT p.city LIMIT 1 RETURN p.name", store).rows == ["Dana"]
-    assert store.asked == ["order 1 of cities", "order 1 of people", "scan people"]
+    assert store.asked == ["order 1 of cities", "order 1 of people", "order 1 of people"]
+
+
+@pytest.mark.parametrize(
+    ("text", "asked"),
+    [
+        ("FILTER p.city == 'Bonn' || p.city == 'Ulm' RETURN p.name", ["index 1 of people"]),
+        ("FILTER p.city == 'Ulm' || 'tea' IN p.likes RETURN p.name", ["index 1 of people", "index 2 of people"]),
+        ("FILTER p.city == 'Ulm' || p.age > 30 RETURN p.name", ["scan people"]),
+        ("SORT p.city DESC, p.name LIMIT 2 RETURN p.name", ["order 1 of people"]),
+        ("FILTER p.city == 'Bonn' COLLECT WITH COUNT INTO n RETURN n", ["count 1 of people"]),
+        ("FILTER p.city == 'Bonn' && p.age > 30 RETURN 1", ["count 1 of people"] * 2),
+        ("FILTER 'tea' IN p.likes RETURN 1", ["count 2 of people"] * 2),
+        ("FILTER p.city == 'Bonn' && p.name != 'Bob' RETURN 1", ["index 1 of people"]),
+    ],
+)
+def test_indexes_serve_disjunctions_prefixes_of_an_order_and_counts(text: str, asked: list[str]) -> None:
+    store = people(has_indexes=True)
+    found = run_query(f"FOR p IN people {text}", store).rows
+    assert store.asked == asked
+    assert found == run_query(f"FOR p IN people {text}", store, rules=["-all"]).rows != []
+
+
+_EDGY = st.sampled_from([None, True, 0, 1, 1.0, 1.5, 2**53, 2**53 + 1, "", "1", "a", "a" * 1021, "a" * 1030, [1], {}])
+
+
+@settings(max_examples=300, deadline=None)
+@given(
+    st.lists(st.fixed_dictionaries({"a": _EDGY, "b": _EDGY, "c": st.lists(_EDGY, max_size=3)}), max_size=12),
+    st.sampled_from(
+        [
+            "d.a == @one && d.b > @two", "d.a == @one && @two >= d.b", "d.a > @one && d.a <= @two",
+            "d.a >= @one && d.a < @two", "d.a IN [@one, @two]", "@one IN d.c && d.a < @two",
+            "d.a > @one && d.a > @two", "d.a == @one && d.a == @two",
+        ]
+    ),
+    _EDGY,
+    _EDGY,
+    st.booleans(),
+)  # fmt: skip
+def test_an_index_only_count_is_exact(documents: list[Any], condition: str, one: Any, two: Any, sparse: bool) -> None:
+    store = MemoryStore()
+    store.create("things", [{"_key": f"k{at}", **document} for at, document in enumerate(documents)])
+    store.index("things", "a", "b", sparse=sparse)
+    store.index("things", "c[*]", "a", sparse=sparse)
+    text, params = f"FOR d IN things FILTER {condition} COLLECT WITH COUNT INTO n RETURN n", {"one": one, "two": two}
+    counted, read = [run_query(text, store, params, rules=rules) for rules in ([], ["-count-by-index"])]
+    assert (counted.rows, counted.warnings) == (read.rows, read.warnings)
+    assert counted.rows == run_query(text, store, params, rules=["-all"]).rows
 
 
 @pytest.mark.parametrize(
