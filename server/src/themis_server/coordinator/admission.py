@@ -19,6 +19,12 @@ class AdmissionQueue:
         self._wait_s = wait_s
         self.running = 0
         self.waiting = 0
+        self._peak = 0
+
+    def take_peak(self) -> int:
+        """Return the most queries that were running or waiting at once since the previous call."""
+        peak, self._peak = self._peak, self.running + self.waiting
+        return peak
 
     @asynccontextmanager
     async def slot(self) -> AsyncIterator[None]:
@@ -30,6 +36,7 @@ class AdmissionQueue:
         if self._free.locked() and self.waiting >= self._waiting_max:
             raise self._rejection(f"too many queries are queued (limit {self._waiting_max}, query.waiting_max)")
         self.waiting += 1
+        self._peak = max(self._peak, self.running + self.waiting)
         try:
             async with asyncio.timeout(self._wait_s):
                 await self._free.acquire()

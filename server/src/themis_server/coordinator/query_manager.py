@@ -94,7 +94,8 @@ class QueryManager:
         self._limits = limits
         self._clock = clock
         self._slow = SlowQueryLog(limits.slow_s)
-        self._metrics = QueryMetrics(instruments, lambda: self._active.values(), lambda: len(workers.all))
+        admission = AdmissionQueue(running_max=limits.running_max, waiting_max=limits.waiting_max, wait_s=limits.wait_s)
+        self._metrics = QueryMetrics(instruments, admission, lambda: self._active.values(), lambda: len(workers.all))
         self._active: dict[str, RunningQuery] = {}
         self._finished = FinishedQueries()
         self._results = ResultCache(data.gateway, limits.result_cache_bytes_max)
@@ -114,7 +115,6 @@ class QueryManager:
         self._timer = asyncio.get_running_loop().call_later(_WARM_AFTER_S, self._schedule_warm_up)
         self.runner: FragmentRunner | None = None
         """Runs fragments on any node. It depends on this object, so it is set after construction."""
-        admission = AdmissionQueue(running_max=limits.running_max, waiting_max=limits.waiting_max, wait_s=limits.wait_s)
         self._services = QueryServices(me, workers, admission, limits, clock, self._can_open_cursor, self._on_finished)
 
     def _schedule_warm_up(self) -> None:

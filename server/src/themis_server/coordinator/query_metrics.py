@@ -6,6 +6,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable
 from typing import Final
 
+from themis_server.coordinator.admission import AdmissionQueue
 from themis_server.coordinator.running_query import RunningQuery
 from themis_server.observability.instruments import Instruments
 
@@ -17,29 +18,43 @@ class QueryMetrics:
     """Counts queries when they finish, and samples the active ones at each scrape."""
 
     def __init__(
-        self, instruments: Instruments, active: Callable[[], Iterable[RunningQuery]], workers: Callable[[], int]
+        self,
+        instruments: Instruments,
+        admission: AdmissionQueue,
+        active: Callable[[], Iterable[RunningQuery]],
+        workers: Callable[[], int],
     ) -> None:
         """Register the metrics.
 
         Args:
             instruments: the metrics of the node.
+            admission: the queue that queries pass before they run on a worker.
             active: returns the active queries.
             workers: returns the number of worker processes.
         """
         self._instruments = instruments
         self._outcomes = {state: instruments.queries.labels(state) for state in _FINAL_STATES}
-        self.count_cached = instruments.queries.labels("remembered").inc
+        self._cached, self._inline = instruments.queries.labels("remembered"), instruments.queries.labels("brief")
+        self._unqueued_before: float = 0
+        self._admission = admission
+        self.count_cached = self._cached.inc
         """Counts a query served from the result cache."""
-        self.count_inline = instruments.queries.labels("brief").inc
+        self.count_inline = self._inline.inc
         """Counts a query that ran inline."""
         self._active = active
         self._workers = workers
         instruments.registry.before_scrape(self._update_gauges)
+        instruments.take_query_peak = self._take_peak
 
     def count_finished(self, query: RunningQuery) -> None:
         """Count a finished query."""
         self._outcomes[query.state].inc()
         self._instruments.query_seconds.observe(query.execution_s)
+
+    def _take_peak(self) -> int:
+        # Inline and cached queries take no slot. They run one at a time, on the event loop.
+        before, self._unqueued_before = self._unqueued_before, self._cached.value + self._inline.value
+        return max(self._admission.take_peak(), int(self._unqueued_before > before))
 
     def _update_gauges(self) -> None:
         queries = list(self._active())

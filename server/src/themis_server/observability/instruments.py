@@ -7,6 +7,7 @@ a request costs two calls and no lookup by name.
 from __future__ import annotations
 
 from bisect import bisect_left
+from collections.abc import Callable
 from typing import Final
 
 from themis_server.errors import ERRORS
@@ -103,6 +104,8 @@ class Instruments:
         self.queries: Final = counter(definitions.QUERIES)
         self.query_seconds: Final = histogram(definitions.QUERY_SECONDS).labels()
         self.queries_now: Final = gauge(definitions.QUERIES_NOW)
+        self.take_query_peak: Callable[[], int] = lambda: 0
+        """Returns the most concurrent queries since the previous call. `queries_now` is current only at a scrape."""
         self.query_workers: Final = gauge(definitions.QUERY_WORKERS).labels()
         self.query_memory_bytes: Final = gauge(definitions.QUERY_MEMORY).labels()
         self.query_spill_bytes: Final = gauge(definitions.QUERY_SPILL_BYTES).labels()

@@ -53,7 +53,7 @@ class Sampler:
             "p99_ms": _quantile_ms(requests, 0.99),
             "fsync_p99_ms": _quantile_ms(syncs, 0.99),
             "writes_waiting": instruments.proposals_in_flight.current(),
-            "queries": sum([gauge.current() for _, gauge in instruments.queries_now.children()]),
+            "queries": instruments.take_query_peak(),
             "connections": instruments.http_connections.current(),
             "cpu_cores": (process.cpu_s - self._before_cpu_s) / elapsed_s,
             "rss_bytes": process.rss_bytes,

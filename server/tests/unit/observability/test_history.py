@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import AsyncExitStack
 from itertools import pairwise
 from pathlib import Path
 
@@ -9,6 +10,8 @@ import msgspec
 import pytest
 
 from themis_server.clock import ManualClock
+from themis_server.coordinator.admission import AdmissionQueue
+from themis_server.coordinator.query_metrics import QueryMetrics
 from themis_server.observability.history import HISTORY_METRICS, INTERVAL_MS, SPANS, History, Row, step_of
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.sampling import Sampler
@@ -96,3 +99,27 @@ def test_the_lag_of_a_minute_is_its_greatest() -> None:
         sampler.sample()
     assert figure(history.rows(15, clock.unix_ms()), "lag_entries") == [3, 40, None, 0]
     assert figure(history.rows(360, clock.unix_ms()), "lag_entries") == [40]
+
+
+async def test_a_row_holds_the_most_concurrent_queries_of_its_interval_without_any_scrape() -> None:
+    clock, history, instruments = ManualClock(unix_ms=0), History(), Instruments("test")
+    admission = AdmissionQueue(running_max=4, waiting_max=0, wait_s=60)
+    metrics = QueryMetrics(instruments, admission, list, lambda: 0)
+    sampler = Sampler(instruments, clock, history)
+
+    def sample() -> None:
+        clock.advance(5)
+        sampler.sample()
+
+    async with admission.slot():
+        async with AsyncExitStack() as brief:
+            for _ in range(2):
+                await brief.enter_async_context(admission.slot())
+        sample()
+        sample()
+    sample()  # it ended during this interval
+    sample()
+    metrics.count_inline()
+    sample()
+    sample()
+    assert figure(history.rows(15, clock.unix_ms()), "queries") == [3, 1, 1, 0, 1, 0]
