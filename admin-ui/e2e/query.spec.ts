@@ -111,6 +111,8 @@ test("a query is stopped from its tab, and from the list of all running ones", a
       .filter({ hasText: ENDLESS })
       .getByRole("cell", { name: /^([2-9]|\d\d)(\.\d+)? s$/ }),
   ).toBeVisible();
+  await user.press("As tables", "checkbox");
+  await expect(user.cells("Queries at once").nth(1)).toHaveText(/^[1-9]/);
   await user.rows("Queries").filter({ hasText: ENDLESS }).getByRole("button", { name: "End" }).click();
   await user.confirm("End");
   await user.sees("The query was stopped.");
@@ -162,4 +164,28 @@ test("the builder writes a query that runs", async ({ user }) => {
   await SCENES.builder(user);
   await user.confirm("Run in a new tab");
   await expect(user.cells("Rows")).toHaveText(["1", "UA", "5823"]);
+});
+
+test("after opening or closing a tab, typing goes into the editor", async ({ user, page }) => {
+  const tabs = user.the("tablist", "Open queries").getByRole("tab");
+  await page.goto(LINK);
+  await user.write("AQL query", "RETURN 1");
+  await user.press("New tab");
+  await page.keyboard.type("RETURN 6 * 7");
+  await page.keyboard.press("Control+Enter");
+  await expect(user.cells("Rows")).toHaveText(["1", "42"]);
+  await expect(tabs).toHaveCount(2);
+  for (const left of ["RETURN 1", ""]) {
+    await user.press("Close this tab");
+    await expect(user.editor("AQL query").locator(".view-lines")).toHaveText(left);
+    await expect(user.the("textbox", "AQL query")).toBeFocused();
+  }
+});
+
+test("on a phone, a saved query scrolls to its result", async ({ user, page }) => {
+  await page.setViewportSize({ width: 390, height: 700 });
+  await SCENES.table(user);
+  await expect(user.rows("Rows").first()).toBeInViewport();
+  await user.openSaved("Routes from JFK");
+  await expect(user.the("listbox", /^Graph of/)).toBeInViewport({ ratio: 0.8 });
 });

@@ -68,6 +68,11 @@ const Frame = styled("div")({
     },
 });
 
+/** Moves the focus into an editor that is on the page. */
+export function focusEditor(label: string): void {
+    [...document.querySelectorAll("textarea")].findLast((field) => field.ariaLabel === label)?.focus();
+}
+
 export function Editor({ label, value, onChange, onSubmit, namespace, fault, height, grows }: Props) {
     const { data: monaco, isError } = useQuery(monacoQuery);
     const { colorScheme = "light" } = useColorScheme();

@@ -34,3 +34,17 @@ export function Panel({ title, head, actions, children }: Props) {
         </Paper>
     );
 }
+
+const SEEN_PX = 200;
+
+/** Scrolls to a panel and focuses it, unless its start is in view or the user is typing. */
+export function reveal(title: string): void {
+    requestAnimationFrame(() => {
+        const panel = [...document.querySelectorAll("section")].find(({ ariaLabel }) => ariaLabel === title);
+        if (!panel || document.activeElement?.matches("input, textarea")) return;
+        const { top } = panel.getBoundingClientRect();
+        if (top >= 0 && top < innerHeight - SEEN_PX) return;
+        panel.scrollIntoView();
+        panel.focus({ preventScroll: true });
+    });
+}

@@ -6,6 +6,7 @@ import { type Api, call, send } from "@/api/call";
 import { languageQuery, type Place } from "@/api/catalog";
 import { problemOf } from "@/api/errors";
 import { parameterValues, quoted } from "@/aql/text";
+import { reveal } from "@/ui/Panel";
 import { parse, toTyped } from "@/values/json";
 import { counted, duration } from "@/values/format";
 import { isInHistory, remember } from "./history";
@@ -155,6 +156,8 @@ export async function openSaved(namespace: string, { title, query, params, view 
     return false;
   });
   if (onlyReads) await run(tab);
+  // On a narrow screen the list of saved queries is below both.
+  reveal(runOf(tab.id).failure ? "Editor" : "Results");
 }
 
 /** Shows the first documents of a collection, as a query to go on from. */

@@ -20,6 +20,7 @@ import { closeTab, explain, run, stop, useRun } from "@/workspace/runs";
 import { activate, changeTab, openTab, type Tab } from "@/workspace/tabs";
 import { Parameters } from "./Parameters";
 import { SaveDialog } from "./SaveDialog";
+import { QUERY_EDITOR, thenType } from "./typing";
 
 const Builder = lazy(() => import("./Builder"));
 
@@ -36,8 +37,8 @@ function TabBar({ tabs, tab }: { tabs: Tab[]; tab: Tab }) {
                     <TabButton key={id} value={id} label={abbreviate(title, 30)} />
                 ))}
             </Tabs>
-            <IconAction icon={mdiPlus} label="New tab" onClick={() => openTab({ namespace: tab.namespace })} />
-            <IconAction icon={mdiClose} label="Close this tab" sx={{ ml: "auto" }} onClick={() => closeTab(tab)} />
+            <IconAction icon={mdiPlus} label="New tab" onClick={() => thenType(() => openTab({ namespace: tab.namespace }))} />
+            <IconAction icon={mdiClose} label="Close this tab" sx={{ ml: "auto" }} onClick={() => thenType(() => closeTab(tab))} />
         </Row>
     );
 }
@@ -53,7 +54,7 @@ export function Composer({ tabs, tab }: { tabs: Tab[]; tab: Tab }) {
         <Panel title="Editor" head={<TabBar tabs={tabs} tab={tab} />}>
             <Editor
                 key={tab.id}
-                label="AQL query"
+                label={QUERY_EDITOR}
                 height={112}
                 grows
                 namespace={tab.namespace}

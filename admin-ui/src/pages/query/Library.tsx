@@ -17,6 +17,7 @@ import { abbreviate, moment } from "@/values/format";
 import { useHistory } from "@/workspace/history";
 import { openSaved } from "@/workspace/runs";
 import { openTab } from "@/workspace/tabs";
+import { thenType } from "./typing";
 
 type Matches = (text: string) => boolean;
 
@@ -88,7 +89,7 @@ function History({ matches }: { matches: Matches }) {
             <List dense disablePadding sx={LIST}>
                 {page.map(({ at, outcome, ...question }, place) => (
                     <ListItem key={place} disablePadding divider>
-                        <ListItemButton onClick={() => openTab(question)}>
+                        <ListItemButton onClick={() => thenType(() => openTab(question))}>
                             <ListItemText
                                 primary={<code>{abbreviate(question.query, 90)}</code>}
                                 secondary={`${outcome} · ${question.namespace} · ${moment(at)}`}
