@@ -1,6 +1,6 @@
 /** A minimal AQL tokenizer for the editor. The server does the parsing. */
 
-import { fromTyped, type JsonObject, member } from "@/values/json";
+import { fromTyped, type JsonObject, member, toTyped } from "@/values/json";
 
 const TOKEN = /\/\/.*|\/\*[^]*?(?:\*\/|$)|(["'`´])(?:\\[^]|(?!\1)[^\\])*\1?|@{0,2}[\w$]+|\S/g;
 
@@ -21,6 +21,13 @@ export function parameterValues(query: string, typed: Readonly<Record<string, st
       const text = member(typed, name);
       return typeof text === "string" && text !== "" ? [[name, name.startsWith("@") ? text : fromTyped(text)]] : [];
     }),
+  );
+}
+
+/** What would have to be typed for these parameters. */
+export function typedParameters(values: JsonObject): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(values).map(([name, value]) => [name, name.startsWith("@") ? String(value) : toTyped(value)]),
   );
 }
 

@@ -5,6 +5,7 @@ import { useQuery } from "@tanstack/react-query";
 import type { editor } from "monaco-editor/editor/editor.api";
 import { type KeyboardEvent, useEffect, useLayoutEffect, useRef, useState } from "react";
 import { INK, MONOSPACE } from "@/ui/theme";
+import { embeddingLines } from "@/values/embeddings";
 import { completion } from "./completion";
 import { monacoQuery } from "./load";
 
@@ -68,6 +69,11 @@ const Frame = styled("div")({
     },
 });
 
+function foldEmbeddings(instance: editor.ICodeEditor): void {
+    const selectionLines = instance.getModel()?.getLanguageId() === "json" ? embeddingLines(instance.getValue()) : [];
+    if (selectionLines.length > 0) instance.trigger(null, "editor.fold", { selectionLines, levels: 1 });
+}
+
 /** Moves the focus into an editor that is on the page. */
 export function focusEditor(label: string): void {
     [...document.querySelectorAll("textarea")].findLast((field) => field.ariaLabel === label)?.focus();
@@ -97,7 +103,9 @@ export function Editor({ label, value, onChange, onSubmit, namespace, fault, hei
             readOnly,
             ariaLabel: label,
             tabFocusMode: language === "json",
+            folding: language === "json",
         });
+        foldEmbeddings(made);
         if (field && document.activeElement === field) {
             made.setPosition(model.getPositionAt(field.selectionStart));
             made.focus();
@@ -114,7 +122,10 @@ export function Editor({ label, value, onChange, onSubmit, namespace, fault, hei
     // In one effect, so that a value from outside is not reported as the user's.
     useLayoutEffect(() => {
         if (!instance) return;
-        if (instance.getValue() !== value) instance.setValue(value);
+        if (instance.getValue() !== value) {
+            instance.setValue(value);
+            foldEmbeddings(instance);
+        }
         const listener = instance.onDidChangeModelContent(() => onChange?.(instance.getValue()));
         return () => listener.dispose();
     }, [instance, value, onChange]);

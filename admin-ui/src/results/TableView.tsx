@@ -3,10 +3,19 @@ import { useMemo, useState } from "react";
 import { type Column, DataTable } from "@/ui/DataTable";
 import { count } from "@/values/format";
 import type { Result } from "@/workspace/runs";
+import { MemberValue } from "./MemberValue";
 import { attributes } from "./shapes";
 import { ValueSheet } from "./ValueSheet";
 
-export function TableView({ result: { rows, cursor } }: { result: Result }) {
+export function TableView({
+    result: {
+        rows,
+        cursor,
+        question: { namespace },
+    },
+}: {
+    result: Result;
+}) {
     const [opened, open] = useState<number>();
     const places = useMemo(() => [...rows.keys()], [rows]);
     const columns = useMemo(
@@ -24,9 +33,15 @@ export function TableView({ result: { rows, cursor } }: { result: Result }) {
                     </Link>
                 ),
             },
-            ...attributes(rows).map(({ name, value }) => ({ name, value: (at: number) => value(rows[at]) })),
+            ...attributes(rows).map(({ name, value }) => ({
+                name,
+                value: (at: number) => value(rows[at]),
+                cell: (at: number) => (
+                    <MemberValue namespace={namespace} row={rows[at]} name={name} value={value(rows[at])} />
+                ),
+            })),
         ],
-        [rows],
+        [rows, namespace],
     );
     return (
         <Box sx={{ display: "contents", "th:first-of-type": { width: 64 } }}>

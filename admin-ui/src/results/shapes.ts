@@ -121,10 +121,11 @@ export function placeOf(row: unknown): Geometry | undefined {
   return parts && parts.length > 1 ? { type: "GeometryCollection", geometries: parts } : parts?.[0];
 }
 
-/** What to call a row: its first text. */
+/** What to call a row: its name or title, or else its first text. */
 export function captionOf(row: unknown): string {
   const texts = isObject(row)
     ? Object.entries(row).filter(([name, value]) => !name.startsWith("_") && typeof value === "string")
     : [];
-  return abbreviate(texts[0]?.[1] ?? member(row, "_key"), 60);
+  const named = texts.find(([name]) => /^(name|title|label)$/i.test(name));
+  return abbreviate((named ?? texts[0])?.[1] ?? member(row, "_key"), 60);
 }

@@ -1,7 +1,8 @@
 /** The console's table, which paginates both rows and columns. */
 
 import { styled } from "@mui/material";
-import { type ReactNode, useMemo, useState } from "react";
+import { type KeyboardEvent, type ReactNode, useMemo, useState } from "react";
+import { folded } from "@/values/embeddings";
 import { isNumber } from "@/values/json";
 import { compare } from "@/values/order";
 import { abbreviate } from "@/values/format";
@@ -16,6 +17,15 @@ export interface Column<T> {
     value?: (row: T) => unknown;
     cell?: (row: T) => ReactNode;
     wraps?: boolean;
+    /** What the server sorts it by, in a table with `sorting`. */
+    field?: string;
+    /** Shown before its name. */
+    lead?: ReactNode;
+}
+
+export interface Order {
+    field: string;
+    descending: boolean;
 }
 
 interface Props<T> {
@@ -28,11 +38,14 @@ interface Props<T> {
     current?: string;
     empty?: string;
     sortable?: boolean;
+    /** The rows come sorted, and the headers only ask for another order. */
+    sorting?: { order?: Order; onChange: (order?: Order) => void };
     pageSize?: number;
     height?: number | string;
 }
 
 const COLUMNS_SHOWN = 30;
+const CELL_CHARACTERS = 120;
 
 const Frame = styled("div")({
     position: "relative",
@@ -63,7 +76,28 @@ const Frame = styled("div")({
 
 /** A value in a cell. Null looks unlike the text "null". */
 export function shown(value: unknown): ReactNode {
-    return value === null ? <i style={{ color: INK.faint }}>null</i> : abbreviate(value);
+    if (value === null) return <i style={{ color: INK.faint }}>null</i>;
+    return abbreviate(typeof value === "object" ? folded(value, CELL_CHARACTERS) : value, CELL_CHARACTERS);
+}
+
+const CONTROLS = "a, button, input";
+
+/** The arrow keys move between the controls in a table's cells. */
+function moveFocus(event: KeyboardEvent<HTMLTableSectionElement>): void {
+    const here = event.target as HTMLElement;
+    const [cell, row] = [here.closest("td"), here.closest("tr")];
+    // Keys in a dialog that a cell has opened arrive here, too.
+    if (!cell || !row || !event.currentTarget.contains(here) || event.altKey || !event.key.startsWith("Arrow")) return;
+    const controls = (within?: Element) => [...(within?.querySelectorAll<HTMLElement>(CONTROLS) ?? [])];
+    const step = event.key === "ArrowLeft" || event.key === "ArrowUp" ? -1 : 1;
+    const below = controls(event.currentTarget.rows[row.sectionRowIndex + step]?.cells[cell.cellIndex]);
+    const next =
+        event.key === "ArrowUp" || event.key === "ArrowDown"
+            ? (below[controls(cell).indexOf(here)] ?? below[0])
+            : controls(row)[controls(row).indexOf(here) + step];
+    if (!next) return;
+    event.preventDefault();
+    next.focus();
 }
 
 export function DataTable<T>({
@@ -74,6 +108,7 @@ export function DataTable<T>({
     current,
     empty = "Nothing here.",
     sortable = true,
+    sorting,
     pageSize = 100,
     height = "65vh",
 }: Props<T>) {
@@ -89,6 +124,17 @@ export function DataTable<T>({
     const [others, columnPager] = usePage(matching, COLUMNS_SHOWN, "columns");
     if (rows.length === 0) return <Hint>{empty}</Hint>;
 
+    const signOf = (at: number, field?: string) => {
+        if (!sorting) return order?.at === at ? order.sign : 0;
+        if (!sorting.order || sorting.order.field !== field) return 0;
+        return sorting.order.descending ? -1 : 1;
+    };
+    // Ascending, descending, unsorted.
+    const turn = (at: number, field = "") => {
+        const sign = signOf(at, field);
+        if (sorting) sorting.onChange(sign < 0 ? undefined : { field, descending: sign > 0 });
+        else setOrder(sign < 0 ? undefined : { at, sign: sign ? -1 : 1 });
+    };
     const visible = [...columns.slice(0, 1), ...others].map((column) => ({
         ...column,
         at: columns.indexOf(column),
@@ -106,23 +152,19 @@ export function DataTable<T>({
                 <table aria-label={label}>
                     <thead>
                         <tr>
-                            {visible.map(({ name, value, at, look }) => {
-                                const sign = order?.at === at ? order.sign : 0;
+                            {visible.map(({ name, value, field, lead, at, look }) => {
+                                const sign = signOf(at, field);
                                 const words = name.trim() ? abbreviate(name, 60) : "(no name)";
                                 return (
                                     <th
-                                        key={at}
+                                        key={field === undefined ? at : `field ${field}`}
                                         scope="col"
                                         className={look}
                                         aria-sort={sign ? (sign > 0 ? "ascending" : "descending") : undefined}
                                     >
-                                        {value && sortable ? (
-                                            <button
-                                                type="button"
-                                                onClick={() =>
-                                                    setOrder(sign < 0 ? undefined : { at, sign: sign ? -1 : 1 })
-                                                }
-                                            >
+                                        {lead}
+                                        {(sorting ? field !== undefined : value && sortable) ? (
+                                            <button type="button" onClick={() => turn(at, field)}>
                                                 {words}
                                                 {sign !== 0 && <span aria-hidden>{sign > 0 ? " ↑" : " ↓"}</span>}
                                             </button>
@@ -134,13 +176,13 @@ export function DataTable<T>({
                             })}
                         </tr>
                     </thead>
-                    <tbody>
+                    <tbody onKeyDown={moveFocus}>
                         {page.map((row, place) => {
                             const key = rowKey?.(row) ?? place;
                             return (
                                 <tr key={key} aria-current={key === current || undefined}>
-                                    {visible.map(({ value, cell, at, look }) => (
-                                        <td key={at} className={look}>
+                                    {visible.map(({ value, cell, field, at, look }) => (
+                                        <td key={field === undefined ? at : `field ${field}`} className={look}>
                                             {cell ? cell(row) : shown(value?.(row))}
                                         </td>
                                     ))}

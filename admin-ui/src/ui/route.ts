@@ -1,4 +1,4 @@
-/** The current route: the segments after `#/`. */
+/** The current route: the segments after `#/`, and the parameters after `?`. */
 
 import { useSyncExternalStore } from "react";
 
@@ -24,9 +24,30 @@ function decoded(segment: string): string {
 }
 
 export function segmentsOf(hash: string): string[] {
-  return hash.slice(1).split("/").filter(Boolean).map(decoded);
+  return hash.slice(1).replace(/\?.*/, "").split("/").filter(Boolean).map(decoded);
 }
 
 export function useRoute(): string[] {
   return segmentsOf(useSyncExternalStore(subscribe, () => location.hash));
 }
+
+export function useParameters(): URLSearchParams {
+  return new URLSearchParams(/\?.*/.exec(useSyncExternalStore(subscribe, () => location.hash))?.[0]);
+}
+
+export function withParameters(link: string, parameters: URLSearchParams): string {
+  return parameters.size > 0 ? `${link}?${parameters.toString()}` : link;
+}
+
+/** Replaces some parameters of the current route; an empty list removes one. */
+export function setParameters(changes: Record<string, readonly string[]>): void {
+  const parameters = new URLSearchParams(/\?.*/.exec(location.hash)?.[0]);
+  for (const [name, values] of Object.entries(changes)) {
+    parameters.delete(name);
+    for (const value of values) parameters.append(name, value);
+  }
+  location.hash = withParameters(href(...segmentsOf(location.hash)), parameters);
+}
+
+export const documentHref = (namespace: string, collection: string, key: string): string =>
+  href("data", namespace, collection, "documents", key);

@@ -19,7 +19,8 @@ export interface Change {
   taken: Side | undefined;
 }
 
-function members(text: Text): Map<string, string> | undefined {
+/** The text of each member of an object; undefined for other values. */
+export function members(text: Text): Map<string, string> | undefined {
   if (!text?.startsWith("{")) return undefined;
   const found = new Map<string, string>();
   for (const { children: [name, value] = [] } of parseTree(text)?.children ?? []) {
@@ -54,4 +55,10 @@ export function merge(
   }
 
   return { text: at("", compact(documents.base), compact(documents.theirs), compact(documents.mine)) ?? "{}", changes };
+}
+
+/** An object with one member set. The others keep their text and their order. */
+export function withMember(object: string, name: string, value: string): string {
+  const all = new Map(members(compact(object))).set(name, value);
+  return `{${[...all].map(([key, text]) => `${JSON.stringify(key)}:${text}`).join(",")}}`;
 }

@@ -5,9 +5,9 @@ import { cache, refresh } from "@/api/cache";
 import { type Api, call, send } from "@/api/call";
 import { languageQuery, type Place } from "@/api/catalog";
 import { problemOf } from "@/api/errors";
-import { parameterValues, quoted } from "@/aql/text";
+import { parameterValues, quoted, typedParameters } from "@/aql/text";
 import { reveal } from "@/ui/Panel";
-import { parse, toTyped } from "@/values/json";
+import { parse } from "@/values/json";
 import { counted, duration } from "@/values/format";
 import { isInHistory, remember } from "./history";
 import { changeTab, openTab, type QueryDraft, removeTab, type Tab } from "./tabs";
@@ -145,10 +145,7 @@ export async function stop({ queryId, abort }: Work): Promise<void> {
 
 /** Opens a saved query, and runs it unless it writes. */
 export async function openSaved(namespace: string, { title, query, params, view }: Api["SavedQuery"]): Promise<void> {
-  const typed = Object.fromEntries(
-    Object.entries(params).map(([name, value]) => [name, name.startsWith("@") ? String(value) : toTyped(value)]),
-  );
-  const tab = openTab({ namespace, title, query, typed, view });
+  const tab = openTab({ namespace, title, query, typed: typedParameters(params), view });
   const onlyReads = await occupy(tab, async (_, manner) => {
     const plan = await call("post", "/query/explain", { body: requestOf(tab), ...manner });
     if (plan.collections.every(({ access }) => access === "read")) return true;

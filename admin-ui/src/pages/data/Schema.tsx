@@ -10,7 +10,7 @@ import { DataTable } from "@/ui/DataTable";
 import { ActionDialog, type Closable, DialogButton } from "@/ui/dialogs";
 import { Hint } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
-import { href } from "@/ui/route";
+import { documentHref } from "@/ui/route";
 import { checked, indented, stringify } from "@/values/json";
 import { counted } from "@/values/format";
 import { keyOf } from "./documents/stored";
@@ -55,9 +55,7 @@ function EditSchema({ place, rules, onClose }: Closable & { place: Place; rules:
 function Verdict({ place, rules: { state, violations, violating } }: { place: Place; rules: Rules }) {
     if (state === "valid") return <Alert severity="success">All documents conform.</Alert>;
     if (state !== "violated") return <Alert severity="info">The documents are being checked.</Alert>;
-    const link = (key: string) => (
-        <Link href={href("data", place.namespace, place.collection, "documents", key)}>{key}</Link>
-    );
+    const link = (key: string) => <Link href={documentHref(place.namespace, place.collection, key)}>{key}</Link>;
     return (
         <>
             <Alert severity="warning">

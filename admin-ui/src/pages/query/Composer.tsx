@@ -37,8 +37,17 @@ function TabBar({ tabs, tab }: { tabs: Tab[]; tab: Tab }) {
                     <TabButton key={id} value={id} label={abbreviate(title, 30)} />
                 ))}
             </Tabs>
-            <IconAction icon={mdiPlus} label="New tab" onClick={() => thenType(() => openTab({ namespace: tab.namespace }))} />
-            <IconAction icon={mdiClose} label="Close this tab" sx={{ ml: "auto" }} onClick={() => thenType(() => closeTab(tab))} />
+            <IconAction
+                icon={mdiPlus}
+                label="New tab"
+                onClick={() => thenType(() => openTab({ namespace: tab.namespace }))}
+            />
+            <IconAction
+                icon={mdiClose}
+                label="Close this tab"
+                sx={{ ml: "auto" }}
+                onClick={() => thenType(() => closeTab(tab))}
+            />
         </Row>
     );
 }

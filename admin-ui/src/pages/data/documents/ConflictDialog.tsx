@@ -8,7 +8,7 @@ import { Hint } from "@/ui/layout";
 import { parse } from "@/values/json";
 import { type Change, merge, type Side } from "@/values/merge";
 import { abbreviate, counted } from "@/values/format";
-import { type Draft, setDraft } from "./drafts";
+import type { Draft } from "./drafts";
 import { type Address, read, type Version, write } from "./stored";
 
 const SHOWN = 200;
@@ -34,9 +34,10 @@ function Value({ text }: { text: string | undefined }) {
 export function ConflictDialog({
     address,
     mine,
+    onSaved,
     onClose,
     ...first
-}: Closable & { address: Address; mine: Draft; theirs: Version | null }) {
+}: Closable & { address: Address; mine: Draft; theirs: Version | null; onSaved: () => void }) {
     const [theirs, setTheirs] = useState(first.theirs);
     const [chosen, setChosen] = useState<Record<string, Side>>({});
     const merged = useMemo(
@@ -50,7 +51,7 @@ export function ConflictDialog({
             setChosen({});
             throw new Error("The document changed again, so nothing was saved. Its current version is shown above.");
         }
-        setDraft(address, undefined);
+        onSaved();
         return "The document is saved.";
     }
 

@@ -4,6 +4,7 @@ import { useMutation, useQuery } from "@tanstack/react-query";
 import { useEffect, useMemo, useRef, useState } from "react";
 import { orNull } from "@/api/errors";
 import { Editor } from "@/editor/Editor";
+import { MemberValue } from "@/results/MemberValue";
 import { RemoteData } from "@/ui/RemoteData";
 import { IconAction, WriteButton } from "@/ui/controls";
 import { ActionDialog, type Closable, DialogButton } from "@/ui/dialogs";
@@ -11,11 +12,15 @@ import { ErrorAlert } from "@/ui/ErrorAlert";
 import { Hint, Row } from "@/ui/layout";
 import { notify } from "@/ui/notices";
 import { Panel } from "@/ui/Panel";
-import { indented } from "@/values/json";
+import { isEmbedding } from "@/values/embeddings";
+import { indented, type JsonObject } from "@/values/json";
 import { bytes } from "@/values/format";
+import { isEnd } from "@/values/references";
 import { ConflictDialog } from "./ConflictDialog";
 import { type Draft, setDraft, settle, useDraft } from "./drafts";
 import { type Address, documentQuery, read, remove, type Version, write } from "./stored";
+
+const LEADS_MAX = 8;
 
 function DeleteDialog({
     address,
@@ -35,6 +40,34 @@ function DeleteDialog({
         <ActionDialog danger title={`Delete ${address.key}?`} verb="Delete" act={act} onClose={onClose}>
             This cannot be undone.
         </ActionDialog>
+    );
+}
+
+/** The members that lead to other documents: the ends of an edge, and embeddings. */
+function Leads({ address: { namespace, collection, key }, text }: { address: Address; text: string }) {
+    const leads = useMemo(
+        () =>
+            Object.entries(JSON.parse(text) as JsonObject).filter(
+                ([name, value]) => isEnd(name) || isEmbedding(name, value),
+            ),
+        [text],
+    );
+    return (
+        leads.length > 0 && (
+            <Row sx={{ columnGap: 3 }}>
+                {leads.slice(0, LEADS_MAX).map(([name, value]) => (
+                    <span key={name}>
+                        {name}:{" "}
+                        <MemberValue
+                            namespace={namespace}
+                            row={{ _id: `${collection}/${key}` }}
+                            name={name}
+                            value={value}
+                        />
+                    </span>
+                ))}
+            </Row>
+        )
     );
 }
 
@@ -62,6 +95,7 @@ function Editing({ address, base, draft, onClose }: Closable & { address: Addres
     };
     return (
         <>
+            <Leads address={address} text={base.text} />
             <Editor
                 label="Document"
                 height="max(300px, 100vh - 350px)"
@@ -90,7 +124,14 @@ function Editing({ address, base, draft, onClose }: Closable & { address: Addres
                 </DialogButton>
             </Row>
             <ErrorAlert error={error} />
-            {conflict && <ConflictDialog address={address} {...conflict} onClose={() => setConflict(undefined)} />}
+            {conflict && (
+                <ConflictDialog
+                    address={address}
+                    {...conflict}
+                    onSaved={() => setDraft(address, undefined)}
+                    onClose={() => setConflict(undefined)}
+                />
+            )}
         </>
     );
 }

@@ -1,57 +1,26 @@
-import { Box, Button, Link } from "@mui/material";
+import { Box, Button, LinearProgress } from "@mui/material";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { useState } from "react";
-import { type Api, call } from "@/api/call";
 import type { Place } from "@/api/catalog";
-import { attributes } from "@/results/shapes";
+import { matching, written } from "@/aql/filter";
+import { typedParameters } from "@/aql/text";
+import { ExportDialog } from "@/results/ExportDialog";
 import { RemoteData } from "@/ui/RemoteData";
 import { Input } from "@/ui/controls";
-import { type Column, DataTable, shown } from "@/ui/DataTable";
 import { DialogButton } from "@/ui/dialogs";
+import { ErrorAlert } from "@/ui/ErrorAlert";
 import { Hint, Row } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
-import { go, href } from "@/ui/route";
-import { member } from "@/values/json";
-import { abbreviate, bytes } from "@/values/format";
+import { documentHref, setParameters, useParameters, withParameters } from "@/ui/route";
+import { counted } from "@/values/format";
+import { run } from "@/workspace/runs";
+import { openTab } from "@/workspace/tabs";
 import { DocumentPane } from "./DocumentPane";
-import { useDraft } from "./drafts";
+import { DocumentTable } from "./DocumentTable";
+import { Filter } from "./Filter";
+import { matchesQuery, pageQuery, type View, viewOf } from "./listing";
 import { NewDocument } from "./NewDocument";
-import { ENTITIES, keyOf } from "./stored";
-
-type Item = Api["ListedEntity"];
-
-const PAGE = 50;
-
-function KeyCell({ place, item }: { place: Place; item: Item }) {
-    const key = keyOf(item);
-    const draft = useDraft({ ...place, key });
-    return (
-        <>
-            <Link href={href("data", place.namespace, place.collection, "documents", key)} title={key}>
-                {abbreviate(key, item.name ? 40 : 8)}
-            </Link>
-            {draft && <Hint> (edited)</Hint>}
-        </>
-    );
-}
-
-function columnsOf(place: Place, items: Item[]): Column<Item>[] {
-    const members = attributes(items.flatMap(({ doc = {}, cut = {} }) => [doc, cut])).map(({ name }): Column<Item> => ({
-        name,
-        value: ({ doc }) => member(doc, name),
-        cell: ({ doc, cut }) => {
-            const size = member(cut, name);
-            return typeof size === "number" ? (
-                <>
-                    {abbreviate(member(doc, name), 40)} <Hint>({bytes(size)})</Hint>
-                </>
-            ) : (
-                shown(member(doc, name))
-            );
-        },
-    }));
-    return [{ name: "Key", cell: (item) => <KeyCell place={place} item={item} /> }, ...members];
-}
+import { Selection } from "./Selection";
 
 function OpenByKey({ onOpen }: { onOpen: (key: string) => void }) {
     const [key, setKey] = useState("");
@@ -62,24 +31,118 @@ function OpenByKey({ onOpen }: { onOpen: (key: string) => void }) {
                 onOpen(key);
             }}
         >
-            <Input label="Open by key" value={key} onChange={setKey} />
+            <Input label="Open by key" sx={{ width: 170 }} value={key} onChange={setKey} />
         </form>
     );
 }
 
+function Matches({ place, view: { conditions, order } }: { place: Place; view: View }) {
+    const { data, error } = useQuery(matchesQuery(place, conditions));
+    const { query, params } = matching(place.collection, conditions, order);
+    const draft = { namespace: place.namespace, query: `${query}\n  RETURN d`, typed: typedParameters(params) };
+    const pending = error ? "Not counted" : "Counting…";
+    return (
+        <>
+            <Hint role="status" title={error?.message} sx={{ mr: "auto" }}>
+                {data === undefined ? pending : counted(data, "document matches", "documents match")}
+            </Hint>
+            <Button onClick={() => void run(openTab({ ...draft, title: place.collection }))}>Open as a query</Button>
+            <DialogButton
+                reads
+                dialog={(close) => <ExportDialog source={draft} name={place.collection} onClose={close} />}
+            >
+                Export matches
+            </DialogButton>
+        </>
+    );
+}
+
+const NONE: ReadonlySet<string> = new Set();
+
+function List({ place, view, current }: { place: Place; view: View; current?: string }) {
+    // Another filter or order starts on its first page, with nothing selected.
+    const identity = JSON.stringify([view.conditions.map(written), view.order]);
+    const start = { identity, starts: [] as string[], selected: NONE };
+    const [kept, keep] = useState(start);
+    if (kept.identity !== identity) keep(start);
+    const { starts, selected } = kept.identity === identity ? kept : start;
+    const turn = (to: string[]) => keep({ ...start, starts: to });
+    const select = (keys: ReadonlySet<string>) => keep({ identity, starts, selected: keys });
+
+    const listing = useQuery({ ...pageQuery(place, view, starts.at(-1)), placeholderData: keepPreviousData });
+    const { items = [], next } = listing.data ?? {};
+    const waits = listing.isPlaceholderData;
+    return (
+        <>
+            <Filter place={place} conditions={view.conditions}>
+                <Matches place={place} view={view} />
+            </Filter>
+            <Box aria-busy={waits} sx={{ position: "relative", display: "flex", flexDirection: "column", gap: 1.5 }}>
+                {waits && <LinearProgress aria-label="Loading" sx={{ position: "absolute", inset: "-6px 0 auto" }} />}
+                <RemoteData query={listing}>
+                    {() => (
+                        <DocumentTable
+                            place={place}
+                            items={items}
+                            current={current}
+                            empty={view.conditions.length > 0 ? "No document matches the filter." : "No documents."}
+                            order={view.order}
+                            selected={selected}
+                            onSelect={select}
+                        />
+                    )}
+                </RemoteData>
+            </Box>
+            <Row>
+                {items.length > 0 && (
+                    <Selection
+                        place={place}
+                        items={items.filter(({ key }) => selected.has(key))}
+                        onClear={() => select(NONE)}
+                    />
+                )}
+                {listing.isError && view.order && (
+                    <Button onClick={() => setParameters({ sort: [], "sort-desc": [] })}>Stop sorting</Button>
+                )}
+                {(starts.length > 0 || next) && (
+                    <Row sx={{ ml: "auto" }}>
+                        <Hint aria-live="polite">Page {starts.length + 1}</Hint>
+                        <Button disabled={starts.length === 0} onClick={() => turn(starts.slice(0, -1))}>
+                            Previous page
+                        </Button>
+                        <Button
+                            disabled={!next}
+                            onClick={() => {
+                                if (next && !waits) turn([...starts, next]);
+                            }}
+                        >
+                            Next page
+                        </Button>
+                    </Row>
+                )}
+            </Row>
+        </>
+    );
+}
+
+function viewOrError(parameters: URLSearchParams): View | Error {
+    try {
+        return viewOf(parameters);
+    } catch (error) {
+        return error as Error;
+    }
+}
+
 export function Documents({ place, documentKey }: { place: Place; documentKey?: string }) {
-    const [cursors, setCursors] = useState<string[]>([]);
-    const cursor = cursors.at(-1);
-    const listing = useQuery({
-        queryKey: ["documents", place, cursor],
-        queryFn: ({ signal }) =>
-            call("get", ENTITIES, { path: place, query: { limit: PAGE, include: "preview", cursor }, signal }),
-        placeholderData: keepPreviousData,
-    });
-    const next = listing.data?.cursor;
-    const open = (key = "") => go("data", place.namespace, place.collection, "documents", key);
+    const parameters = useParameters();
+    const view = viewOrError(parameters);
+    const open = (key = "") =>
+        location.assign(withParameters(documentHref(place.namespace, place.collection, key), parameters));
     const actions = (
         <>
+            <Hint sx={{ mr: 1, display: { xs: "none", lg: "inline" } }}>
+                Click a value to edit it · arrow keys move between cells
+            </Hint>
             <OpenByKey onOpen={open} />
             <DialogButton
                 variant="contained"
@@ -99,35 +162,15 @@ export function Documents({ place, documentKey }: { place: Place; documentKey?: 
             }}
         >
             <Panel title="Documents" actions={actions}>
-                <RemoteData query={listing}>
-                    {({ items }) => (
-                        <DataTable
-                            label="Documents"
-                            columns={columnsOf(place, items)}
-                            rows={items}
-                            rowKey={keyOf}
-                            current={documentKey}
-                            sortable={false}
-                            height="max(300px, 100vh - 355px)"
-                            empty="No documents."
-                        />
-                    )}
-                </RemoteData>
-                {(cursor ?? next) && (
-                    <Row sx={{ justifyContent: "end" }}>
-                        <Hint aria-live="polite">Page {cursors.length + 1}</Hint>
-                        <Button disabled={!cursor} onClick={() => setCursors(cursors.slice(0, -1))}>
-                            Previous page
+                {view instanceof Error ? (
+                    <>
+                        <ErrorAlert error={view} />
+                        <Button sx={{ alignSelf: "start" }} onClick={() => setParameters({ where: [] })}>
+                            Clear the filter
                         </Button>
-                        <Button
-                            disabled={!next}
-                            onClick={() => {
-                                if (next && !listing.isPlaceholderData) setCursors([...cursors, next]);
-                            }}
-                        >
-                            Next page
-                        </Button>
-                    </Row>
+                    </>
+                ) : (
+                    <List place={place} view={view} current={documentKey} />
                 )}
             </Panel>
             {documentKey && (

@@ -1,0 +1,175 @@
+import { Link, styled } from "@mui/material";
+import { useState } from "react";
+import type { Place } from "@/api/catalog";
+import { Embedding } from "@/results/Embedding";
+import { EndLink } from "@/results/EndLink";
+import { attributes } from "@/results/shapes";
+import { type Column, DataTable, type Order, shown } from "@/ui/DataTable";
+import { Hint } from "@/ui/layout";
+import { documentHref, setParameters, useParameters, withParameters } from "@/ui/route";
+import { INK } from "@/ui/theme";
+import { abbreviate, bytes } from "@/values/format";
+import { member } from "@/values/json";
+import { isEnd, isUuid } from "@/values/references";
+import { kindOf } from "@/values/typed";
+import { type Cell, CellEditor } from "./CellEditor";
+import { useDraft } from "./drafts";
+import { dimensionsOf, type Item } from "./listing";
+
+// Plain elements: a page has 1,500 of them.
+const Looks = styled("div")({
+    display: "contents",
+    "input[type=checkbox]": {
+        width: 16,
+        height: 16,
+        margin: "4px 14px 4px 0",
+        verticalAlign: "middle",
+        accentColor: INK.accent,
+    },
+    "td a": { display: "inline-block", minWidth: 24, lineHeight: "24px" },
+    "tr:has(td input:checked)": { background: INK.ground },
+    ".editable": {
+        all: "unset",
+        display: "block",
+        boxSizing: "border-box",
+        width: "calc(100% + 12px)",
+        minWidth: 24,
+        height: 28,
+        margin: "0 -6px",
+        padding: "0 6px",
+        borderRadius: 4,
+        cursor: "text",
+        "&:hover": { boxShadow: `inset 0 0 0 1px ${INK.faint}` },
+        "&:focus-visible": { outline: `2px solid ${INK.accent}`, outlineOffset: -2 },
+    },
+});
+
+function KeyLink({ place, name: key }: { place: Place; name: string }) {
+    const draft = useDraft({ ...place, key });
+    const link = withParameters(documentHref(place.namespace, place.collection, key), useParameters());
+    return (
+        <>
+            <Link href={link} title={key}>
+                {abbreviate(key, isUuid(key) ? 8 : 40)}
+            </Link>
+            {draft && <Hint> (edited)</Hint>}
+        </>
+    );
+}
+
+interface Props {
+    place: Place;
+    items: Item[];
+    current?: string;
+    empty: string;
+    order?: Order;
+    selected: ReadonlySet<string>;
+    onSelect: (keys: ReadonlySet<string>) => void;
+}
+
+export function DocumentTable({ place, items, current, empty, order, selected, onSelect }: Props) {
+    const [edited, edit] = useState<Cell>();
+    const [anchor, setAnchor] = useState<string>();
+    const keys = items.map(({ key }) => key);
+    const chosen = keys.filter((key) => selected.has(key)).length;
+
+    /** With Shift, also all rows up to the one that was toggled before. */
+    function toggle(key: string, extend: boolean) {
+        const ends = [keys.indexOf(key), keys.indexOf(extend && anchor && keys.includes(anchor) ? anchor : key)];
+        const range = keys.slice(Math.min(...ends), Math.max(...ends) + 1);
+        onSelect(
+            new Set(selected.has(key) ? [...selected].filter((one) => !range.includes(one)) : [...selected, ...range]),
+        );
+        setAnchor(key);
+    }
+
+    const keyColumn: Column<Item> = {
+        name: "Key",
+        field: "_key",
+        lead: (
+            <input
+                type="checkbox"
+                aria-label="Select all on this page"
+                checked={chosen === keys.length}
+                ref={(box) => {
+                    if (box) box.indeterminate = chosen > 0 && chosen < keys.length;
+                }}
+                onChange={({ target }) => onSelect(new Set(target.checked ? keys : []))}
+            />
+        ),
+        cell: ({ key }) => (
+            <>
+                <input
+                    type="checkbox"
+                    aria-label={`Select ${key}`}
+                    tabIndex={-1}
+                    checked={selected.has(key)}
+                    onChange={({ nativeEvent }) =>
+                        toggle(key, nativeEvent instanceof MouseEvent && nativeEvent.shiftKey)
+                    }
+                />
+                <KeyLink place={place} name={key} />
+            </>
+        ),
+    };
+
+    function memberCell(item: Item, name: string) {
+        const [value, size, dimensions] = [member(item.doc, name), member(item.cut, name), dimensionsOf(item, name)];
+        const address = { ...place, key: item.key };
+        if (dimensions) return <Embedding of={address} attribute={name} dimensions={dimensions} />;
+        if (isEnd(name) && typeof value === "string")
+            return <EndLink reference={value} home={place.namespace} tabIndex={-1} />;
+        const usual = () =>
+            kindOf(items.map(({ doc }) => member(doc, name)).find((one) => one !== undefined && one !== null));
+        return (
+            <button
+                type="button"
+                className="editable"
+                title={`Edit ${name}`}
+                aria-haspopup="dialog"
+                tabIndex={-1}
+                onClick={({ currentTarget }) => edit({ address, name, usual: usual(), anchor: currentTarget })}
+            >
+                {typeof size === "number" ? (
+                    <>
+                        {abbreviate(value, 40)} <Hint>({bytes(size)})</Hint>
+                    </>
+                ) : (
+                    shown(value)
+                )}
+            </button>
+        );
+    }
+
+    const names = attributes(items.flatMap(({ doc, cut }) => [doc, cut])).map(({ name }) => name);
+    // A sorted column stays, even if no document of this page has it: its header undoes the sorting.
+    if (order && order.field !== "_key" && !names.includes(order.field)) names.unshift(order.field);
+    const columns = names
+        .toSorted((a, b) => Number(isEnd(b)) - Number(isEnd(a)))
+        .map((name): Column<Item> => ({
+            name,
+            field: name,
+            value: ({ doc }) => member(doc, name),
+            cell: (item) => memberCell(item, name),
+        }));
+    const sort = (wanted?: Order) =>
+        setParameters({
+            sort: wanted && !wanted.descending ? [wanted.field] : [],
+            "sort-desc": wanted?.descending ? [wanted.field] : [],
+        });
+    return (
+        <Looks>
+            <DataTable
+                label="Documents"
+                columns={[keyColumn, ...columns]}
+                rows={items}
+                rowKey={({ key }) => key}
+                current={current}
+                sorting={{ order, onChange: sort }}
+                height="max(300px, 100vh - 440px)"
+                empty={empty}
+            />
+            {edited && <CellEditor cell={edited} onClose={() => edit(undefined)} />}
+        </Looks>
+    );
+}

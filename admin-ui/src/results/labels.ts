@@ -1,0 +1,49 @@
+/** Looks up what to call the documents that edges refer to. */
+
+import { queryOptions } from "@tanstack/react-query";
+import { rowsOf } from "@/api/rows";
+import type { JsonObject } from "@/values/json";
+
+export interface Labeled {
+  given: string;
+  /** The same for all references to one document. */
+  id: string;
+  /** Its key, short texts and numbers; null if there is no such document. */
+  labels: JsonObject | null;
+}
+
+// An edge may name its end by a URN or by a key: REFERENCE makes one of them.
+const LABELS = `
+FOR given IN @references
+  LET d = DOCUMENT(given)
+  LET short = (FOR name IN ATTRIBUTES(d || {}, true)
+    FILTER IS_NUMBER(d[name]) || (IS_STRING(d[name]) && LENGTH(d[name]) <= 80) LIMIT 30 RETURN name)
+  RETURN {given, id: REFERENCE(given) || given, labels: d ? KEEP(d, PUSH(short, "_key")) : null}`;
+
+export function labelsOf(namespace: string, references: string[], signal?: AbortSignal): Promise<Labeled[]> {
+  return rowsOf(namespace, { query: LABELS, params: { references } }, signal);
+}
+
+const batches = new Map<string, { references: string[]; found: Promise<Labeled[]> }>();
+
+/** The cells of a table ask one by one, and share a request. */
+async function batched(namespace: string, reference: string): Promise<JsonObject | null> {
+  let batch = batches.get(namespace);
+  if (!batch) {
+    const references: string[] = [];
+    const found = new Promise((resume) => setTimeout(resume)).then(() => {
+      batches.delete(namespace);
+      return labelsOf(namespace, references);
+    });
+    batches.set(namespace, (batch = { references, found }));
+  }
+  batch.references.push(reference);
+  return (await batch.found).find(({ given }) => given === reference)?.labels ?? null;
+}
+
+export const labelsQuery = (namespace: string, reference: string) =>
+  queryOptions({
+    queryKey: ["labels", namespace, reference],
+    queryFn: () => batched(namespace, reference),
+    staleTime: 30_000,
+  });
