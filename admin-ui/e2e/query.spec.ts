@@ -86,12 +86,12 @@ test("a large graph is drawn in part, and is also a table", async ({ user, page 
   await page.goto(LINK);
   await user.run('FOR n IN 1..900 RETURN {_from: "places/DEN", _to: CONCAT("places/", n)}');
   await user.press("Graph", "tab");
-  await user.sees("300 vertices, 299 links of 900");
+  await user.sees("300 vertices, 299 links; 601 more in the result");
   await user.press("Draw more");
-  await expect(user.the("img", "Graph of 600 vertices")).toBeVisible();
+  await expect(user.the("listbox", "Graph of 600 vertices")).toBeVisible();
   await user.choose("Labels", "_key");
   await user.press("As a table", "checkbox");
-  await expect(user.cells("Edges")).toHaveText(["DEN places", "(missing) places", "1"]);
+  await expect(user.cells("Edges")).toHaveText(["DEN places", "1 (missing) places", "", "1"]);
 });
 
 test("a query is stopped from its tab, and from the list of all running ones", async ({ user, page, cluster }) => {

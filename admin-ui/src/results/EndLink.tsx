@@ -5,13 +5,13 @@ import { documentHref } from "@/ui/route";
 import { abbreviate } from "@/values/format";
 import { isUuid, type Target, targetOf } from "@/values/references";
 import { labelsQuery } from "./labels";
-import { captionOf } from "./shapes";
+import { titleOf } from "./shapes";
 
 function TargetLink({ target, home, tabIndex }: { target: Target; home: string; tabIndex?: number }) {
     const { namespace, collection } = target;
     const { data: labels, error } = useQuery(labelsQuery(namespace, `${collection}/${target.key}`));
     const key = typeof labels?._key === "string" ? labels._key : target.key;
-    const caption = labels ? captionOf(labels) : key;
+    const caption = labels ? titleOf(labels) : key;
     const name = isUuid(key) ? caption : key;
     return (
         <>

@@ -10,10 +10,10 @@ import {
     mdiPlus,
 } from "@mdi/js";
 import { select } from "d3-selection";
-import { type D3ZoomEvent, zoom, zoomIdentity, type ZoomTransform } from "d3-zoom";
-import { type ReactNode, useEffect, useRef, useState } from "react";
+import { type D3ZoomEvent, zoom, zoomIdentity, zoomTransform, type ZoomTransform } from "d3-zoom";
+import { type ReactNode, type SVGProps, useEffect, useRef, useState } from "react";
 import { IconAction } from "@/ui/controls";
-import { Row } from "@/ui/layout";
+import { Row, WithAside } from "@/ui/layout";
 import { INK } from "@/ui/theme";
 
 export interface Extent {
@@ -29,6 +29,11 @@ interface Props {
     extent: Extent;
     scaleMax: number;
     controls: ReactNode;
+    aside?: ReactNode;
+    /** A point that is brought into view whenever it changes. */
+    follow?: { x: number; y: number };
+    /** For a picture that takes keys and double clicks itself. */
+    widget?: SVGProps<SVGSVGElement>;
     /** Drawn in the coordinates of the extent. */
     children: ReactNode;
 }
@@ -42,13 +47,27 @@ const MOVES = [
     ["down", mdiArrowDown, 0, -1],
 ] as const;
 
-export function Viewport({ label, extent: { left, top, right, bottom }, scaleMax, controls, children }: Props) {
+export function Viewport({
+    label,
+    extent: { left, top, right, bottom },
+    scaleMax,
+    controls,
+    aside,
+    follow,
+    widget,
+    children,
+}: Props) {
     const svg = useRef<SVGSVGElement>(null);
     const [view, setView] = useState<ZoomTransform>(zoomIdentity);
     const [fits, fitAgain] = useState(0);
     const [behaviour] = useState(() =>
         zoom<SVGSVGElement, unknown>()
             .duration(0)
+            .clickDistance(4)
+            .filter(
+                ({ type, button, ctrlKey }: MouseEvent) =>
+                    !(widget && type === "dblclick") && !button && (!ctrlKey || type === "wheel"),
+            )
             .on("zoom", (event: D3ZoomEvent<SVGSVGElement, unknown>) => setView(event.transform)),
     );
 
@@ -73,6 +92,13 @@ export function Viewport({ label, extent: { left, top, right, bottom }, scaleMax
         return () => observer.disconnect();
     }, [behaviour, left, top, right, bottom, scaleMax, fits]);
 
+    useEffect(() => {
+        if (!follow || !svg.current) return;
+        const { width, height } = svg.current.getBoundingClientRect();
+        const [x, y] = zoomTransform(svg.current).apply([follow.x, follow.y]);
+        if (x < 0 || x > width || y < 0 || y > height) behaviour.translateTo(select(svg.current), follow.x, follow.y);
+    }, [behaviour, follow]);
+
     const scaleBy = (factor: number) => {
         if (svg.current) behaviour.scaleBy(select(svg.current), factor);
     };
@@ -92,20 +118,24 @@ export function Viewport({ label, extent: { left, top, right, bottom }, scaleMax
                     <IconAction icon={mdiFitToScreenOutline} label="Show all" onClick={() => fitAgain(fits + 1)} />
                 </Row>
             </Row>
-            <svg
-                ref={svg}
-                role="img"
-                aria-label={label}
-                style={{
-                    width: "100%",
-                    height: "max(380px, 100vh - 540px)",
-                    background: INK.ground,
-                    borderRadius: 6,
-                    cursor: "grab",
-                }}
-            >
-                <g transform={view.toString()}>{children}</g>
-            </svg>
+            <WithAside>
+                <svg
+                    ref={svg}
+                    role="img"
+                    aria-label={label}
+                    {...widget}
+                    style={{
+                        width: "100%",
+                        height: aside ? "clamp(380px, 100vh - 490px, 110vw)" : "max(380px, 100vh - 540px)",
+                        background: INK.ground,
+                        borderRadius: 6,
+                        cursor: "grab",
+                    }}
+                >
+                    <g transform={view.toString()}>{children}</g>
+                </svg>
+                {aside}
+            </WithAside>
         </>
     );
 }

@@ -1,71 +1,153 @@
-/** Loads the vertices of some edges and computes their layout. */
+/** Loads the vertices of some edges, and the neighbors of a vertex, and computes their layout. */
 
 import { forceCollide, forceLink, forceManyBody, forceSimulation, forceX, forceY } from "d3-force";
-import { call } from "@/api/call";
-import type { JsonObject } from "@/values/json";
-import { bundled, type Edge } from "./shapes";
+import { rowsOf } from "@/api/rows";
+import { abbreviate } from "@/values/format";
+import { type JsonObject, member } from "@/values/json";
+import { isUuid, type Target, targetOf } from "@/values/references";
+import { type Labeled, labelsOf } from "./labels";
+import { bundled, captionOf, type Edge, wayOf } from "./shapes";
 
 export interface Vertex {
   id: string;
   collection: string;
-  /** Its short texts and numbers; null if there is no such document. */
+  /** Where its document would be; undefined if the edge's end names none. */
+  target?: Target;
+  /** Its short texts and numbers; null if this namespace has no such document. */
   labels: JsonObject | null;
+  /** What it is called if it has no labels. */
+  absence: string;
   x: number;
   y: number;
 }
 
-export interface Network {
-  vertices: Vertex[];
-  links: { source: Vertex; target: Vertex; count: number }[];
+export interface Link extends Edge {
+  source: Vertex;
+  target: Vertex;
 }
 
-// An edge may name its end by a URN or by a key: REFERENCE makes one of them.
-const VERTICES = `
-FOR given IN @vertices
-  LET d = DOCUMENT(given)
-  LET short = (FOR name IN ATTRIBUTES(d || {}, true)
-    FILTER IS_NUMBER(d[name]) || (IS_STRING(d[name]) && LENGTH(d[name]) <= 80) LIMIT 30 RETURN name)
-  RETURN {given, id: REFERENCE(given) || given, labels: d ? KEEP(d, PUSH(short, "_key")) : null}`;
+export interface Network {
+  vertices: Vertex[];
+  links: Link[];
+}
 
-const TICKS = 240;
+const EXPANSION_STEP = 25;
+export const EXPANSION_EDGES_MAX = 120_000;
 
+export interface Expansion {
+  edges: Edge[];
+  /** How many neighbors it adds to those that were drawn. */
+  added: number;
+  /** How many it leaves out, among the edges that were read. */
+  left: number;
+  /** The vertex may have more edges than were read. */
+  isCut: boolean;
+}
+
+/** What to call a vertex: by the chosen attribute, or else its first text. */
+export function vertexCaption({ labels, absence }: Vertex, attribute: string): string {
+  return labels ? abbreviate(member(labels, attribute)) || captionOf(labels) : absence;
+}
+
+function absenceOf(target: Target | undefined, home: string): string {
+  if (target && target.namespace !== home) return `(in ${target.namespace})`;
+  return target && !isUuid(target.key) ? `${target.key} (missing)` : "(missing)";
+}
+
+function vertexOf(home: string, { given, id, labels }: Labeled): Vertex {
+  const named = targetOf(given, home);
+  const target = named && typeof labels?._key === "string" ? { ...named, key: labels._key } : named;
+  return { id, labels, target, absence: absenceOf(target, home), collection: target?.collection ?? "", x: NaN, y: NaN };
+}
+
+/** The edges of a result with those of expansions. Vertices start where they were `before`. */
 export async function network(
   namespace: string,
-  part: { edges: Edge[]; vertices: string[] },
+  edges: Record<"returned" | "expanded", readonly Edge[]>,
+  before: Network | undefined,
   signal: AbortSignal,
 ): Promise<Network> {
-  let answer = await call("post", "/query/aql", {
-    body: { namespace, query: VERTICES, params: { vertices: part.vertices } },
-    signal,
-  });
-  const rows = [...answer.results];
-  while (answer.cursor) {
-    answer = await call("post", "/query/cursor/{cursor}", { path: { cursor: answer.cursor }, body: {}, signal });
-    rows.push(...answer.results);
-  }
-  const found = rows as { given: string; id: string; labels: JsonObject | null }[];
+  const ends = new Set([...edges.returned, ...edges.expanded].flatMap(({ from, to }) => [from, to]));
+  const found = await labelsOf(namespace, [...ends], signal);
   const ids = new Map(found.map(({ given, id }) => [given, id]));
-  const byId = new Map(
-    found.map(({ id, labels }) => [id, { id, labels, collection: id.split("/")[0] ?? "", x: NaN, y: NaN }]),
-  );
-  const edges = bundled(
-    part.edges.map(({ from, to, count }) => ({ from: ids.get(from) ?? from, to: ids.get(to) ?? to, count })),
-  );
-  const links = edges.flatMap(({ from, to, count }) => {
-    const [source, target] = [byId.get(from), byId.get(to)];
-    return source && target ? [{ source, target, count }] : [];
+  const byId = new Map(found.map((one) => [one.id, vertexOf(namespace, one)]));
+  const canonical = (edge: Edge) => ({
+    ...edge,
+    from: ids.get(edge.from) ?? edge.from,
+    to: ids.get(edge.to) ?? edge.to,
+  });
+  // An expansion counts the edges of the result, too.
+  const all = [...bundled(edges.returned.map(canonical)), ...edges.expanded.map(canonical)];
+  const links = [...new Map(all.map((edge) => [wayOf(edge), edge])).values()].flatMap((edge) => {
+    const [source, target] = [byId.get(edge.from), byId.get(edge.to)];
+    return source && target ? [{ ...edge, source, target }] : [];
   });
   const whole = { vertices: [...byId.values()], links };
-  await layOut(whole, signal);
+  if (before) continueFrom(before, whole);
+  await layOut(whole, before ? 0.4 : 1, signal);
   return whole;
 }
 
-async function layOut({ vertices, links }: Network, signal: AbortSignal): Promise<void> {
+/** The edges from a vertex to those that are drawn, and to its next few neighbors, the most connected first. */
+export async function expand(
+  namespace: string,
+  start: string,
+  along: { collections: readonly string[]; direction: "ANY" | "OUTBOUND" | "INBOUND" },
+  drawn: readonly string[],
+): Promise<Expansion> {
+  const collections = along.collections.map((name, at) => [`@edges${at}`, name] as const);
+  const query = `
+LET ways = (FOR v, e IN ${along.direction} @start ${collections.map(([parameter]) => `@${parameter}`).join(", ")}
+  LIMIT @read
+  COLLECT from = REFERENCE(e._from) || e._from, to = REFERENCE(e._to) || e._to, collection = PARSE_COLLECTION(e._id)
+    AGGREGATE n = COUNT(), one = MIN(e._id)
+  RETURN {other: from == @start ? to : from, n, one})
+LET fresh = (FOR way IN ways FILTER !HAS(@drawn, way.other) COLLECT other = way.other AGGREGATE n = SUM(way.n)
+  SORT n DESC, other RETURN other)
+LET added = SLICE(fresh, 0, @step)
+LET edges = (FOR way IN ways FILTER HAS(@drawn, way.other) || way.other IN added
+  LET sample = DOCUMENT(way.one) FILTER sample != null
+  RETURN {from: sample._from, to: sample._to, collection: PARSE_COLLECTION(way.one), count: way.n, sample})
+RETURN {edges, added: LENGTH(added), left: LENGTH(fresh) - LENGTH(added), isCut: SUM(ways[*].n) >= @read}`;
+  const params = {
+    ...Object.fromEntries(collections),
+    start,
+    drawn: Object.fromEntries(drawn.map((id) => [id, true])),
+    step: EXPANSION_STEP,
+    read: EXPANSION_EDGES_MAX,
+  };
+  const [expansion] = await rowsOf<Expansion>(namespace, { query, params });
+  if (!expansion) throw new Error("The node returned no neighbors.");
+  return expansion;
+}
+
+/** Known vertices keep their place, and new ones start around a known neighbor. */
+function continueFrom(before: Network, { vertices, links }: Network): void {
+  const known = new Map(before.vertices.map(({ id, x, y }) => [id, { x, y }]));
+  for (const vertex of vertices) Object.assign(vertex, known.get(vertex.id));
+  links.forEach(({ source, target }, at) => {
+    const [placed, fresh] = isNaN(source.x) ? [target, source] : [source, target];
+    if (isNaN(fresh.x)) Object.assign(fresh, { x: placed.x + 30 * Math.cos(at), y: placed.y + 30 * Math.sin(at) });
+  });
+}
+
+const TICKS = 240;
+const FEW = 30;
+
+async function layOut({ vertices, links }: Network, heat: number, signal: AbortSignal): Promise<void> {
   // Wide on a wide screen, round on a phone.
-  const squeeze = innerWidth > innerHeight ? 0.005 : 0.14;
+  const squeeze = innerWidth > innerHeight ? 0.03 : 0.14;
+  // A small graph has room for the labels of its edges.
+  const isSmall = vertices.length <= FEW;
   const simulation = forceSimulation(vertices)
-    .force("links", forceLink(links).distance(90).strength(0.1))
-    .force("apart", forceManyBody().strength(-140))
+    .alpha(heat)
+    .force(
+      "links",
+      forceLink(links)
+        .distance(isSmall ? 150 : 90)
+        .strength(isSmall ? 0.4 : 0.1),
+    )
+    .force("apart", forceManyBody().strength(isSmall ? -400 : -140))
     .force("labels", forceCollide(22))
     .force("x", forceX().strength(squeeze))
     .force("y", forceY().strength(0.12))

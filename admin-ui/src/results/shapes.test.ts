@@ -13,8 +13,9 @@ test("columns are those of all rows, each with its scale", () => {
 
 test("an edge in several paths counts once, and parallel ones add up", () => {
   const edge = (_id: string) => ({ _id, _from: "v/a", _to: "v/b" });
-  expect(edgesOf([{ edges: [edge("e/1")] }, { edges: [edge("e/1"), edge("e/2")] }, null])).toEqual([
-    { from: "v/a", to: "v/b", count: 2 },
+  expect(edgesOf([{ edges: [edge("e/1")] }, { edges: [edge("e/1"), edge("e/2")] }, null, edge("f/1")])).toMatchObject([
+    { from: "v/a", to: "v/b", collection: "e", count: 2 },
+    { from: "v/a", to: "v/b", collection: "f", count: 1 },
   ]);
 });
 

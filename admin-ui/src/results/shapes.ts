@@ -36,8 +36,12 @@ export function scaleOf({ value }: Attribute, rows: readonly unknown[]): "number
 export interface Edge {
   from: string;
   to: string;
-  /** How many edges lead this way. */
+  /** Empty for an edge without an `_id`. */
+  collection: string;
+  /** How many edges of the collection lead this way. */
   count: number;
+  /** The document of one of them. */
+  sample: unknown;
 }
 
 /** The edges anywhere in the rows, as in the paths of a traversal; each once, and parallel ones together. */
@@ -51,24 +55,27 @@ export function edgesOf(rows: readonly unknown[]): Edge[] {
       Object.values(value).forEach(visit);
     } else if (!seen.has(id)) {
       seen.add(id);
-      edges.push({ from, to, count: 1 });
+      const collection = typeof id === "string" ? (id.split("/")[0] ?? "") : "";
+      edges.push({ from, to, collection, count: 1, sample: value });
     }
   }
   rows.forEach(visit);
   return bundled(edges);
 }
 
+export const wayOf = ({ from, to, collection }: Edge): string => JSON.stringify([from, to, collection]);
+
 export function bundled(edges: readonly Edge[]): Edge[] {
   const ways = new Map<string, Edge>();
   for (const edge of edges) {
-    const way = `${edge.from}\n${edge.to}`;
+    const way = wayOf(edge);
     ways.set(way, { ...edge, count: edge.count + (ways.get(way)?.count ?? 0) });
   }
   return [...ways.values()];
 }
 
-/** The first edges that join no more than so many vertices, and those vertices. */
-export function within(edges: readonly Edge[], verticesMax: number): { edges: Edge[]; vertices: string[] } {
+/** The first edges that join no more than so many vertices. */
+export function within(edges: readonly Edge[], verticesMax: number): Edge[] {
   const vertices = new Set<string>();
   const fitting = edges.filter(({ from, to }) => {
     const fresh = new Set([from, to].filter((end) => !vertices.has(end)));
@@ -76,7 +83,7 @@ export function within(edges: readonly Edge[], verticesMax: number): { edges: Ed
     vertices.add(from).add(to);
     return true;
   });
-  return { edges: fitting.slice(0, 5 * verticesMax), vertices: [...vertices] };
+  return fitting.slice(0, 5 * verticesMax);
 }
 
 const NESTING = { Point: 0, MultiPoint: 1, LineString: 1, MultiLineString: 2, Polygon: 2, MultiPolygon: 3 };
@@ -121,11 +128,16 @@ export function placeOf(row: unknown): Geometry | undefined {
   return parts && parts.length > 1 ? { type: "GeometryCollection", geometries: parts } : parts?.[0];
 }
 
-/** What to call a row: its name or title, or else its first text. */
+/** What to call a row: its first text. */
 export function captionOf(row: unknown): string {
   const texts = isObject(row)
     ? Object.entries(row).filter(([name, value]) => !name.startsWith("_") && typeof value === "string")
     : [];
-  const named = texts.find(([name]) => /^(name|title|label)$/i.test(name));
-  return abbreviate((named ?? texts[0])?.[1] ?? member(row, "_key"), 60);
+  return abbreviate(texts[0]?.[1] ?? member(row, "_key"), 60);
+}
+
+/** What to call a row where there is room: its name or title, if it has one. */
+export function titleOf(row: unknown): string {
+  const named = ["name", "title", "label"].map((name) => member(row, name)).find((one) => typeof one === "string");
+  return abbreviate(named, 60) || captionOf(row);
 }

@@ -17,3 +17,11 @@ export const Hint = styled("span")(({ theme }) => ({
     ...theme.typography.body2,
     color: theme.vars?.palette.text.secondary,
 }));
+
+/** Two parts: the second narrow and beside the first, or below it on a narrow screen. */
+export const WithAside = styled("div")(({ theme }) => ({
+    display: "grid",
+    gap: 12,
+    gridTemplateColumns: "minmax(0, 1fr)",
+    [theme.breakpoints.up("md")]: { "&:has(> * + *)": { gridTemplateColumns: "minmax(0, 1fr) 280px" } },
+}));

@@ -1,0 +1,178 @@
+/** Vertices and links in a viewport. To the keyboard and a screen reader it is a list of vertices. */
+
+import { type KeyboardEvent, type ReactNode, useId } from "react";
+import { INK } from "@/ui/theme";
+import { abbreviate, counted } from "@/values/format";
+import type { Link, Network, Vertex } from "./network";
+import { Viewport } from "./Viewport";
+
+interface Props extends Network {
+    caption: (vertex: Vertex) => string;
+    colour: (vertex: Vertex) => string;
+    /** Empty for a link without a label. */
+    linkLabel: (link: Link) => string;
+    selected?: Vertex;
+    onSelect: (vertex?: Vertex) => void;
+    onExpand: (vertex: Vertex) => void;
+    controls: ReactNode;
+    aside: ReactNode;
+}
+
+const ARROWS: Record<string, [number, number] | undefined> = {
+    ArrowLeft: [-1, 0],
+    ArrowRight: [1, 0],
+    ArrowUp: [0, -1],
+    ArrowDown: [0, 1],
+};
+const BEND = 22;
+const HALO = { stroke: INK.ground, strokeWidth: 4, paintOrder: "stroke", textAnchor: "middle" } as const;
+
+/** The nearest vertex in a direction; sideways distance counts more. */
+function toward(vertices: Vertex[], from: Vertex, [right, down]: [number, number]): Vertex {
+    let [best, least] = [from, Infinity];
+    for (const vertex of vertices) {
+        const [dx, dy] = [vertex.x - from.x, vertex.y - from.y];
+        const [ahead, aside] = [dx * right + dy * down, Math.abs(dx * down + dy * right)];
+        if (ahead > 0 && ahead + 2 * aside < least) [best, least] = [vertex, ahead + 2 * aside];
+    }
+    return best;
+}
+
+/** The path of a link and the place of its label. The `rank`th link between two vertices bends around the others. */
+function course({ source, target }: Link, rank: number) {
+    if (source === target) {
+        const size = 40 + BEND * rank;
+        const d = `M${source.x} ${source.y}c${-size} ${-size} ${size} ${-size} 0 0`;
+        return { d, place: `translate(${source.x} ${source.y - 0.75 * size})` };
+    }
+    const [dx, dy] = [target.x - source.x, target.y - source.y];
+    const side = (rank % 2 === 0 ? 1 : -1) * (source.id < target.id ? 1 : -1);
+    const bend = (side * Math.ceil(rank / 2) * BEND) / (Math.hypot(dx, dy) || 1);
+    const at = (times: number) => `${source.x + dx / 2 - dy * bend * times} ${source.y + dy / 2 + dx * bend * times}`;
+    const degrees = (Math.atan(dy / (dx || 1e-9)) * 180) / Math.PI;
+    return {
+        d: `M${source.x} ${source.y}Q${at(2)} ${target.x} ${target.y}`,
+        place: `translate(${at(1)}) rotate(${degrees})`,
+    };
+}
+
+function Links({ links, linkLabel, selected }: Pick<Props, "links" | "linkLabel" | "selected">) {
+    const ranks = new Map<string, number>();
+    const drawn = links.map((link) => {
+        const pair = JSON.stringify([link.from, link.to].sort());
+        const rank = ranks.get(pair) ?? 0;
+        ranks.set(pair, rank + 1);
+        const isOwn = link.source === selected || link.target === selected;
+        return { ...course(link, rank), isOwn, label: linkLabel(link), width: 0.7 + Math.log10(link.count) / 2 };
+    });
+    return (
+        <g aria-hidden>
+            <marker
+                id="arrow"
+                markerUnits="userSpaceOnUse"
+                markerWidth={8}
+                markerHeight={6}
+                refX={16}
+                refY={3}
+                orient="auto"
+            >
+                <path d="M0 0 8 3 0 6z" fill={INK.faint} />
+            </marker>
+            <g fill="none" markerEnd="url(#arrow)">
+                {drawn.map(({ d, isOwn, width }, at) => (
+                    <path
+                        key={at}
+                        d={d}
+                        stroke={isOwn ? INK.accent : INK.faint}
+                        strokeOpacity={selected && !isOwn ? 0.25 : 0.7}
+                        strokeWidth={width}
+                    />
+                ))}
+            </g>
+            <g className="link-labels" fontSize={11} fill={INK.faint} {...HALO}>
+                {drawn.map(
+                    ({ label, place }, at) =>
+                        label && (
+                            <text key={at} transform={place} y={4}>
+                                {abbreviate(label, 24)}
+                            </text>
+                        ),
+                )}
+            </g>
+        </g>
+    );
+}
+
+export function GraphDrawing(props: Props) {
+    const { vertices, links, caption, colour, linkLabel, selected, onSelect, onExpand, controls, aside } = props;
+    const id = useId();
+    const [xs, ys] = [vertices.map(({ x }) => x), vertices.map(({ y }) => y)];
+    // Captions are wider than their vertices.
+    const extent = {
+        left: Math.min(...xs) - 10,
+        right: Math.max(...xs) + 10,
+        top: Math.min(...ys),
+        bottom: Math.max(...ys) + 10,
+    };
+    const at = selected ? vertices.indexOf(selected) : -1;
+
+    function onKeyDown(event: KeyboardEvent) {
+        const { key } = event;
+        const arrow = ARROWS[key];
+        if (event.altKey || event.ctrlKey || event.metaKey) return;
+        if (arrow) onSelect(selected ? toward(vertices, selected, arrow) : vertices[0]);
+        else if (key === "PageDown") onSelect(vertices[(at + 1) % vertices.length]);
+        else if (key === "PageUp") onSelect(vertices.at(Math.max(at, 0) - 1));
+        else if (key === "Home") onSelect(vertices[0]);
+        else if (key === "Escape") onSelect(undefined);
+        else if (key === "Enter" && selected) onExpand(selected);
+        else return;
+        event.preventDefault();
+    }
+
+    return (
+        <Viewport
+            label={`Graph of ${counted(vertices.length, "vertex", "vertices")}`}
+            extent={extent}
+            scaleMax={1.3}
+            controls={controls}
+            aside={aside}
+            follow={selected}
+            widget={{ role: "listbox", tabIndex: 0, "aria-activedescendant": selected && `${id}${at}`, onKeyDown }}
+        >
+            <Links links={links} linkLabel={linkLabel} selected={selected} />
+            {vertices.map((vertex, place) => (
+                <g
+                    key={vertex.id}
+                    id={`${id}${place}`}
+                    role="option"
+                    aria-label={`${caption(vertex)}, ${vertex.collection}`}
+                    aria-selected={vertex === selected}
+                    transform={`translate(${vertex.x} ${vertex.y})`}
+                    cursor="pointer"
+                    style={{ userSelect: "none" }}
+                    onClick={() => onSelect(vertex)}
+                    onDoubleClick={() => onExpand(vertex)}
+                >
+                    <title>{caption(vertex)}</title>
+                    <circle
+                        r={13}
+                        fill="transparent"
+                        stroke={vertex === selected ? INK.text : "none"}
+                        strokeWidth={2}
+                    />
+                    <circle r={7} stroke={colour(vertex)} fill={vertex.labels ? colour(vertex) : INK.ground} />
+                    <text
+                        y={vertex === selected ? 27 : 21}
+                        fontSize={12}
+                        fontWeight={vertex === selected ? 700 : 400}
+                        fill={INK.text}
+                        {...HALO}
+                    >
+                        {abbreviate(caption(vertex), 20)}
+                    </text>
+                </g>
+            ))}
+        </Viewport>
+    );
+}
