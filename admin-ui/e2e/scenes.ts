@@ -34,6 +34,12 @@ export const SCENES = {
   table: question("Planes by maker", "BOEING1630"),
   json: question("The longest delay, with its weather", /"minutes_late":\s1301/),
   graph: question("Routes from JFK", /LAX.*67 vertices, 66 links/),
+  async explorer(user) {
+    await question("Routes from JFK", "67 vertices")(user);
+    await user.the("option", "DEN, airports").locator("circle").last().dblclick();
+    await user.sees("Added 2 neighbors.");
+    await user.sees("Denver Intl");
+  },
   map: question("Where the airports are", /Denver Intl/),
   chart: question("Delay by hour of the day", /departurearrival.*departurearrival/),
   async plan(user) {
@@ -56,6 +62,23 @@ export const SCENES = {
     await user.visit("data/flights/airlines");
     await user.rows("Documents").getByRole("link").nth(2).click();
     await expect(user.editor("Document")).toContainText("carrier");
+  },
+  async filter(user) {
+    const where = encodeURIComponent('[["dest"],"==","LAX"]');
+    await user.visit(`data/flights/flights/documents?where=${where}&sort-desc=dep_delay`);
+    await user.sees("16,174 documents match");
+    await expect(user.cells("Documents")).toContainText(["JFK airports", "LAX airports", "800"]);
+    await user.rows("Documents").nth(1).getByRole("checkbox").check();
+  },
+  async similar(user) {
+    await user.visit("data/flights/places/documents/DEN");
+    await user.the("region", "DEN").getByRole("button", { name: "Find similar" }).click();
+    await expect(user.cells("Similar documents")).toContainText(["EGE", "0.7022"]);
+  },
+  async series(user) {
+    await user.visit("data/flights/weather");
+    await expect(user.the("application", "avg of temp per 24 h")).toContainText("2013");
+    await user.sees("origin=LGA");
   },
   fields: visit("data/flights/planes/fields", "manufacturer"),
   async conflict(user, cluster) {

@@ -1,19 +1,21 @@
 import { useState } from "react";
-import { Chart, type Point } from "@/ui/Chart";
+import { Chart } from "@/ui/Chart";
 import { Choice } from "@/ui/controls";
 import { Hint, Row } from "@/ui/layout";
 import { usePage } from "@/ui/Pager";
 import { MultiSelect } from "@/ui/MultiSelect";
-import { isNumber } from "@/values/json";
-import { abbreviate } from "@/values/format";
+import { count } from "@/values/format";
 import type { Result } from "@/workspace/runs";
+import { SERIES_MAX, seriesOf, usualAxis, usualSplit } from "./series";
 import { attributes, scaleOf } from "./shapes";
 
-const POINTS_MAX = 1000;
+const POINTS_MAX = 5000;
 
 export default function ChartView({ result }: { result: Result }) {
     const [rows, pager] = usePage(result.rows, POINTS_MAX, "rows");
-    const [wanted, want] = useState<{ along?: string; values?: string[]; kind?: "lines" | "bars" }>({});
+    const [wanted, want] = useState<{ along?: string; values?: string[]; split?: string[]; kind?: "lines" | "bars" }>(
+        {},
+    );
     const all = attributes(rows);
     const numbers = all.filter((one) => scaleOf(one, rows) === "number");
     if (numbers.length === 0)
@@ -24,23 +26,21 @@ export default function ChartView({ result }: { result: Result }) {
             </>
         );
 
-    const along = wanted.along === undefined && all.length > 1 ? all[0] : all.find(({ name }) => name === wanted.along);
+    const along = wanted.along === undefined ? usualAxis(all, rows) : all.find(({ name }) => name === wanted.along);
     const series = wanted.values
         ? numbers.filter(({ name }) => wanted.values?.includes(name))
         : numbers.filter((one) => one !== along).slice(0, 3);
     const names = series.map(({ name }) => name);
     const axis = along ? scaleOf(along, rows) : "number";
     const kind = wanted.kind ?? (axis === "category" ? "bars" : "lines");
-    const points = rows.flatMap((row, at): Point[] => {
-        const x = along ? along.value(row) : at + 1;
-        const values = series.map(({ value }) => (isNumber(value(row)) ? Number(value(row)) : null));
-        if (axis === "category") return [{ x: abbreviate(x), values }];
-        return x === null || x === undefined ? [] : [{ x: typeof x === "string" ? Date.parse(x) : Number(x), values }];
-    });
-    if (axis !== "category") points.sort((a, b) => Number(a.x) - Number(b.x));
+    const others = all.filter((one) => one !== along && !series.includes(one));
+    const split = wanted.split
+        ? others.filter(({ name }) => wanted.split?.includes(name))
+        : usualSplit(others, along, rows);
+    const drawn = seriesOf(rows, { along, axis, values: series, split });
     return (
         <>
-            <Row>
+            <Row sx={{ rowGap: 2 }}>
                 <Choice
                     label="Along"
                     value={along?.name ?? ""}
@@ -53,6 +53,12 @@ export default function ChartView({ result }: { result: Result }) {
                     value={names}
                     onChange={(values) => want({ ...wanted, values })}
                 />
+                <MultiSelect
+                    label="Split by"
+                    options={others.map(({ name }) => name)}
+                    value={split.map(({ name }) => name)}
+                    onChange={(by) => want({ ...wanted, split: by })}
+                />
                 <Choice
                     label="As"
                     value={kind}
@@ -62,12 +68,19 @@ export default function ChartView({ result }: { result: Result }) {
             </Row>
             <Chart
                 label={`${names.join(", ")} by ${along?.name ?? "row"}`}
-                series={names}
-                points={points}
+                series={drawn.names}
+                points={drawn.points}
+                joined={split.length > 0}
                 axis={axis}
                 bars={kind === "bars"}
                 height={340}
             />
+            {drawn.total > SERIES_MAX && (
+                <Hint>
+                    The first {SERIES_MAX} of {count(drawn.total)} series are drawn.
+                </Hint>
+            )}
+            {result.cursor && <Hint>Only the loaded rows are drawn: further rows may hold further series.</Hint>}
             {pager}
         </>
     );

@@ -23,11 +23,15 @@ export function attributes(rows: readonly unknown[]): Attribute[] {
 
 const ISO_TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d/;
 
+const isTimeName = (name: string) => /^(time|timestamp|ts)$/i.test(name);
+// From 1973 to 5138: smaller and larger numbers are in another unit.
+const isUnixMs = (value: number | bigint) => value >= 1e11 && value < 1e14;
+
 /** How an attribute is laid out along an axis. */
-export function scaleOf({ value }: Attribute, rows: readonly unknown[]): "number" | "time" | "category" {
+export function scaleOf({ name, value }: Attribute, rows: readonly unknown[]): "number" | "time" | "category" {
   const values = rows.map(value).filter((one) => one !== null && one !== undefined);
   if (values.length === 0) return "category";
-  if (values.every(isNumber)) return "number";
+  if (values.every(isNumber)) return isTimeName(name) && values.every(isUnixMs) ? "time" : "number";
   return values.every((one) => typeof one === "string" && ISO_TIME.test(one) && !isNaN(Date.parse(one)))
     ? "time"
     : "category";

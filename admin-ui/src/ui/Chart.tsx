@@ -14,6 +14,10 @@ interface Props {
     points: Point[];
     axis: "category" | "number" | "time";
     bars?: boolean;
+    /** The series have their own times, so a line continues where it has no value. */
+    joined?: boolean;
+    /** The value axis need not start at zero. */
+    fitted?: boolean;
     height: number;
     words?: (value: number) => string;
 }
@@ -36,9 +40,10 @@ function clock(spanMs: number): Intl.DateTimeFormat {
     });
 }
 
-export function Chart({ label, series, points, axis, bars, height, words = count }: Props) {
+export function Chart({ label, series, points, axis, bars, joined, fitted, height, words = count }: Props) {
     const time = axis === "time" ? clock(Number(points.at(-1)?.x) - Number(points[0]?.x)) : undefined;
     const scaled = axis !== "category" && !bars;
+    const lengths = series.map((_, at) => points.filter(({ values }) => typeof values[at] === "number").length);
     return (
         <ComposedChart
             responsive
@@ -59,6 +64,7 @@ export function Chart({ label, series, points, axis, bars, height, words = count
             />
             <YAxis
                 width={72}
+                domain={fitted ? ["auto", "auto"] : undefined}
                 tick={TICK}
                 axisLine={false}
                 tickLine={false}
@@ -78,20 +84,22 @@ export function Chart({ label, series, points, axis, bars, height, words = count
                     const [before, here, after] = [-1, 0, 1].map(
                         (step) => typeof points[index + step]?.values[at] === "number",
                     );
-                    return here && !before && !after ? (
+                    const isAlone = joined ? lengths[at] === 1 : !before && !after;
+                    return here && isAlone ? (
                         <circle key={index} cx={cx} cy={cy} r={2} fill={seriesColour(at)} />
                     ) : null;
                 };
                 return bars ? (
-                    <Bar key={name} {...shared} fill={seriesColour(at)} maxBarSize={56} />
+                    <Bar key={at} {...shared} fill={seriesColour(at)} maxBarSize={56} />
                 ) : (
                     <Line
-                        key={name}
+                        key={at}
                         {...shared}
                         stroke={seriesColour(at)}
                         strokeWidth={2}
                         strokeDasharray={DASHES[at % DASHES.length]}
                         dot={dot}
+                        connectNulls={joined}
                     />
                 );
             })}

@@ -1,8 +1,10 @@
 import { Button, Chip, Link, Stack, Tab, Tabs, Typography } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
+import { lazy } from "react";
 import { collectionsQuery, type Place } from "@/api/catalog";
 import { ExportDialog } from "@/results/ExportDialog";
 import { DialogButton } from "@/ui/dialogs";
+import { ErrorBoundary } from "@/ui/ErrorBoundary";
 import { Hint, Row } from "@/ui/layout";
 import { go, href } from "@/ui/route";
 import { browse } from "@/workspace/runs";
@@ -19,6 +21,7 @@ const SECTIONS = [
     ["Indexes", Indexes],
     ["Schema", Schema],
 ] as const;
+const CHART = ["Chart", lazy(() => import("./series/SeriesChart"))] as const;
 
 export function CollectionView({
     place,
@@ -26,12 +29,15 @@ export function CollectionView({
     documentKey,
 }: {
     place: Place;
-    section: string;
+    section?: string;
     documentKey?: string;
 }) {
     const { namespace, collection } = place;
-    const model = useQuery(collectionsQuery(namespace)).data?.find(({ name }) => name === collection)?.model;
-    const [chosen, Section] = SECTIONS.find(([title]) => title.toLowerCase() === section) ?? SECTIONS[0];
+    const catalog = useQuery(collectionsQuery(namespace));
+    const model = catalog.data?.find(({ name }) => name === collection)?.model;
+    const sections = model === "timeseries" ? ([CHART, ...SECTIONS] as const) : SECTIONS;
+    const named = sections.find(([title]) => title.toLowerCase() === section);
+    const [chosen, Section] = named ?? sections[0];
     return (
         <Stack spacing={1}>
             <Row data-pane tabIndex={-1}>
@@ -61,11 +67,16 @@ export function CollectionView({
                 aria-label="Of this collection"
                 onChange={(_, title: string) => go("data", namespace, collection, title.toLowerCase())}
             >
-                {SECTIONS.map(([title]) => (
+                {sections.map(([title]) => (
                     <Tab key={title} value={title} label={title} />
                 ))}
             </Tabs>
-            <Section place={place} documentKey={documentKey} />
+            {/* The first section depends on the model. */}
+            {(named ?? catalog.isFetched) && (
+                <ErrorBoundary key={chosen}>
+                    <Section place={place} documentKey={documentKey} />
+                </ErrorBoundary>
+            )}
         </Stack>
     );
 }

@@ -19,7 +19,7 @@ export default function DataPage() {
         <CollectionView
             key={`${namespace}/${collection}`}
             place={{ namespace, collection }}
-            section={section ?? "documents"}
+            section={section}
             documentKey={key}
         />
     );

@@ -2,7 +2,7 @@ import { Alert, Link } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { type Api, call } from "@/api/call";
-import type { Place } from "@/api/catalog";
+import { fieldsQuery, type Place } from "@/api/catalog";
 import { orNull } from "@/api/errors";
 import { Editor } from "@/editor/Editor";
 import { RemoteData } from "@/ui/RemoteData";
@@ -14,6 +14,7 @@ import { documentHref } from "@/ui/route";
 import { checked, indented, stringify } from "@/values/json";
 import { counted } from "@/values/format";
 import { keyOf } from "./documents/stored";
+import { inferSchema } from "./inferSchema";
 import { ForeignKeys, Referrers } from "./References";
 
 type Rules = Api["CollectionSchema"];
@@ -21,9 +22,9 @@ type Rules = Api["CollectionSchema"];
 const SCHEMA = "/namespaces/{namespace}/collections/{collection}/schema";
 const BLANK = { schema: { type: "object", properties: {}, required: [] }, primary_key: [], checks: {}, generated: {} };
 
-function written(rules: Rules | null): string {
-    const { schema, primary_key, checks, generated } = rules ?? BLANK;
-    const foreign_keys = rules?.foreign_keys?.map(({ name, fields, references, on_delete }) => ({
+function written(rules: Pick<Rules, keyof typeof BLANK | "foreign_keys">): string {
+    const { schema, primary_key, checks, generated } = rules;
+    const foreign_keys = rules.foreign_keys?.map(({ name, fields, references, on_delete }) => ({
         name,
         fields,
         references,
@@ -33,8 +34,15 @@ function written(rules: Rules | null): string {
     return indented(stringify({ schema, ...keys, checks, generated }));
 }
 
-function EditSchema({ place, rules, onClose }: Closable & { place: Place; rules: Rules | null }) {
-    const [text, setText] = useState(() => written(rules));
+function EditSchema({
+    place,
+    rules,
+    sample,
+    onClose,
+}: Closable & { place: Place; rules: Rules | null; sample?: Api["FieldSample"] }) {
+    const [text, setText] = useState(() =>
+        written(rules ?? { ...BLANK, ...(sample && { schema: inferSchema(sample) }) }),
+    );
     async function save() {
         await call("put", SCHEMA, { path: place, raw: checked(text), once: true });
         return "The schema is set.";
@@ -47,6 +55,12 @@ function EditSchema({ place, rules, onClose }: Closable & { place: Place; rules:
                 <code>foreign_keys</code> has <code>fields</code>, <code>references</code> and <code>on_delete</code>.
                 Documents that are there stay, and are checked.
             </Hint>
+            {sample && (
+                <Alert severity="info" sx={{ py: 0 }}>
+                    Inferred from a sample of {counted(sample.sampled, "document")}. Others may differ: check the types
+                    and the required fields.
+                </Alert>
+            )}
             <Editor label="New schema" value={text} onChange={setText} height="45vh" />
         </ActionDialog>
     );
@@ -78,6 +92,7 @@ export function Schema({ place }: { place: Place }) {
         refetchInterval: 3000,
     });
     const { data } = query;
+    const { data: sample } = useQuery({ ...fieldsQuery(place), enabled: data === null });
     async function drop() {
         await call("delete", SCHEMA, { path: place, once: true });
         return "The schema is dropped.";
@@ -94,6 +109,13 @@ export function Schema({ place }: { place: Place }) {
                     )}
                 >
                     Drop schema
+                </DialogButton>
+            )}
+            {!data && sample && sample.fields.length > 0 && (
+                <DialogButton
+                    dialog={(close) => <EditSchema place={place} rules={null} sample={sample} onClose={close} />}
+                >
+                    Start from the sampled fields
                 </DialogButton>
             )}
             <DialogButton

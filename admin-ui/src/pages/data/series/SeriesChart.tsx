@@ -1,0 +1,232 @@
+/** A time-series collection as a chart. Its settings are parameters of the page's address. */
+
+import { Button, Link } from "@mui/material";
+import { keepPreviousData, useQuery } from "@tanstack/react-query";
+import { useState } from "react";
+import { refresh } from "@/api/cache";
+import type { Place } from "@/api/catalog";
+import { SERIES_MAX } from "@/results/series";
+import { Chart, type Point } from "@/ui/Chart";
+import { Check, Choice, Input } from "@/ui/controls";
+import { DataTable, figures } from "@/ui/DataTable";
+import { ErrorAlert } from "@/ui/ErrorAlert";
+import { Hint, Row } from "@/ui/layout";
+import { MultiSelect } from "@/ui/MultiSelect";
+import { Panel } from "@/ui/Panel";
+import { RemoteData } from "@/ui/RemoteData";
+import { href, setParameters, useParameters } from "@/ui/route";
+import { count, duration, moment } from "@/values/format";
+import {
+    type Overview,
+    overviewQuery,
+    type Question,
+    type Range,
+    stepOf,
+    TAG_VALUES_MAX,
+    windowsQuery,
+} from "./source";
+
+const AGGREGATES = ["avg", "min", "max", "sum", "count"];
+const LAST_MINUTES = [
+    ["15", "Last 15 minutes"],
+    ["60", "Last hour"],
+    ["360", "Last 6 hours"],
+    ["1440", "Last 24 hours"],
+    ["10080", "Last 7 days"],
+    ["43200", "Last 30 days"],
+] as const;
+const LINES_AT_FIRST = 6;
+const MINUTE = 60_000;
+
+const precise = new Intl.NumberFormat("en-US", { maximumSignificantDigits: 6 });
+const words = (value: number) => precise.format(value);
+
+/** A time as a `datetime-local` field holds it. */
+const local = (at: number) => new Date(at - new Date(at).getTimezoneOffset() * MINUTE).toISOString().slice(0, 16);
+
+function questionOf(parameters: URLSearchParams, { fields, tags, extent }: Overview, now: number): Question | Error {
+    const field = parameters.get("field") ?? fields[0] ?? "";
+    const aggregate = parameters.get("aggregate") ?? "avg";
+    // The tag with the most values that still fit into a chart.
+    const varying = [...tags].filter(([, values]) => values.length > 1).sort(([, a], [, b]) => b.length - a.length);
+    const usual = varying.find(([, values]) => values.length <= SERIES_MAX) ?? varying.at(-1);
+    const by = parameters.get("by") ?? usual?.[0] ?? "";
+    const values = parameters.has("only") ? parameters.getAll("only") : (tags.get(by) ?? []).slice(0, LINES_AT_FIRST);
+    const last = parameters.get("last");
+    const bound = (name: keyof Range) => (parameters.has(name) ? Date.parse(parameters.get(name) ?? "") : extent[name]);
+    const range =
+        last === null ? { from: bound("from"), to: bound("to") } : { from: now - Number(last) * MINUTE, to: now };
+    if (!fields.includes(field)) return new Error(`There is no numeric field ${field}.`);
+    if (!AGGREGATES.includes(aggregate)) return new Error(`${aggregate} is not one of ${AGGREGATES.join(", ")}.`);
+    if (by && !tags.has(by)) return new Error(`There is no tag ${by}.`);
+    if (isNaN(new Date(range.from).getTime() + new Date(range.to).getTime()))
+        return new Error("The time range is not valid.");
+    return { ...range, field, aggregate, tag: by || undefined, values: values.slice(0, SERIES_MAX) };
+}
+
+/** Takes effect when it is left or submitted: each digit of a year would be a range of its own. */
+function TimeField({ label, value, onChange }: { label: string; value: number; onChange: (at: string) => void }) {
+    const [typed, setTyped] = useState<string>();
+    const commit = () => {
+        if (typed && !isNaN(Date.parse(typed))) onChange(new Date(typed).toISOString());
+        setTyped(undefined);
+    };
+    return (
+        <Input
+            type="datetime-local"
+            label={label}
+            slotProps={{ inputLabel: { shrink: true } }}
+            value={typed ?? local(value)}
+            onChange={setTyped}
+            onBlur={commit}
+            onKeyDown={({ key }) => {
+                if (key === "Enter") commit();
+            }}
+        />
+    );
+}
+
+function Settings({ overview: { fields, tags }, asked }: { overview: Overview; asked: Question }) {
+    const parameters = useParameters();
+    const isCustom = parameters.has("from") || parameters.has("to");
+    const setBound = (name: keyof Range) => (at: string) =>
+        setParameters({
+            last: [],
+            from: [new Date(asked.from).toISOString()],
+            to: [new Date(asked.to).toISOString()],
+            [name]: [at],
+        });
+    return (
+        <Row sx={{ rowGap: 2 }}>
+            <Choice
+                label="Field"
+                value={asked.field}
+                options={fields}
+                onChange={(field) => setParameters({ field: [field] })}
+            />
+            <Choice
+                label="Aggregate"
+                value={asked.aggregate}
+                options={AGGREGATES}
+                onChange={(one) => setParameters({ aggregate: [one] })}
+            />
+            <Choice
+                label="Split by"
+                value={asked.tag ?? ""}
+                options={[["", "(nothing)"], ...tags.keys()]}
+                onChange={(by) => setParameters({ by: [by], only: [] })}
+            />
+            {asked.tag !== undefined && (
+                <MultiSelect
+                    label="Series"
+                    options={[...new Set([...asked.values, ...(tags.get(asked.tag) ?? []).slice(0, TAG_VALUES_MAX)])]}
+                    value={asked.values}
+                    onChange={(only) => setParameters({ only: only.slice(-SERIES_MAX) })}
+                />
+            )}
+            <Row sx={{ ml: { lg: "auto" }, rowGap: 2 }}>
+                <Choice
+                    label="Time range"
+                    value={parameters.get("last") ?? (isCustom ? "custom" : "")}
+                    options={[["", "All"], ...LAST_MINUTES, ...(isCustom ? [["custom", "Custom"] as const] : [])]}
+                    onChange={(last) => setParameters({ last: last ? [last] : [], from: [], to: [] })}
+                />
+                <TimeField label="From" value={asked.from} onChange={setBound("from")} />
+                <TimeField label="To" value={asked.to} onChange={setBound("to")} />
+            </Row>
+        </Row>
+    );
+}
+
+function Windows({ place, overview, asked: wanted }: { place: Place; overview: Overview; asked: Question }) {
+    const [asTable, setAsTable] = useState(false);
+    const query = useQuery({ ...windowsQuery(place, overview.time, wanted), placeholderData: keepPreviousData });
+    return (
+        <RemoteData query={query}>
+            {({ asked, points }) => {
+                const { field, aggregate, tag, values } = asked;
+                const { from, to } = overview.extent;
+                if (points.length === 0)
+                    return (
+                        <Hint>
+                            No values in this range. The data runs from {moment(from)} to {moment(to)}.
+                        </Hint>
+                    );
+                const label = `${aggregate} of ${field} per ${duration(stepOf(asked) / 1000)}`;
+                const series = tag === undefined ? [field] : values.map((value) => `${tag}=${value}`);
+                const known = overview.tags.get(tag ?? "")?.length ?? 0;
+                const total = known > TAG_VALUES_MAX ? `over ${count(TAG_VALUES_MAX)}` : count(known);
+                const columns = [
+                    figures<Point>("Time", ({ x }) => Number(x), moment),
+                    ...series.map((name, at) => figures<Point>(name, (point) => point.values[at], words)),
+                ];
+                return (
+                    <>
+                        {asTable ? (
+                            <DataTable label={label} columns={columns} rows={points} height={440} />
+                        ) : (
+                            <Chart
+                                joined
+                                fitted
+                                label={label}
+                                series={series}
+                                points={points}
+                                axis="time"
+                                height={440}
+                                words={words}
+                            />
+                        )}
+                        <Row>
+                            <Check label="As a table" value={asTable} onChange={setAsTable} />
+                            <Hint role="status">
+                                {label}
+                                {overview.time !== undefined && `, by the documents' ${overview.time}`}
+                                {known > values.length && `; ${count(values.length)} of ${total} series`}
+                            </Hint>
+                        </Row>
+                    </>
+                );
+            }}
+        </RemoteData>
+    );
+}
+
+export default function SeriesChart({ place }: { place: Place }) {
+    const parameters = useParameters();
+    // A range that ends now moves on with each answer.
+    const query = useQuery({ ...overviewQuery(place), refetchInterval: parameters.has("last") && 30_000 });
+    function chart(overview: Overview | null) {
+        if (!overview)
+            return (
+                <Hint>
+                    There are no numeric points yet. See the{" "}
+                    <Link href={href("data", place.namespace, place.collection, "documents")}>documents</Link>.
+                </Hint>
+            );
+        const asked = questionOf(parameters, overview, query.dataUpdatedAt);
+        if (asked instanceof Error)
+            return (
+                <>
+                    <ErrorAlert error={asked} />
+                    <Button sx={{ alignSelf: "start" }} href={href("data", place.namespace, place.collection, "chart")}>
+                        Reset the chart
+                    </Button>
+                </>
+            );
+        return (
+            <>
+                <Settings overview={overview} asked={asked} />
+                {asked.from < asked.to ? (
+                    <Windows place={place} overview={overview} asked={asked} />
+                ) : (
+                    <Hint role="alert">The range has to start before it ends.</Hint>
+                )}
+            </>
+        );
+    }
+    return (
+        <Panel title="Chart" actions={<Button onClick={refresh}>Refresh</Button>}>
+            <RemoteData query={query}>{chart}</RemoteData>
+        </Panel>
+    );
+}

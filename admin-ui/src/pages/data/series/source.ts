@@ -1,0 +1,179 @@
+/** Reads a time-series collection for its chart: its points or, if it has none, its documents that hold a time. */
+
+import { queryOptions } from "@tanstack/react-query";
+import { type Api, call } from "@/api/call";
+import { fieldsQuery, type Place } from "@/api/catalog";
+import { rowsOf } from "@/api/rows";
+import { attributes, scaleOf } from "@/results/shapes";
+import type { Point } from "@/ui/Chart";
+import { isNumber, member } from "@/values/json";
+
+export const TAG_VALUES_MAX = 1000;
+const TAGS_MAX = 20;
+const WINDOWS_MAX = 400;
+const [SECOND, MINUTE, HOUR, DAY] = [1000, 60_000, 3_600_000, 86_400_000];
+const STEPS = [
+  ...[1, 5, 15, 30].map((n) => n * SECOND),
+  ...[1, 2, 5, 10, 15, 30].map((n) => n * MINUTE),
+  ...[1, 2, 3, 6, 12].map((n) => n * HOUR),
+];
+
+/** Unix milliseconds; `to` is exclusive. */
+export interface Range {
+  from: number;
+  to: number;
+}
+
+export interface Overview {
+  /** The attribute that holds a document's time; undefined for points. */
+  time?: string;
+  /** The numeric fields, the most telling first. */
+  fields: string[];
+  extent: Range;
+  /** The first values of each tag, in order. */
+  tags: Map<string, string[]>;
+}
+
+export interface Question extends Range {
+  field: string;
+  aggregate: string;
+  tag?: string;
+  /** The values of the tag that get a line each. */
+  values: string[];
+}
+
+/** The length of the windows that a range is drawn in. */
+export function stepOf({ from, to }: Range): number {
+  const least = (to - from) / WINDOWS_MAX;
+  return STEPS.find((step) => step >= least) ?? Math.ceil(least / DAY) * DAY;
+}
+
+async function points(place: Place, asked: Omit<Api["PointsQuery"], "collection">, signal: AbortSignal) {
+  return (await call("post", "/timeseries/query", { body: { ...place, ...asked }, signal, deadlineMs: 60_000 })).series;
+}
+
+async function ofPoints(place: Place, signal: AbortSignal): Promise<Omit<Overview, "tags"> | undefined> {
+  const [days] = await points(place, { by: [], every: "1d", aggregates: ["count", "avg"] }, signal);
+  const [first, last] = [days?.time[0], days?.time.at(-1)];
+  if (!days || first === undefined || last === undefined) return undefined;
+  const minutes = async (day: number) =>
+    (await points(place, { by: [], every: "1m", aggregates: ["count"], from: day, to: day + DAY }, signal))[0]?.time;
+  const [early, late] = await Promise.all([minutes(first), minutes(last)]);
+  const fields = Object.keys(days.values).flatMap((name) =>
+    name.endsWith("_avg") ? name.slice(0, -"_avg".length) : [],
+  );
+  return { fields, extent: { from: early?.[0] ?? first, to: (late?.at(-1) ?? last + DAY) + MINUTE } };
+}
+
+async function ofDocuments(place: Place, signal: AbortSignal): Promise<Omit<Overview, "tags"> | undefined> {
+  const ask = <T>(rest: string, params = {}) =>
+    rowsOf<T>(
+      place.namespace,
+      { query: `FOR d IN @@collection ${rest}`, params: { "@collection": place.collection, ...params } },
+      signal,
+    );
+  const sample = await ask("LIMIT 50 RETURN d");
+  const all = attributes(sample);
+  const time = all.find((one) => scaleOf(one, sample) === "time")?.name;
+  if (time === undefined) return undefined;
+  const [[from, to] = []] = await ask<(number | null)[]>(
+    "FILTER d.@time != null LET t = DATE_TIMESTAMP(d.@time) COLLECT AGGREGATE a = MIN(t), z = MAX(t) RETURN [a, z]",
+    { time: [time] },
+  );
+  // Measurements have fractions; years and identifiers do not.
+  const measured = all
+    .filter((one) => scaleOf(one, sample) === "number")
+    .map(({ name, value }) => ({ name, whole: sample.every((row) => Number.isInteger(value(row) ?? 0)) }));
+  const fields = measured.toSorted((a, b) => Number(a.whole) - Number(b.whole)).map(({ name }) => name);
+  return typeof from === "number" && typeof to === "number"
+    ? { time, fields, extent: { from, to: to + 1 } }
+    : undefined;
+}
+
+const TAG_VALUES = `
+FOR tag IN @tags
+  RETURN [tag, (FOR d IN @@collection FILTER IS_STRING(d[tag]) COLLECT value = d[tag] LIMIT @count RETURN value)]`;
+
+/** Null if there is nothing to draw. */
+export const overviewQuery = (place: Place) =>
+  queryOptions({
+    queryKey: ["series", place],
+    staleTime: 10_000,
+    queryFn: async ({ client, signal }): Promise<Overview | null> => {
+      const found = (await ofPoints(place, signal)) ?? (await ofDocuments(place, signal));
+      if (!found?.fields.length) return null;
+      const tags = (await client.query(fieldsQuery(place))).fields
+        .filter(({ names, path, types }) => names?.length === 1 && path !== found.time && "string" in types)
+        .map(({ path }) => path)
+        .slice(0, TAGS_MAX);
+      const params = { "@collection": place.collection, tags, count: TAG_VALUES_MAX + 1 };
+      return {
+        ...found,
+        tags: new Map(await rowsOf<[string, string[]]>(place.namespace, { query: TAG_VALUES, params }, signal)),
+      };
+    },
+  });
+
+type Window = [time: number, tagValue: unknown, value: unknown];
+
+async function windowsOfPoints(place: Place, asked: Question, signal: AbortSignal): Promise<Window[]> {
+  const { from, to, field, aggregate, tag, values } = asked;
+  const step = stepOf(asked);
+  const every = step % DAY === 0 ? `${step / DAY}d` : `${step / SECOND}s`;
+  const grouping = tag === undefined ? { by: [] } : { by: [tag], tags: { [tag]: values } };
+  const series = await points(
+    place,
+    { ...grouping, from, to, every, fields: [field], aggregates: [aggregate] },
+    signal,
+  );
+  return series.flatMap(({ tags, time, values: columns }) => {
+    const column = member(columns, `${field}_${aggregate}`) as unknown[] | undefined;
+    return time.map((at, row): Window => [at, member(tags, tag ?? ""), column?.[row]]);
+  });
+}
+
+function windowsOfDocuments(place: Place, time: string, asked: Question, signal: AbortSignal): Promise<Window[]> {
+  const { from, to, field, aggregate, tag, values } = asked;
+  const query = `
+FOR d IN @@collection
+  FILTER d.@time != null && IS_NUMBER(d.@field) ${tag === undefined ? "" : "&& d.@tag IN @values"}
+  LET t = DATE_TIMESTAMP(d.@time)
+  FILTER t >= @from && t < @to
+  COLLECT start = FLOOR(t / @step) * @step, line = ${tag === undefined ? "null" : "d.@tag"}
+    AGGREGATE a = AVG(d.@field), lo = MIN(d.@field), hi = MAX(d.@field), s = SUM(d.@field), n = COUNT()
+  RETURN [start, line, {"avg": a, "min": lo, "max": hi, "sum": s, "count": n}[@aggregate]]`;
+  const params = {
+    "@collection": place.collection,
+    time: [time],
+    field: [field],
+    from,
+    to,
+    step: stepOf(asked),
+    aggregate,
+  };
+  return rowsOf(
+    place.namespace,
+    { query, params: tag === undefined ? params : { ...params, tag: [tag], values } },
+    signal,
+  );
+}
+
+/** The chart's points, with one value for each of the question's `values`, or a single one without a tag. */
+export const windowsQuery = (place: Place, time: string | undefined, asked: Question) =>
+  queryOptions({
+    queryKey: ["windows", place, time, asked],
+    queryFn: async ({ signal }): Promise<{ asked: Question; points: Point[] }> => {
+      const windows = await (time === undefined
+        ? windowsOfPoints(place, asked, signal)
+        : windowsOfDocuments(place, time, asked, signal));
+      const lines = asked.tag === undefined ? [undefined] : asked.values;
+      const found = [...Map.groupBy(windows, ([at]) => at)].map(([x, here]) => ({
+        x,
+        values: lines.map((line) => {
+          const value = here.find(([, of]) => line === undefined || of === line)?.[2];
+          return isNumber(value) ? Number(value) : null;
+        }),
+      }));
+      return { asked, points: found.sort((a, b) => a.x - b.x) };
+    },
+  });
