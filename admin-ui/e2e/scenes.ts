@@ -33,9 +33,8 @@ export const SCENES = {
   start,
   table: question("Planes by maker", "BOEING1630"),
   json: question("The longest delay, with its weather", /"minutes_late":\s1301/),
-  graph: question("Routes from JFK", /LAX.*67 vertices, 66 links/),
-  async explorer(user) {
-    await question("Routes from JFK", "67 vertices")(user);
+  async graph(user) {
+    await question("Routes from JFK", /LAX.*67 vertices, 66 links/)(user);
     await user.the("option", "DEN, airports").locator("circle").last().dblclick();
     await user.sees("Added 2 neighbors.");
     await user.sees("Denver Intl");
