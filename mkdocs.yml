@@ -128,6 +128,8 @@ nav:
       - operate/migration.md
       - operate/resharding.md
       - operate/access.md
+      - operate/quotas.md
+      - operate/audit.md
       - operate/backup.md
       - operate/data-directory.md
       - operate/recovery.md

@@ -239,6 +239,13 @@ groups:
         annotations:
           summary: The scheduled backup is more than an hour overdue.
           runbook: docs/operate/monitoring.md#themisbackupold
+      - alert: ThemisAuditFailing
+        expr: themis_audit_failing == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot write its audit log."
+          runbook: docs/operate/monitoring.md#themisauditfailing
       - alert: ThemisRebalanceFailed
         expr: max by (job) (themis_rebalance_state{state="failed"}) == 1
         for: 1m

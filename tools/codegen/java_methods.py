@@ -50,7 +50,9 @@ _GROUPS: Final = (
     _Group("CollectionCalls", "/namespaces", "What a client can do with namespaces and collections."),
     _Group("FileCalls", "/imports|/query/exports", "What a client can do with files: exports and imports."),
     _Group("SeriesCalls", "/timeseries", "What a client can do with time series by one operation."),
-    _Group("AccessCalls", "/access", "What a client can do with users, grants and tokens."),
+    _Group("QuotaCalls", "/access/(quotas|audit)", "What a client can do with quotas and the audit log."),
+    _Group("TokenCalls", "/access/tokens", "What a client can do with sessions and API tokens."),
+    _Group("AccessCalls", "/access", "What a client can do with users and grants."),
     _Group("OperationCalls", "/", "What else a client can do by one operation."),
 )
 

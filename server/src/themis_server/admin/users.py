@@ -23,6 +23,8 @@ from themis_server.security.admin_files import ADMIN
 from themis_server.security.passwords import PasswordHash
 from themis_server.security.rights import ALL, CLUSTER_ADMIN, UNSCOPED, Grant, Principal
 
+RESET_ADMIN: Final = "resetAdmin"
+"""The operation in the audit log for `reset_admin`, which is none of the API."""
 USERS_MAX: Final = 1000
 GRANTS_MAX: Final = 256
 """Per user."""
@@ -131,7 +133,7 @@ class Users:
             return [Put(USERS + ADMIN, _encode(user))]
 
         await self._change(plan, "enforced" if enforce else None)
-        self._access.report(AccessEvent("administration", ADMIN, operation="resetAdmin", status=200))
+        self._access.report(AccessEvent("administration", ADMIN, operation=RESET_ADMIN, status=200))
 
     def _with_password(self, name: str, hashed: PasswordHash) -> Put:
         user = msgspec.structs.replace(self.get(name), password=hashed, must_change_password=False)

@@ -5,7 +5,8 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Iterator
 from contextlib import suppress
-from typing import Any, Final
+from http import HTTPStatus
+from typing import Final
 
 import msgspec
 import orjson
@@ -34,6 +35,7 @@ _REFUSALS: Final = (ErrorCode.FORBIDDEN, ErrorCode.NAMESPACE_NOT_FOUND, ErrorCod
 _URNS_MAX: Final = 20
 _DETAILS_MAX: Final = 16
 _TEXT_MAX: Final = 200
+_TARGET_MAX: Final = 600
 _PARSED_BYTES_MAX: Final = 64 << 10
 
 
@@ -52,8 +54,19 @@ class Auditor:
     def _on_event(self, event: AccessEvent) -> None:
         if event.kind == "administration" and event.request_id:
             return  # `conclude` records it, with its details
-        fields: dict[str, Any] = {name: _text(value) for name, value in event._asdict().items() if name != "status"}
-        record = Record(time_of(self._now_ms()), status=event.status, **fields)
+        record = Record(
+            time_of(self._now_ms()),
+            event.kind,
+            user=_text(event.user),
+            token_id=event.token_id,
+            address=event.address,
+            request_id=event.request_id,
+            operation=event.operation,
+            namespace=_text(event.namespace),
+            target=_text(event.target, _TARGET_MAX),
+            status=event.status,
+            role=event.role,
+        )
         self._release()
         if event.operation:
             self._recorder.record(record)
@@ -80,7 +93,7 @@ class Auditor:
             address=call.request.origin.address,
             request_id=call.request_id,
             operation=operation,
-            target=_text(call.redacted_target(), 2 * _TEXT_MAX),
+            target=_text(call.redacted_target(), _TARGET_MAX),
             status=response.status,
             details={} if error is None else {"error": error},
         )
@@ -91,7 +104,7 @@ class Auditor:
             self._recorder.record(replace(record, **about))
         elif operation in ADMINISTRATION:
             # A rejected body may hold anything, such as a password under a misspelled name.
-            details = record.details or _details(call, response)
+            details = _details(call, response) if response.status < HTTPStatus.BAD_REQUEST else record.details
             self._recorder.record(replace(record, namespace=_text(_namespace(call)), details=details))
         elif operation == "logIn":
             self._recorder.record(replace(record, kind="login_failed" if error else "login"))

@@ -161,7 +161,7 @@ class Gate:
         if not self._access.is_enforced:
             self._access.report(event._replace(kind="would_refuse"))
             return
-        self._access.report(event._replace(kind="refused"))
+        self._access.report(event._replace(kind="refused", status=error.status))
         raise error
 
     @staticmethod

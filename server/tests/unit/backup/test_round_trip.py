@@ -282,7 +282,8 @@ _COVERED = {
     "Definitions": "namespaces collections graphs queries",
     "CollectionDefinition": "namespace name record indexes schema",
     "NamedRecord": "namespace name record",
-    "NamespaceRecord": "options created_ms",
+    "NamespaceRecord": "options created_ms quota",
+    "Quota": "stored_bytes collections requests_per_s concurrent_queries",  # left out; see access/test_quotas.py
     "NamespaceOptions": "auto_create_collections",
     "CollectionRecord": "id model options created_ms points_expired_ms staged_for",
     "CollectionOptions": "description cache_max_age_s change_feed points_retention_days",

@@ -37,6 +37,7 @@ class Recorder:
         self._has_events = asyncio.Event()
         self._dropped = Counter[LogName]()
         """Since the last notice of it."""
+        self._next_notice_s = 0.0
         self._second = 0
         self._refusals = Counter[str | None]()
         """In this second, by address, and under None in all."""
@@ -47,6 +48,8 @@ class Recorder:
         name = _log_of(record)
         queue = self.chains[name].queue
         if len(queue) >= QUEUED_MAX or (name == "refusals" and not self._admits_refusal(record.address)):
+            if not self._dropped:
+                self._has_events.set()
             self._dropped[name] += 1
             self._instruments.audit_dropped.labels(name).inc()
             return
@@ -76,7 +79,7 @@ class Recorder:
         try:
             while True:
                 self._has_events.clear()
-                await self.flush()
+                await self.flush(with_notices=self._clock.monotonic_s() >= self._next_notice_s)
                 await asyncio.sleep(_RETRY_S if self._is_failing else _PAUSE_S)
                 if not self._is_failing:
                     with suppress(TimeoutError):
@@ -85,9 +88,9 @@ class Recorder:
         finally:
             await asyncio.shield(self._start_write())
 
-    async def flush(self) -> None:
-        """Write what is queued, as far as the disk allows."""
-        await asyncio.shield(self._start_write())
+    async def flush(self, *, with_notices: bool = True) -> None:
+        """Write what is queued, as far as the disk allows, and `with_notices` how many events were dropped."""
+        await asyncio.shield(self._start_write(with_notices=with_notices))
         if self._is_failing and not self.failures():
             await asyncio.shield(self._start_write())  # the notices of what was dropped meanwhile
         failures = self.failures()
@@ -96,8 +99,9 @@ class Recorder:
             self._instruments.audit_failing.set(len(failures) > 0)
             _log.warning("audit.failing" if failures else "audit.recovered", why="; ".join(failures.values()))
 
-    def _start_write(self) -> asyncio.Future[None]:
-        for name in [name for name in self._dropped if not self.chains[name].failure]:
+    def _start_write(self, *, with_notices: bool = True) -> asyncio.Future[None]:
+        for name in [name for name in self._dropped if with_notices and not self.chains[name].failure]:
+            self._next_notice_s = self._clock.monotonic_s() + _RETRY_S
             message = f"{self._dropped.pop(name):,} events were dropped: too many came, or the disk took none"
             self.chains[name].queue.append(notice(time_of(self._clock.unix_ms()), message))
         return asyncio.get_running_loop().run_in_executor(self._thread, self._write)

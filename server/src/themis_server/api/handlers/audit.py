@@ -15,6 +15,7 @@ from themis_server.admin.audit.chain import Head
 from themis_server.admin.audit.cluster import ClusterAudit, Event, Heads, Positions
 from themis_server.admin.audit.reading import Filter
 from themis_server.admin.audit.records import LOGS, LogName
+from themis_server.admin.users import RESET_ADMIN
 from themis_server.api.call import Call, QueryValue
 from themis_server.api.codec import decode_cursor, encode_cursor
 from themis_server.api.response import Response
@@ -25,7 +26,7 @@ from themis_server.gateway.features import Feature
 from themis_server.security.rights import ALL
 
 _SCOPE: Final = "audit"
-_OPERATION_IDS: Final = frozenset([operation.operation_id for operation in OPERATIONS])
+_OPERATION_IDS: Final = frozenset([operation.operation_id for operation in OPERATIONS]) | {RESET_ADMIN}
 _KINDS: Final = get_args(models.AuditKind)
 _HEAD: Final = re.compile(rf"([A-Za-z0-9_.-]{{1,63}}):({'|'.join(LOGS)}):([1-9][0-9]{{0,14}}):([0-9a-f]{{64}})")
 _OPTIONAL: Final = frozenset(models.AuditEvent.__struct_fields__) - {"node_id", "log"}

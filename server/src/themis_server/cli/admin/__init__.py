@@ -6,6 +6,8 @@ cluster.py   subcommands that inspect and change a cluster
 resharding.py  subcommands that add, remove, rebalance and verify shards
 waiting.py   --wait: polls until an operation has completed
 access.py    subcommands for users, grants, tokens and the access mode
+quotas.py    subcommands for quotas
+audit.py     subcommands that read and verify the audit log
 backup.py    subcommands for backups
 certs.py     subcommands that issue certificates (offline)
 output.py    table, wide, json and yaml output

@@ -44,7 +44,7 @@ _TOKENS: Final = (
     _field("READ-ONLY", "read_only"),
     _field("CREATED", "created_at", wide=True),
     _field("EXPIRES", "expires_at"),
-    Column("DESCRIPTION", lambda token: "".join([c if c.isprintable() else "?" for c in token["description"]])),
+    _field("DESCRIPTION", "description"),
 )
 _REFUSALS: Final = (
     _field("USER", "user"),

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Literal, NamedTuple, TypeAlias
 
-__all__ = ["Column", "Format", "render", "table"]
+__all__ = ["Column", "Format", "printable", "render", "table"]
 
 Format: TypeAlias = Literal["table", "wide", "json", "yaml"]
 
@@ -22,7 +23,8 @@ class Column(NamedTuple):
 def render(document: Any, form: Format, draw: Callable[[bool], str]) -> str:
     """Format a document; `draw(wide)` produces the table form."""
     if form == "json":
-        return json.dumps(document, indent=2, ensure_ascii=False) + "\n"
+        text = json.dumps(document, indent=2, ensure_ascii=False)
+        return re.sub(r"[^\n -~]", lambda c: c[0] if c[0].isprintable() else json.dumps(c[0])[1:-1], text) + "\n"
     if form == "yaml":
         import yaml  # slow to import
 
@@ -34,11 +36,16 @@ def table(rows: Sequence[Mapping[str, Any]], columns: Sequence[Column], *, wide:
     """Format rows as a table with aligned columns."""
     shown = [column for column in columns if wide or not column.wide]
     cells = [[column.header for column in shown]]
-    cells += [[_text(column.cell(row)) for column in shown] for row in rows]
+    cells += [[printable(_text(column.cell(row))) for column in shown] for row in rows]
     widths = [max(len(line[number]) for line in cells) for number in range(len(shown))]
     return "\n".join(
         "  ".join(cell.ljust(width) for cell, width in zip(line, widths, strict=True)).rstrip() for line in cells
     )
+
+
+def printable(text: str) -> str:
+    """Escape what a terminal would obey instead of showing: control codes, line breaks and changes of direction."""
+    return "".join([c if c.isprintable() else c.encode("unicode_escape").decode() for c in text])
 
 
 def _text(value: object) -> str:

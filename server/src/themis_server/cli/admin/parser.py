@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Final, TypeAlias
 
 from themis_server.backup.errors import BackupError
-from themis_server.cli.admin import access, backup, certs, cluster, resharding, trust
+from themis_server.cli.admin import access, audit, backup, certs, cluster, quotas, resharding, trust
 from themis_server.cli.admin.client import AdminError, Client, TlsFiles
 from themis_server.config.values import strip_quotes
 from themis_server.security.certificates import CA_DAYS, NODE_DAYS, CertificateError
@@ -118,6 +118,8 @@ def _parser() -> argparse.ArgumentParser:
         "fingerprint", metavar="FINGERPRINT", type=trust.parse_fingerprint, help="as the node printed it: sha256:..."
     )
     access.add_commands(commands, _add_api_command)
+    quotas.add_commands(commands, _add_api_command)
+    audit.add_commands(commands, _add_api_command)
     _add_tokens(commands)
     _add_certs(commands)
     return parser

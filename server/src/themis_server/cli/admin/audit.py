@@ -1,0 +1,138 @@
+"""The subcommands that read and verify the audit log."""
+
+from __future__ import annotations
+
+import argparse
+import re
+import sys
+from collections.abc import Callable, Mapping
+from datetime import UTC, datetime, timedelta
+from typing import Any, Final, TypeAlias
+from urllib.parse import urlencode
+
+from themis_server.cli.admin.client import Client
+from themis_server.cli.admin.output import Column, printable, render, table
+from themis_server.cli.output import print_text
+
+_Actions: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
+_Verb: TypeAlias = Callable[[Client, argparse.Namespace], int]
+_AddCommand: TypeAlias = "Callable[[_Actions, str, str, _Verb], argparse.ArgumentParser]"
+
+_PAGE_MAX: Final = 1000
+_UNITS_S: Final = {"s": 1, "m": 60, "h": 3600, "d": 86_400}
+_FILTERS: Final = ("namespace", "user", "kind", "operation", "since", "until")
+
+
+def _field(header: str, name: str, *, wide: bool = False) -> Column:
+    return Column(header, lambda row: row.get(name), wide)
+
+
+def _subject(event: Mapping[str, Any]) -> str:
+    details = dict(event.get("details", {})) | ({"lacks": event["role"]} if "role" in event else {})
+    message = details.pop("message") if event["kind"] == "notice" and "message" in details else event.get("target")
+    parts = [message, *[f"{name}={value}" for name, value in details.items()], *event.get("urns", ())]
+    return " ".join(filter(None, parts))
+
+
+_EVENTS: Final = (
+    Column("TIME", lambda event: re.sub(r"\.[0-9]+", "", event["time"])),
+    _field("NODE", "node_id", wide=True),
+    _field("KIND", "kind"),
+    _field("USER", "user"),
+    _field("TOKEN", "token_id", wide=True),
+    _field("ADDRESS", "address"),
+    _field("REQUEST", "request_id", wide=True),
+    _field("OPERATION", "operation"),
+    _field("NAMESPACE", "namespace"),
+    _field("STATUS", "status"),
+    Column("WHAT", _subject),
+)
+_CHAINS: Final = (
+    _field("NODE", "node_id"),
+    _field("LOG", "log"),
+    _field("EVENTS", "events"),
+    Column("STATE", lambda chain: "BROKEN" if chain["problems"] else "intact"),
+    _field("HEAD", "head"),
+)
+
+
+def add_commands(commands: _Actions, add: _AddCommand) -> None:
+    """Declare the subcommands; `add` creates one that connects to a cluster."""
+    group = commands.add_parser("audit", help="read and verify the audit log", allow_abbrev=False)
+    actions = group.add_subparsers(title="commands", metavar="COMMAND", required=True)
+    command = add(actions, "list", "list the events of all nodes, the latest first", list_events)
+    command.add_argument("--namespace", metavar="NAME", help="only those of this namespace")
+    command.add_argument("--user", metavar="USER", help="only those of this user")
+    command.add_argument(
+        "--kind", metavar="KIND", help="administration, login, login_failed, refused, would_refuse, data or notice"
+    )
+    command.add_argument("--operation", metavar="ID", help="an operation of the HTTP API, such as dropCollection")
+    command.add_argument("--since", metavar="TIME", type=_time, help="such as 2026-11-23T08:00:00Z, or 12h for ago")
+    command.add_argument("--until", metavar="TIME", type=_time, help="like --since")
+    command.add_argument("--limit", metavar="N", type=_limit, default=50, help="how many at most (default: 50)")
+    command.add_argument("--page", metavar="PAGE", help="go on where an earlier listing ended")
+    command = add(actions, "verify", "check that no event was edited, removed or reordered", verify)
+    command.add_argument(
+        "--head", metavar="HEAD", action="append", help="a head printed earlier, which must still be there; repeatable"
+    )
+
+
+def _time(text: str) -> str:
+    if found := re.fullmatch(r"([0-9]{1,5})([smhd])", text):
+        return (datetime.now(UTC) - timedelta(seconds=int(found[1]) * _UNITS_S[found[2]])).isoformat()
+    try:
+        time = datetime.fromisoformat(text)
+    except ValueError:
+        raise argparse.ArgumentTypeError(f"must be a date, a time, or an age such as 12h, not {text!r}") from None
+    return time.replace(tzinfo=time.tzinfo or UTC).isoformat()
+
+
+def _limit(text: str) -> int:
+    if not re.fullmatch(r"[1-9][0-9]{0,8}", text):
+        raise argparse.ArgumentTypeError(f"must be a positive number, not {text!r}")
+    return int(text)
+
+
+def list_events(client: Client, options: argparse.Namespace) -> int:
+    """List events; 1 if some may be lacking."""
+    filters = {name: value for name in _FILTERS if (value := getattr(options, name)) is not None}
+    items: list[Any] = []
+    missing, warnings, following = set[str](), set[str](), options.page
+    while True:
+        query = filters | {"limit": min(options.limit - len(items), _PAGE_MAX)}
+        page = client.get("/access/audit?" + urlencode(query | ({} if following is None else {"page": following})))
+        items += page["items"]
+        missing.update(page["missing"])
+        warnings.update(page["warnings"])
+        following = page.get("next_page")
+        if following is None or len(items) >= options.limit:
+            break
+    document = {"items": items, "missing": sorted(missing), "warnings": sorted(warnings)}
+    document |= {} if following is None else {"next_page": following}
+    status = print_text(render(document, options.output, lambda wide: table(items, _EVENTS, wide=wide)))
+    notes = [
+        *[f"{node_id} did not respond, so its events are lacking" for node_id in sorted(missing)],
+        *sorted(warnings),
+    ]
+    if following is not None and options.output in ("table", "wide"):
+        notes.append(f"there are older events: raise --limit, or add --page {following}")
+    for note in notes:
+        print(printable(note), file=sys.stderr)
+    return status or int(bool(missing or warnings))
+
+
+def verify(client: Client, options: argparse.Namespace) -> int:
+    """Verify all chains; 1 unless they are intact."""
+    result = client.get(
+        "/access/audit/verification" + ("?" + urlencode({"heads": ",".join(options.head)}) if options.head else "")
+    )
+    lines = [
+        f"{chain['node_id']}, {chain['log']}: {label}{text}"
+        for chain in result["items"]
+        for label, texts in (("", chain["problems"]), ("note: ", chain["notes"]))
+        for text in texts
+    ]
+    lines += [f"{node_id} did not respond, so its log is not verified" for node_id in result["missing"]]
+    lines.append("the audit log is intact" if result["intact"] else "the audit log FAILED verification")
+    text = "\n".join([table(result["items"], _CHAINS, wide=False), *map(printable, lines)])
+    return print_text(render(result, options.output, lambda wide: text)) or int(not result["intact"])

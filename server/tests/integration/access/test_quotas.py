@@ -1,0 +1,340 @@
+"""Quotas on every path of one node. `cluster/test_quotas.py` has three nodes."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from server.tests.access_client import Caller, outcome, urn
+from server.tests.conformance import operations
+from server.tests.integration.access.requests import Stage
+from server.tests.integration.access.tenants import DOCS, Request, Tenants, send
+from server.tests.integration.access.walk import error_of
+from server.tests.integration.backup_cases import BYTES, CHUNK, plan
+from server.tests.process import Node
+from server.tests.uploads import ended, sent
+from themis import DiskFull, ThemisClient
+from themis_server.backup.plan import Selection, plan_restore
+from themis_server.backup.repository import open_repository
+from themis_server.cli.admin import main
+
+SHOP = "/access/quotas/shop"
+HEADER_BYTES = 12
+NOT_RATE_LIMITED = {
+    *("deleteEntity", "deleteByKey", "batchDelete", "dropCollection", "dropIndex", "dropSchema", "dropGraph"),
+    *("dropSavedQuery", "queryNext", "queryClose", "queryRunning", "queryStop", "querySlow", "createImport"),
+    *("getImport", "deleteImport", "sendImportPart", "previewImport", "cancelImport", "listImportRejects"),
+    *("listGrants", "grantRole", "revokeRole", "listAuditEvents", "getQuota", "dropNamespace"),
+}
+"""Deletes, what continues a query or an import, and the management of access."""
+
+
+def _declaring(code: str) -> list[str]:
+    return [name for name, operation in operations().items() if code in operation.codes]
+
+
+@pytest.fixture
+def root(tenants: Tenants) -> Iterator[Caller]:
+    yield tenants.root
+    tenants.root.ok("DELETE", SHOP)
+
+
+@pytest.fixture
+def lab(root: Caller) -> Iterator[Callable[..., Any]]:
+    """Create the namespace lab; the function sets its quota if given limits, and returns its usage."""
+    root.ok("POST", "/namespaces", {"name": "lab"})
+    yield lambda **limits: root.ok("PUT" if limits else "GET", "/access/quotas/lab", limits or None)["usage"]
+    root.ok("DELETE", "/namespaces/lab?force=true")
+
+
+def _one_request_left(root: Caller) -> None:
+    root.ok("PUT", SHOP, {"collections": 1000})  # without a rate, what was spent is forgotten
+    root.ok("PUT", SHOP, {"requests_per_s": 1})
+
+
+def _refusal(attempt: Callable[[], Any]) -> Any:
+    """Return the first 429. Each attempt that passes uses up the rate again, however slow the machine is."""
+    return next(reply for reply in (attempt() for _ in range(20)) if _status(reply) == 429)
+
+
+def _status(reply: Any) -> int:
+    return int(getattr(reply, "status", 0) or reply.status_code)
+
+
+# Requests per second
+
+
+def test_every_operation_on_a_namespace_is_rate_limited_or_exempt() -> None:
+    served = json.loads((Path(__file__).parents[3] / "src/themis_server/_generated/openapi.json").read_text())
+    scoped = {
+        operation["operationId"]
+        for item in served["paths"].values()
+        for operation in item.values()
+        if isinstance(operation, dict) and operation["x-themis-access"].get("scope") == "namespace"
+    }
+    assert scoped - NOT_RATE_LIMITED == set(_declaring("rate_limited"))
+
+
+@pytest.mark.parametrize("operation_id", _declaring("rate_limited"))
+def test_a_request_counts_once(tenants: Tenants, root: Caller, operation_id: str) -> None:
+    with ExitStack() as cleanup:
+        request = Stage(tenants, root, cleanup).request(operation_id)
+        cleanup.callback(root.ok, "DELETE", SHOP)
+        _one_request_left(root)
+        assert error_of(send(tenants.port, root, operation_id, request)) == ""
+        refusal = _refusal(lambda: send(tenants.port, root, operation_id, request))
+        assert (error_of(refusal), refusal.header("retry-after")) == ("rate_limited", "1")
+
+
+@pytest.mark.parametrize("operation_id", sorted(NOT_RATE_LIMITED))
+def test_the_exempt_pass_when_the_rate_is_used_up(tenants: Tenants, root: Caller, operation_id: str) -> None:
+    with ExitStack() as cleanup:
+        request = Stage(tenants, root, cleanup).request(operation_id)
+        cleanup.callback(root.ok, "DELETE", SHOP)
+        _one_request_left(root)
+        _refusal(lambda: root("GET", DOCS))
+        assert error_of(send(tenants.port, root, operation_id, request)) == ""
+
+
+def test_strangers_do_not_use_up_the_rate(tenants: Tenants, root: Caller) -> None:
+    _one_request_left(root)
+    for stranger in (tenants["nobody"], tenants["foreigner"], tenants["operator"]):
+        for reply in (
+            stranger("GET", f"/entity/{urn('shop')}"),
+            stranger("GET", DOCS),
+            stranger("POST", "/batch/get", {"urns": [urn("shop")]}),
+            stranger("POST", "/write?db=shop", b"cpu v=1"),
+            stranger.query("RETURN 1"),
+        ) * 2:
+            assert reply.status_code != 429
+    assert outcome(tenants["reader"]("GET", f"/entity/{urn('shop')}")) == 200
+
+
+def test_no_spelling_and_no_cache_escapes_the_rate(tenants: Tenants, root: Caller) -> None:
+    reader, entity = tenants["reader"], urn("shop")
+    lookup = f"RETURN DOCUMENT('{entity}').of"
+    attempts: list[Callable[[], Any]] = [
+        lambda: reader("GET", "/entity/" + entity.replace(":", "%3a").replace("shop", "%73hop")),
+        lambda: reader("GET", "/entity/" + entity.replace("urn:themis", "URN:THEMIS")[:-1] + "%30"),
+        lambda: reader("GET", "/namespaces/%73hop"),
+        lambda: reader.query(lookup),
+        lambda: reader.query(lookup, "elsewhere"),
+        lambda: reader("POST", "/graph/traverse", {"start": entity, "namespace": "elsewhere"}),
+    ]
+    for attempt in attempts:
+        root.ok("DELETE", SHOP)
+        assert [outcome(attempt()) for _ in range(3)] == [200] * 3
+        _one_request_left(root)
+        problem = _refusal(attempt).json()
+        assert (problem["quota"], problem["usage"], problem["limit"]) == ("requests_per_s", 1, 1)
+    assert 'themis_quota_refusals_total{quota="requests_per_s"}' in root("GET", "/metrics").text
+
+
+# Stored bytes and collections
+
+WRITES = sorted({*_declaring("quota_exceeded"), "batchPut"} - {"createCollection", "createGraph", "adminRestore"})
+
+
+@pytest.mark.parametrize("operation_id", [name for name in WRITES if name != "adminRestoreChunk"])
+def test_a_full_namespace_takes_no_write(tenants: Tenants, root: Caller, operation_id: str) -> None:
+    with ExitStack() as cleanup:
+        request = Stage(tenants, root, cleanup).request(operation_id)
+        if operation_id == "queryAql":
+            request = Request({"namespace": "shop", "query": "FOR i IN 1..50 INSERT {} INTO docs"})
+        before = root.ok("PUT", SHOP, {"stored_bytes": 1})["usage"]["stored_bytes"]
+        reply = send(tenants.port, root, operation_id, request)
+        assert error_of(reply) == "quota_exceeded"
+        assert reply.header("retry-after") is None
+        assert f"'shop' has used {before:,} of its quota of 1 stored_bytes".encode() in reply.body
+        assert root.ok("GET", SHOP)["usage"]["stored_bytes"] == before
+
+
+def test_deletes_pass_and_free_the_quota(root: Caller, lab: Callable[..., Any]) -> None:
+    document = b'{"text":"%b"}' % (b"x" * 77)
+    size = len(document) + HEADER_BYTES
+    lab(stored_bytes=5 * size)
+
+    def put(number: int) -> int | str:
+        return outcome(root("PUT", f"/entity/{urn('lab', number)}", document, Content_Type="application/json"))
+
+    assert [put(number) for number in range(1, 7)] == [201] * 5 + ["quota_exceeded"]
+    deletes = [
+        lambda gone: root.ok("DELETE", f"/entity/{gone}"),
+        lambda gone: root.ok("POST", "/batch/delete", {"urns": [gone]}),
+        lambda gone: root.ok("POST", "/transactions", {"operations": [{"op": "delete", "urn": gone}]}),
+        lambda gone: root.query(f"REMOVE '{gone[-36:]}' IN docs", "lab").raise_for_status(),
+    ]
+    for number, delete in enumerate(deletes, 1):
+        delete(urn("lab", number))
+        assert [put(10 + number), put(20)] == [201, "quota_exceeded"]
+    root.ok("DELETE", "/namespaces/lab/collections/docs")
+    assert put(20) == 201
+    assert lab()["stored_bytes"] == size
+
+
+@pytest.mark.parametrize("options", [{}, {"atomic": True}])
+def test_writes_with_constraints_are_limited(root: Caller, lab: Callable[..., Any], options: dict[str, bool]) -> None:
+    root.ok("PUT", f"/entity/{urn('lab')}", {"n": 0})
+    root.ok("POST", "/namespaces/lab/collections/docs/indexes", {"fields": ["n"], "unique": True})
+    lab(stored_bytes=1)
+    assert outcome(root("PUT", f"/entity/{urn('lab', 2)}", {"n": 2})) == "quota_exceeded"
+    assert outcome(root.query("FOR d IN docs UPDATE d WITH {n: 3} IN docs", "lab", options=options)) == "quota_exceeded"
+    assert outcome(root.query("FOR d IN docs REMOVE d IN docs", "lab", options=options)) == 200
+
+
+def test_concurrent_writers_do_not_overshoot_on_one_node(root: Caller, lab: Callable[..., Any]) -> None:
+    lab(stored_bytes=20_000)
+    with ThreadPoolExecutor(8) as pool:
+        puts = pool.map(lambda n: outcome(root("PUT", f"/entity/{urn('lab', n)}", {"t": "x" * 480})), range(1, 81))
+        assert set(puts) == {201, "quota_exceeded"}
+    assert 15_000 < lab()["stored_bytes"] <= 20_000
+
+
+def test_points_count_until_their_series_is_deleted(root: Caller, lab: Callable[..., Any]) -> None:
+    def write(start: int) -> int | str:
+        lines = "\n".join([f"cpu,host={host} v={n} {n}" for host in "ab" for n in range(start, start + 500)])
+        return outcome(root("POST", "/write?db=lab", lines.encode()))
+
+    assert write(0) == 204
+    once = lab(stored_bytes=45_000)["stored_bytes"]
+    assert 16_000 < once < 17_000  # a time and a value of 8 bytes each
+    assert [write(500), write(1000)] == [204, "quota_exceeded"]
+    assert 32_000 < lab()["stored_bytes"] < 34_000
+    root.query("FOR s IN cpu FILTER s.host == 'a' REMOVE s IN cpu", "lab").raise_for_status()
+    assert 16_000 < lab()["stored_bytes"] < 17_000
+    assert write(1000) == 204
+
+
+def test_collections_are_limited_however_they_are_created(root: Caller, lab: Callable[..., Any]) -> None:
+    lab(collections=3)
+    with ThreadPoolExecutor(6) as pool:
+        puts = pool.map(lambda name: outcome(root("PUT", f"/entity/{urn('lab', 1, name)}", {})), "abcdef")
+        assert sorted(map(str, puts)) == ["201"] * 3 + ["quota_exceeded"] * 3
+    edges = [{"collection": "new", "from": ["new2"], "to": ["new2"]}]
+    for reply in (
+        root("POST", "/namespaces/lab/collections", {"name": "new", "model": "document"}),
+        root("POST", "/namespaces/lab/graphs", {"name": "net", "edge_definitions": edges, "integrity": True}),
+        root("POST", "/write?db=lab", b"new v=1"),
+        root.query("INSERT {} INTO new", "lab"),
+    ):
+        assert outcome(reply) == "quota_exceeded", reply.text
+        assert "3 of its quota of 3 collections; drop a collection" in reply.json()["detail"]
+    first = root.ok("GET", "/namespaces/lab/collections")["items"][0]["name"]
+    root.ok("DELETE", f"/namespaces/lab/collections/{first}")
+    assert outcome(root("POST", "/write?db=lab", b"new v=1")) == 204
+
+
+def test_an_import_counts_once_and_stops_when_the_namespace_is_full(
+    node: Node, root: Caller, lab: Callable[..., Any]
+) -> None:
+    with ThemisClient(node.endpoint, "lab", token=root.token) as db:
+        for limits, state in (({"stored_bytes": 10}, "failed"), ({"requests_per_s": 1}, "done")):
+            lab(**limits)
+            status = ended(db, db.start_import(sent(db, b"a,b\n1,2\n3,4\n"), "rows", namespace="lab"))
+            assert status.state == state
+            assert state == "done" or "quota of 10 stored_bytes" in str(status.error)
+
+
+def test_a_backup_has_no_quota(node: Node, root: Caller, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("THEMIS_TOKEN", root.token)
+    root.ok("PUT", SHOP, {"stored_bytes": 1, "requests_per_s": 1})
+    assert main(["backup", "create", str(tmp_path), "--endpoint", node.endpoint]) == 0
+    repository = open_repository(str(tmp_path))
+    definitions = plan_restore(repository, repository.finished()[-1], Selection()).plan.definitions
+    assert definitions.namespaces["shop"].quota is None
+
+
+def test_a_restore_needs_room_and_keeps_the_quota(root: Caller) -> None:
+    def restore() -> Any:
+        whole = plan("restored").replace(b'"is_partial":true', b'"is_partial":false')
+        return root("POST", "/api/admin/restores?overwrite=true", whole, **BYTES)
+
+    root.ok("POST", "/namespaces", {"name": "spec", "options": {"auto_create_collections": False}})
+    root.ok("PUT", "/access/quotas/spec", {"collections": 0})
+    assert outcome(restore()) == "quota_exceeded"
+    root.ok("PUT", "/access/quotas/spec", {"collections": 1, "stored_bytes": 1})
+    root.ok("POST", "/namespaces/spec/collections", {"name": "restored", "model": "document"})
+    chunks = f"/api/admin/restores/{restore().json()['restore_id']}/chunks"
+    assert outcome(root("POST", chunks, CHUNK, **BYTES)) == "quota_exceeded"
+    limits = root.ok("PUT", "/access/quotas/spec", {"collections": 1, "stored_bytes": 100})["limits"]
+    root.ok("POST", chunks, CHUNK, **BYTES)
+    assert restore().json()["state"] == "done"
+    assert root.ok("GET", "/access/quotas/spec")["limits"] == limits
+    root.ok("DELETE", "/namespaces/spec?force=true")
+    root.ok("POST", "/namespaces", {"name": "spec"})
+    assert root.ok("GET", "/access/quotas/spec")["limits"] == {}
+
+
+# Concurrent queries, clients and modes
+
+
+@pytest.mark.parametrize("operation_id", ["queryAql", "createExport", "graphPaths", "queryPoints", "prometheusRead"])
+def test_an_open_cursor_takes_the_place_of_a_query(tenants: Tenants, root: Caller, operation_id: str) -> None:
+    root.ok("PUT", SHOP, {"concurrent_queries": 1})
+    cursor = root.query("FOR d IN docs RETURN d", batch_size=1).json()["cursor"]
+    with ExitStack() as cleanup:
+        request = Stage(tenants, root, cleanup).request(operation_id)
+        if operation_id == "queryAql":
+            body = {"namespace": "shop", "query": "RETURN SLEEP(0)", "options": {"consistency": "snapshot"}}
+            request = replace(request, body=body)
+        problem = send(tenants.port, root, operation_id, request).json()
+        assert (problem["code"], problem["quota"], problem["usage"]) == ("rate_limited", "concurrent_queries", 1)
+        assert outcome(tenants["foreigner"].query("RETURN SLEEP(0)")) == 200
+        root.ok("DELETE", f"/query/cursor/{cursor}")
+        reply = send(tenants.port, root, operation_id, request)
+        assert error_of(reply) == ""
+        if operation_id == "createExport":
+            root("GET", reply.json()["path"])
+
+
+def test_the_sdk_retries_a_rate_refusal_but_not_a_full_namespace(
+    node: Node, root: Caller, lab: Callable[..., Any]
+) -> None:
+    with ThemisClient(node.endpoint, "lab", token=root.token) as db:
+        lab(requests_per_s=1)
+        for key in ("a", "b"):
+            db.put("document", "docs", key, {})
+        lab(stored_bytes=1)
+        with pytest.raises(DiskFull) as raised:
+            db.put("document", "docs", "c", {})
+        assert (raised.value.code, raised.value.attempts, raised.value.outcome_unknown) == ("quota_exceeded", 1, False)
+
+
+@pytest.mark.parametrize("mode", ["open", "observe"])
+def test_quotas_hold_without_enforcement(tenants: Tenants, root: Caller, mode: str) -> None:
+    root.ok("PUT", SHOP, {"stored_bytes": 1, "requests_per_s": 1})
+    root.ok("PUT", "/access/mode", {"mode": mode})
+    try:
+        _refusal(lambda: tenants["nobody"]("GET", DOCS))
+        root.ok("PUT", SHOP, {"stored_bytes": 1})
+        assert outcome(tenants["nobody"]("PUT", f"/entity/{urn('shop')}", {})) == "quota_exceeded"
+    finally:
+        root.ok("PUT", "/access/mode", {"mode": "enforced"})
+
+
+@pytest.mark.usefixtures("lab")
+def test_the_command_line(
+    node: Node, root: Caller, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    def quota(*arguments: str) -> str:
+        assert main(["quota", *arguments, "--endpoint", node.endpoint]) == 0
+        return capsys.readouterr().out
+
+    monkeypatch.setenv("THEMIS_TOKEN", root.token)
+    assert "0 B of 1.5 GiB  0 of 7" in quota("set", "lab", "--stored-bytes", "1.5GiB", "--collections", "7")
+    quota("set", "lab", "--collections", "none", "--requests-per-s", "9")
+    assert json.loads(quota("show", "lab", "-o", "json"))["limits"] == {"stored_bytes": 3 << 29, "requests_per_s": 9}
+    quota("set", "lab", "--stored-bytes", "500 mb")
+    assert "0 B of 500 MB" in quota("list")
+    quota("clear", "lab")
+    assert quota("list") == "no namespace has a quota\n"
+    for size in ("1.5", "-1", "10G", "1e3"):
+        with pytest.raises(SystemExit):
+            main(["quota", "set", "lab", "--stored-bytes", size])

@@ -1,0 +1,55 @@
+"""The size of a shard's points follows appends, compaction and expiry, and needs a scan only for the last two."""
+
+from __future__ import annotations
+
+import numpy as np
+
+from server.tests.unit.inprocess import InProcess
+from themis_server.clock import ManualClock
+from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.series.writer import PointWriter, SeriesInput
+from themis_server.metadata.catalog_records import CollectionOptions
+from themis_server.observability.instruments import Instruments
+from themis_server.shard.point_compaction import PointCompactor
+from themis_server.shard.point_sizes import PointSizes
+from themis_server.storage import keys
+from themis_server.timeseries.columns import kind_of
+from themis_server.timeseries.rows import RawPoints
+
+FIELDS = (("v", kind_of(np.zeros(1))),)
+DAY_MS = 86_400_000
+
+
+async def test_the_size_is_that_of_the_stored_rows() -> None:
+    async with InProcess() as node:
+        writer, sizes = (
+            PointWriter(node.gateway, node.clock, Instruments("test").points_dropped.labels("retention")),
+            PointSizes(node.state.snapshot, ManualClock()),
+        )
+        compactor = PointCompactor(node.replicas, node.catalog, node.state.snapshot)
+
+        async def append(start: int) -> None:
+            points = RawPoints(list(range(start, start + 100)), FIELDS, [[1.0] * 100])
+            await writer.append_input(BACKGROUND, "app", "cpu", [SeriesInput({"host": h}, points) for h in "abcdef"])
+
+        async def measure() -> tuple[int, int]:
+            number, total, scans = node.catalog.collection("app", "cpu").id, 0, 0
+            for group, replica in node.replicas.by_group.items():
+                if (scan := sizes.refresh(replica, number)) is not None:
+                    scans += 1
+                    await scan
+                stored = sum([len(row) for _, row in node.state.scan(*keys.points_range(group, number))])
+                assert sizes.size(replica, number) == stored
+                total += stored
+            return total, scans
+
+        await append(0)
+        first, _ = await measure()
+        await append(100)
+        assert await measure() == (2 * first, 0)
+        later_ms = node.clock.unix_ms() + 100_000 * DAY_MS
+        await compactor.run_once(later_ms)
+        assert 0 < (await measure())[0] < first
+        await node.catalog.alter_collection("app", "cpu", CollectionOptions(points_retention_days=1), later_ms)
+        await compactor.run_once(node.clock.unix_ms())
+        assert (await measure())[0] == 0
