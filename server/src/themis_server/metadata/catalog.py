@@ -33,6 +33,7 @@ from themis_server.metadata.catalog_records import (
     Indexes,
     IndexesRecord,
     IndexRecord,
+    Namespace,
     NamespaceOptions,
     NamespaceRecord,
     Quota,
@@ -57,14 +58,6 @@ _CONFLICT_CATCH_UP_S = 1.0
 _RETRY_S = 0.5
 
 _log = get_logger(__name__).limited(burst=3, interval_s=60.0)
-
-
-class Namespace(NamedTuple):
-    """A cached namespace; `revision` is used for compare-and-swap."""
-
-    name: str
-    record: NamespaceRecord
-    revision: int
 
 
 class Collection(NamedTuple):

@@ -49,6 +49,14 @@ class NamespaceRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """Backups leave it out."""
 
 
+class Namespace(NamedTuple):
+    """A cached namespace; `revision` is used for compare-and-swap."""
+
+    name: str
+    record: NamespaceRecord
+    revision: int
+
+
 class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """A collection as stored."""
 

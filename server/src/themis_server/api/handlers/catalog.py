@@ -24,8 +24,8 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.sampling import ANY_REPLICA, sample_fields_of
 from themis_server.gateway.scan import Page
-from themis_server.metadata.catalog import Catalog, Collection, Namespace
-from themis_server.metadata.catalog_records import CollectionOptions, CollectionRecord, NamespaceOptions
+from themis_server.metadata.catalog import Catalog, Collection
+from themis_server.metadata.catalog_records import CollectionOptions, CollectionRecord, Namespace, NamespaceOptions
 from themis_server.shard.read_guard import STRONG, Consistency
 from themis_server.storage import values
 
