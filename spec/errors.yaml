@@ -238,7 +238,7 @@ errors:
   - code: login_failed
     status: 401
     title: Login failed
-    meaning: The user name or the password is wrong.
+    meaning: The user name or the password is wrong, or the code of an OIDC login is not accepted.
     cause: A typo, a removed user, or a user without a password.
     remedy: Try again, or have an admin set the password with `themis-admin user passwd`.
     retryable: "no"
@@ -1105,6 +1105,16 @@ errors:
       detail: The metadata store is at epoch 38, this node has seen 42.
       epoch: 42
       instance: /api/admin/nodes/node-2/drain
+  - code: oidc_unavailable
+    status: 503
+    title: OIDC provider unavailable
+    meaning: The node could not complete a login at the OpenID Connect provider.
+    cause: The provider is down or unreachable from the node, or the node's `[oidc]` settings do not match it.
+    remedy: Check the provider and the settings, then log in again. Local users are not affected.
+    retryable: "no"
+    example:
+      detail: The OIDC provider https://login.example.org did not answer within 3 s.
+      instance: /access/login/oidc
   - code: metadata_unavailable
     status: 503
     title: Metadata unavailable

@@ -4288,6 +4288,27 @@ paths:
         '204':
           description: The chunk is loaded.
   /access/login:
+    get:
+      operationId: getLoginMethods
+      tags: [Access]
+      summary: Describe how one can log in.
+      description: |
+        For a login page. Passwords always work; `oidc` is present if the node has an `oidc.client_id`.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: public}
+      x-themis-sdk: get_login_methods
+      x-themis-errors: [$every]
+      responses:
+        '200':
+          description: The access mode, and the provider.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/LoginMethods'}
+              examples:
+                typical:
+                  value: {mode: open}
     post:
       operationId: logIn
       tags: [Access]
@@ -4328,6 +4349,41 @@ paths:
                     read_only: false
                     created_at: '2026-11-23T08:15:30.125Z'
                     expires_at: '2026-11-23T20:15:30.125Z'
+  /access/login/oidc:
+    post:
+      operationId: logInWithOidc
+      tags: [Access]
+      summary: Complete a login at the OIDC provider.
+      description: |
+        Exchanges an authorization code (PKCE with S256) for the provider's ID token, which then serves as a bearer token until it
+        expires. A code works once. The caller must have checked the `state` that came with it.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: public}
+      x-themis-sdk: log_in_with_oidc
+      x-themis-errors: [$every, $body, too_many_requests, login_failed, oidc_unavailable]
+      requestBody:
+        description: The code, and what it was asked for with.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/OidcLogin'}
+            examples:
+              typical:
+                value:
+                  code: SplxlOBeZQQYbYS6WxSbIA
+                  code_verifier: dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk
+                  redirect_uri: https://db.example.org:8080/console/
+      responses:
+        '200':
+          description: The token.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/OidcToken'}
+              examples:
+                typical:
+                  value: {token: eyJhbGciOiJSUzI1NiJ9.e30.c2lnbmF0dXJl, user: 'oidc:ann', expires_at: '2026-11-23T09:15:30.000Z'}
   /access/logout:
     post:
       operationId: logOut
@@ -7818,24 +7874,62 @@ components:
         user: {description: 'The name.', $ref: '#/components/schemas/UserName'}
         password: {type: string, x-themis-secret: true, minLength: 1, maxLength: 1024, description: 'The password.'}
         new_password: {type: string, x-themis-secret: true, minLength: 8, maxLength: 1024, description: 'Replaces the password, which ends the earlier sessions. The request can be repeated.'}
+    CallerName:
+      type: string
+      description: The name of a local user, or `oidc:` and the name that the OIDC provider gives.
+    LoginMethods:
+      type: object
+      description: How one can log in.
+      required: [mode]
+      properties:
+        mode: {description: 'The mode of the cluster.', $ref: '#/components/schemas/AccessMode'}
+        oidc: {description: 'The provider, if there is one.', $ref: '#/components/schemas/OidcClient'}
+    OidcClient:
+      type: object
+      description: What an authorization request to the OIDC provider needs.
+      required: [issuer, client_id, scope]
+      properties:
+        issuer: {type: string, description: The URL of the provider.}
+        client_id: {type: string, description: The parameter `client_id`.}
+        scope: {type: string, description: The parameter `scope`.}
+        authorization_endpoint: {type: string, description: Where to send the browser; absent if there is a `problem`.}
+        problem: {type: string, description: Why nobody can log in at the provider now.}
+    OidcLogin:
+      type: object
+      description: The result of an authorization request.
+      additionalProperties: false
+      required: [code, code_verifier, redirect_uri]
+      properties:
+        code: {type: string, x-themis-secret: true, minLength: 1, maxLength: 4096, description: 'The authorization code.'}
+        code_verifier: {type: string, x-themis-secret: true, minLength: 43, maxLength: 128, description: 'What the code challenge was the hash of.'}
+        redirect_uri: {type: string, minLength: 1, maxLength: 2048, description: 'As in the request.'}
+    OidcToken:
+      type: object
+      description: A token of the OIDC provider.
+      required: [token, user, expires_at]
+      properties:
+        token: {type: string, x-themis-secret: true, description: 'The bearer token.'}
+        user: {description: 'Its user.', $ref: '#/components/schemas/CallerName'}
+        expires_at: {type: string, format: date-time, description: When it expires (RFC 3339).}
     Caller:
       type: object
       description: Who made a request, and what it may do.
       required: [mode, grants]
       properties:
         mode: {description: 'The mode of the cluster.', $ref: '#/components/schemas/AccessMode'}
-        user: {description: 'The user; absent without valid credentials.', $ref: '#/components/schemas/UserName'}
+        user: {description: 'The user; absent without valid credentials.', $ref: '#/components/schemas/CallerName'}
         grants:
           type: array
           description: 'The grants of the user, narrowed to the scope of the token.'
           items: {$ref: '#/components/schemas/Grant'}
-        credential: {description: 'The token of the request; absent for a client certificate.', $ref: '#/components/schemas/AccessToken'}
+        credential: {description: 'The token of the request; absent for a client certificate and for OIDC.', $ref: '#/components/schemas/AccessToken'}
+        expires_at: {type: string, format: date-time, description: When the OIDC token of the request expires (RFC 3339).}
     Grant:
       type: object
       description: A role of a user.
       required: [user, role, namespace]
       properties:
-        user: {description: 'The user.', $ref: '#/components/schemas/UserName'}
+        user: {description: 'The user.', $ref: '#/components/schemas/CallerName'}
         role: {description: 'The role.', $ref: '#/components/schemas/AccessRole'}
         namespace: {description: 'Where it is held.', $ref: '#/components/schemas/NamespaceOrAll'}
     GrantList:
@@ -7965,7 +8059,7 @@ components:
       description: Something that a caller lacked.
       required: [count, last_at]
       properties:
-        user: {description: 'The user; absent without valid credentials.', $ref: '#/components/schemas/UserName'}
+        user: {description: 'The user; absent without valid credentials.', $ref: '#/components/schemas/CallerName'}
         role: {description: 'The missing role; absent without valid credentials.', $ref: '#/components/schemas/AccessRole'}
         namespace: {type: string, description: 'Where it was missing; absent if the user holds it nowhere.'}
         operation: {type: string, description: 'The operation; absent if the refusal came later, for a name in the request.'}

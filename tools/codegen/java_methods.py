@@ -48,6 +48,7 @@ _GROUPS: Final = (
     ),
     _Group("GraphCalls", "/namespaces/.*/graphs", "What a client can do with named graphs."),
     _Group("CollectionCalls", "/namespaces", "What a client can do with namespaces and collections."),
+    _Group("LoginCalls", "/access/(login|logout|caller)", "What a client can do with logins."),
     _Group("FileCalls", "/imports|/query/exports", "What a client can do with files: exports and imports."),
     _Group("SeriesCalls", "/timeseries", "What a client can do with time series by one operation."),
     _Group("QuotaCalls", "/access/(quotas|audit)", "What a client can do with quotas and the audit log."),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from server.tests.conformance import SpecClient
-from server.tests.integration.cases import Call, Case, Stage, call, name
+from server.tests.integration.cases import OIDC_LOGIN, Call, Case, Stage, call, name
 from server.tests.rawhttp import Reply
 
 PASSWORD = "correct horse battery"
@@ -57,6 +57,7 @@ def _one_grant_too_many(stage: Stage) -> Call:
 
 ACCESS_ELSEWHERE = {
     "logIn": {"password_change_required"},
+    "logInWithOidc": {"oidc_unavailable"},
     "startImport": {"namespace_not_found"},
     "listAuditEvents": {"namespace_not_found"},
     "createUser": {"access_limit"},
@@ -64,12 +65,14 @@ ACCESS_ELSEWHERE = {
     "grantRole": {"namespace_not_found"},
     "revokeRole": {"namespace_not_found", "admin_required"},
 }
-"""Codes that need the mode enforced, a one-time password, or a thousand users."""
+"""Codes that need the mode enforced, a one-time password, an OIDC provider, or a thousand users."""
 
 ACCESS_CASES = [
     Case("logIn", 201, lambda stage: call(_login(stage))),
     Case("logIn", 201, lambda stage: call(_login(stage) | {"new_password": PASSWORD[::-1]})),
     Case("logIn", "login_failed", lambda _: call({"user": "nobody", "password": PASSWORD})),
+    Case("getLoginMethods", 200, lambda _: call()),
+    Case("logInWithOidc", "login_failed", lambda _: call(OIDC_LOGIN)),
     Case("logOut", 200, _logout),
     Case("logOut", "token_not_found", lambda _: call()),
     Case("whoAmI", 200, lambda _: call()),

@@ -394,6 +394,8 @@ _CLUSTER = [
     Case("adminRevokeJoinToken", "join_token_not_found", lambda stage: call(token_id="nothing")),
 ]
 
+OIDC_LOGIN = {"code": "wrong", "code_verifier": "x" * 43, "redirect_uri": "http://127.0.0.1/console/"}
+
 # Bodies that are valid, with what they are sent to: the start of what every operation with a body must refuse.
 BODIES: dict[str, tuple[Any, dict[str, str]]] = {
     "putEntity": ({}, {"urn": urn()}),
@@ -407,11 +409,12 @@ BODIES: dict[str, tuple[Any, dict[str, str]]] = {
     "commitTransaction": ({"operations": []}, {}),
     "createNamespace": ({"name": "x"}, {}),
     "logIn": ({"user": "x", "password": "x"}, {}),
+    "logInWithOidc": (OIDC_LOGIN, {}),
     "createUser": ({"name": "x"}, {}),
     "setPassword": ({"password": "long enough"}, {"user": "nobody"}),
     "createToken": ({"user": "nobody"}, {}),
     "setAccessMode": ({"mode": "open"}, {}),
-    "setQuota": ({}, {"namespace": "spec"}),
+    "setQuota": ({"collections": 100_000}, {"namespace": "spec"}),
     "alterNamespace": ({"options": {}}, {"namespace": "spec"}),
     "createCollection": ({"name": "x", "model": "document"}, {"namespace": "spec"}),
     "alterCollection": ({"options": {}}, {"namespace": "spec", "collection": "docs"}),

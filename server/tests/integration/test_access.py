@@ -39,12 +39,12 @@ def root(node: Node) -> Iterator[Caller]:
 
 
 def test_without_credentials_only_public_operations_answer(root: Caller) -> None:
-    answered = set()
+    answered, logins = set(), {"logIn", "getLoginMethods", "logInWithOidc"}
     for operation in OPERATIONS:
         response = Caller(root.http)(operation.method, re.sub(r"\{\w+\}", "x", operation.path))
         if outcome(response) != "unauthenticated":
             answered.add(operation.operation_id)
-    assert answered == {"pingInfluxdb", "getInfluxdbHealth", "getLive", "getReady", "downloadExport", "logIn"}
+    assert answered == {"pingInfluxdb", "getInfluxdbHealth", "getLive", "getReady", "downloadExport", *logins}
 
 
 def test_a_token_is_accepted_in_the_forms_of_influxdb(root: Caller) -> None:

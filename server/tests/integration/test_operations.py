@@ -446,8 +446,8 @@ NEEDS_A_CLUSTER: dict[str, set[int]] = {
     operation: {200} for operation in ("adminDrainNode", "adminRemoveNode", "adminReplaceReplica", *OF_A_REBALANCE)
 } | {"adminRequestBackup": {202}}  # it needs a destination; see test_backups.py
 """What a node that is alone cannot succeed in, or only by changing its shards; see cluster/ and test_resharding.py."""
-ENDLESS = {"streamChanges"}
-"""Their success does not end; see test_changes.py."""
+SUCCEED_ELSEWHERE = {"streamChanges", "logInWithOidc"}
+"""The success of one does not end (test_changes.py), and the other needs a provider (test_oidc.py)."""
 
 
 def test_the_table_is_complete() -> None:
@@ -460,7 +460,7 @@ def test_the_table_is_complete() -> None:
         else:
             provoked[case.operation_id].add(case.expect)
     for operation, spec in operations().items():
-        wanted = set() if operation in ENDLESS else spec.successes - NEEDS_A_CLUSTER.get(operation, set())
+        wanted = set() if operation in SUCCEED_ELSEWHERE else spec.successes - NEEDS_A_CLUSTER.get(operation, set())
         assert succeeded[operation] >= wanted, f"{operation}: {spec.successes - succeeded[operation]}"
         elsewhere = GENERIC | set(NOT_PROVOKED) | BY_ITEM | {DUPLICATES} | OF_FOREIGN_KEYS
         missing = set(spec.codes) - provoked[operation] - elsewhere

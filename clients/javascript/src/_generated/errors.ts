@@ -156,7 +156,8 @@ export const ErrorCode = {
    */
   UNAUTHENTICATED: "unauthenticated",
   /**
-   * 401: The user name or the password is wrong.
+   * 401: The user name or the password is wrong, or the code of an OIDC login
+   * is not accepted.
    *
    * What to do: Try again, or have an admin set the password with
    * `themis-admin user passwd`.
@@ -708,6 +709,13 @@ export const ErrorCode = {
    * docs/operate/etcd.md describes.
    */
   METADATA_OUTDATED: "metadata_outdated",
+  /**
+   * 503: The node could not complete a login at the OpenID Connect provider.
+   *
+   * What to do: Check the provider and the settings, then log in again. Local
+   * users are not affected.
+   */
+  OIDC_UNAVAILABLE: "oidc_unavailable",
   /**
    * 503: The metadata store is unreachable or has no quorum. Nothing was
    * changed. Reads, and writes to existing collections, continue.
@@ -1463,6 +1471,13 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     code: "metadata_outdated",
     status: 503,
     title: "Metadata store is outdated",
+    retryable: "no",
+    itemOnly: false,
+  },
+  oidc_unavailable: {
+    code: "oidc_unavailable",
+    status: 503,
+    title: "OIDC provider unavailable",
     retryable: "no",
     itemOnly: false,
   },

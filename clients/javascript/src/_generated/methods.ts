@@ -50,10 +50,12 @@ import {
   type JoinToken,
   type JoinTokenCreated,
   type LeaderTransferred,
+  type LoginMethods,
   Model,
   type Namespace,
   type NodeChanged,
   type NodeRemoved,
+  type OidcToken,
   type QueryLanguage,
   type QueryList,
   type QueryOptimizer,
@@ -108,10 +110,12 @@ import {
   isJoinTokenList,
   isJoinTokenRevoked,
   isLeaderTransferred,
+  isLoginMethods,
   isNamespace,
   isNamespaceList,
   isNodeChanged,
   isNodeRemoved,
+  isOidcToken,
   isPointsAppended,
   isPointsFound,
   isQueryLanguage,
@@ -182,6 +186,7 @@ export type {
   JoinToken,
   JoinTokenCreated,
   LeaderTransferred,
+  LoginMethods,
   MetadataStatus,
   Namespace,
   NamespaceOptions,
@@ -190,6 +195,8 @@ export type {
   NodeGroup,
   NodeHistory,
   NodeRemoved,
+  OidcClient,
+  OidcToken,
   OperationFigures,
   Point,
   QueryCollection,
@@ -839,6 +846,18 @@ export interface LogInOptions extends CallOptions {
    * repeated.
    */
   readonly newPassword?: string;
+}
+
+/** Options of `logInWithOidc`. */
+export interface LogInWithOidcOptions extends CallOptions {
+  /** The authorization code. */
+  readonly code: string;
+
+  /** What the code challenge was the hash of. */
+  readonly codeVerifier: string;
+
+  /** As in the request. */
+  readonly redirectUri: string;
 }
 
 /** Options of `createUser`. */
@@ -2273,6 +2292,16 @@ export abstract class OperationMethods {
   }
 
   /**
+   * Describe how one can log in.
+   *
+   * For a login page. Passwords always work; `oidc` is present if the node has
+   * an `oidc.client_id`.
+   */
+  async getLoginMethods(options: CallOptions = {}): Promise<LoginMethods> {
+    return ask(this.#core, "getLoginMethods", isLoginMethods, options);
+  }
+
+  /**
    * Log in with a password.
    *
    * Returns a session: a token that lasts 12 hours, and ends earlier with a
@@ -2284,6 +2313,20 @@ export abstract class OperationMethods {
   async logIn(options: LogInOptions): Promise<AccessTokenCreated> {
     const answer = await ask(this.#core, "logIn", isAccessTokenCreated, options, {
       body: { user: checkName(options.user, "user"), password: options.password, new_password: options.newPassword },
+    });
+    return withoutSecrets(answer, "token");
+  }
+
+  /**
+   * Complete a login at the OIDC provider.
+   *
+   * Exchanges an authorization code (PKCE with S256) for the provider's ID
+   * token, which then serves as a bearer token until it expires. A code works
+   * once. The caller must have checked the `state` that came with it.
+   */
+  async logInWithOidc(options: LogInWithOidcOptions): Promise<OidcToken> {
+    const answer = await ask(this.#core, "logInWithOidc", isOidcToken, options, {
+      body: { code: options.code, code_verifier: options.codeVerifier, redirect_uri: options.redirectUri },
     });
     return withoutSecrets(answer, "token");
   }

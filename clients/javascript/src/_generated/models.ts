@@ -3369,6 +3369,57 @@ export interface Login {
   readonly new_password?: string;
 }
 
+/** What an authorization request to the OIDC provider needs. */
+export interface OidcClient {
+  /** The URL of the provider. */
+  readonly issuer: string;
+
+  /** The parameter `client_id`. */
+  readonly client_id: string;
+
+  /** The parameter `scope`. */
+  readonly scope: string;
+
+  /** Where to send the browser; absent if there is a `problem`. */
+  readonly authorization_endpoint?: string;
+
+  /** Why nobody can log in at the provider now. */
+  readonly problem?: string;
+}
+
+/** How one can log in. */
+export interface LoginMethods {
+  /** The mode of the cluster. */
+  readonly mode: string;
+
+  /** The provider, if there is one. */
+  readonly oidc?: OidcClient;
+}
+
+/** The result of an authorization request. */
+export interface OidcLogin {
+  /** The authorization code. */
+  readonly code: string;
+
+  /** What the code challenge was the hash of. */
+  readonly code_verifier: string;
+
+  /** As in the request. */
+  readonly redirect_uri: string;
+}
+
+/** A token of the OIDC provider. */
+export interface OidcToken {
+  /** The bearer token. */
+  readonly token: string;
+
+  /** Its user. */
+  readonly user: string;
+
+  /** When it expires (RFC 3339). */
+  readonly expires_at: string;
+}
+
 /** A role of a user. */
 export interface Grant {
   /** The user. */
@@ -3419,8 +3470,11 @@ export interface Caller {
   /** The grants of the user, narrowed to the scope of the token. */
   readonly grants: readonly Grant[];
 
-  /** The token of the request; absent for a client certificate. */
+  /** The token of the request; absent for a client certificate and for OIDC. */
   readonly credential?: AccessToken;
+
+  /** When the OIDC token of the request expires (RFC 3339). */
+  readonly expires_at?: string;
 }
 
 /** Grants. */

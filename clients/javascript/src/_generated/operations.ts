@@ -84,7 +84,9 @@ export type OperationId =
   | "adminTransferLeader"
   | "adminReplaceReplica"
   | "adminSetReplicas"
+  | "getLoginMethods"
   | "logIn"
+  | "logInWithOidc"
   | "logOut"
   | "whoAmI"
   | "listUsers"
@@ -764,10 +766,26 @@ export const OPERATIONS: Readonly<Record<OperationId, Operation>> = {
     isKeyed: false,
     isRead: false,
   },
+  getLoginMethods: {
+    operationId: "getLoginMethods",
+    method: "GET",
+    path: "/access/login",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
   logIn: {
     operationId: "logIn",
     method: "POST",
     path: "/access/login",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  logInWithOidc: {
+    operationId: "logInWithOidc",
+    method: "POST",
+    path: "/access/login/oidc",
     idempotent: true,
     isKeyed: false,
     isRead: false,

@@ -82,6 +82,7 @@ import type {
   JoinTokenRevoked,
   LeaderTransferred,
   ListedEntity,
+  LoginMethods,
   MetadataStatus,
   Namespace,
   NamespaceList,
@@ -92,6 +93,8 @@ import type {
   NodeGroup,
   NodeHistory,
   NodeRemoved,
+  OidcClient,
+  OidcToken,
   OperationFigures,
   PackedTokenTable,
   Point,
@@ -885,6 +888,19 @@ export const isReplicasSet: Shape<ReplicasSet> = record<ReplicasSet>({
   epoch: integer,
 });
 
+export const isOidcClient: Shape<OidcClient> = record<OidcClient>({
+  issuer: text,
+  client_id: text,
+  scope: text,
+  authorization_endpoint: optional(text),
+  problem: optional(text),
+});
+
+export const isLoginMethods: Shape<LoginMethods> = record<LoginMethods>({
+  mode: text,
+  oidc: optional(isOidcClient),
+});
+
 export const isAccessTokenCreated: Shape<AccessTokenCreated> = record<AccessTokenCreated>({
   token: text,
   token_id: text,
@@ -894,6 +910,12 @@ export const isAccessTokenCreated: Shape<AccessTokenCreated> = record<AccessToke
   namespaces: optional(list(text)),
   read_only: flag,
   created_at: text,
+  expires_at: text,
+});
+
+export const isOidcToken: Shape<OidcToken> = record<OidcToken>({
+  token: text,
+  user: text,
   expires_at: text,
 });
 
@@ -923,6 +945,7 @@ export const isCaller: Shape<Caller> = record<Caller>({
   user: optional(text),
   grants: list(isGrant),
   credential: optional(isAccessToken),
+  expires_at: optional(text),
 });
 
 export const isUser: Shape<User> = record<User>({

@@ -327,6 +327,9 @@ class ErrorCode(StrEnum):
     METADATA_OUTDATED = "metadata_outdated"
     """503: Metadata store is outdated"""
 
+    OIDC_UNAVAILABLE = "oidc_unavailable"
+    """503: OIDC provider unavailable"""
+
     METADATA_UNAVAILABLE = "metadata_unavailable"
     """503: Metadata unavailable"""
 
@@ -548,7 +551,7 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         code=ErrorCode.LOGIN_FAILED,
         status=401,
         title="Login failed",
-        meaning="The user name or the password is wrong.",
+        meaning="The user name or the password is wrong, or the code of an OIDC login is not accepted.",
         cause="A typo, a removed user, or a user without a password.",
         remedy="Try again, or have an admin set the password with `themis-admin user passwd`.",
         retryable="no",
@@ -1299,6 +1302,15 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         meaning="The metadata store has an older topology epoch than this node has seen, or a different topology with the same epoch. Topology changes are rejected; data is still served.",
         cause="etcd was restored from an old backup, or the node was pointed at another cluster's store.",
         remedy="Restore the current store, or write the metadata back as docs/operate/etcd.md describes.",
+        retryable="no",
+    ),
+    ErrorCode.OIDC_UNAVAILABLE: ErrorInfo(
+        code=ErrorCode.OIDC_UNAVAILABLE,
+        status=503,
+        title="OIDC provider unavailable",
+        meaning="The node could not complete a login at the OpenID Connect provider.",
+        cause="The provider is down or unreachable from the node, or the node's `[oidc]` settings do not match it.",
+        remedy="Check the provider and the settings, then log in again. Local users are not affected.",
         retryable="no",
     ),
     ErrorCode.METADATA_UNAVAILABLE: ErrorInfo(

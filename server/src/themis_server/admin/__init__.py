@@ -10,5 +10,6 @@ Knows nothing about HTTP or queries.
     users        users, their grants, and the access mode
     credentials  logins, sessions and API tokens
     passwords    password hashing off the event loop, with limits on guessing
+    oidc_*       the OpenID Connect provider, its tokens, and the console's login at it
     refusals     the tally and the log of what access control refuses
 """

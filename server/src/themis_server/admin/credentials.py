@@ -134,6 +134,8 @@ class Credentials:
         """Return the valid tokens of a user by id, oldest first. Without a name: all that the caller manages."""
         await self._confirm()
         if name is None and not self._access.allows(caller, "admin", ALL):
+            if caller.external is not None:
+                return {}
             name = caller.user
         if name is not None:
             self._check_manages(caller, name)

@@ -29,10 +29,11 @@ _WINDOW_S: Final = 60.0
 _TRACKED_MAX: Final = 10_000
 
 
-class _FailureLimit:
+class FailureLimit:
     """A token bucket per key, kept as the time at which it is full again."""
 
-    def __init__(self, failures_max: int, clock: Clock) -> None:
+    def __init__(self, failures_max: int, clock: Clock, what: str = "wrong passwords") -> None:
+        self._what = what
         self._failures_max = failures_max
         self._cost_s = _WINDOW_S / failures_max
         self._now_s = clock.monotonic_s
@@ -43,12 +44,14 @@ class _FailureLimit:
         return 0 if full_at_s is None else max(full_at_s - self._now_s(), 0)
 
     def check(self, *key: str) -> None:
+        """Raise too_many_requests if one more failure would exceed the limit."""
         wait_s = math.ceil(self._debt_s(key) + self._cost_s - _WINDOW_S)
         if wait_s > 0:
-            detail = f"too many wrong passwords (limit {self._failures_max} a minute); retry in {wait_s} s"
+            detail = f"too many {self._what} (limit {self._failures_max} a minute); retry in {wait_s} s"
             raise too_many_requests(detail, retry_after_s=wait_s)
 
     def count(self, *key: str) -> None:
+        """Count a failure."""
         self._full_at_s.put(key, self._now_s() + self._debt_s(key) + self._cost_s)
 
 
@@ -56,8 +59,8 @@ class PasswordHasher:
     """All password hashing of a node. Methods raise too_many_requests. Event loop only."""
 
     def __init__(self, clock: Clock) -> None:
-        self._by_user = _FailureLimit(USER_FAILURES_MAX, clock)
-        self._by_address = _FailureLimit(ADDRESS_FAILURES_MAX, clock)
+        self._by_user = FailureLimit(USER_FAILURES_MAX, clock)
+        self._by_address = FailureLimit(ADDRESS_FAILURES_MAX, clock)
         self._lock = asyncio.Lock()
         self._waiting: Counter[str] = Counter()
 
@@ -68,7 +71,7 @@ class PasswordHasher:
 
     async def verify(self, password: str, stored: PasswordHash | None, user: str, address: str) -> bool:
         """Whether a password that a client gave for a user is the stored one."""
-        client = _client_of(address)
+        client = client_of(address)
         self._check(user, client)
         async with self._turn(client):
             self._check(user, client)  # those before it in the queue may have failed
@@ -95,7 +98,7 @@ class PasswordHasher:
             self._waiting -= Counter([client])
 
 
-def _client_of(address: str) -> str:
+def client_of(address: str) -> str:
     """Return an address, or for IPv6 its /64 network, all of which one machine may use."""
     if ":" not in address:
         return address

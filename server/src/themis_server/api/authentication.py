@@ -18,7 +18,7 @@ from themis_server.security.rights import NOBODY, Principal
 from themis_server.security.tokens import API_TOKEN_PREFIX, SESSION_PREFIX, id_of_hash, token_hash
 
 TokenVerifier: TypeAlias = Callable[[str], Awaitable[Principal | None]]
-"""Returns the principal of a token; None if the token is not valid, or not of its kind."""
+"""Returns the principal of a token; None if it is unknown or not of its kind. May raise TokenRefused to say why."""
 
 _CACHED_MAX: Final = 4096
 
@@ -43,12 +43,16 @@ class Authenticator:
         return origin.certified if header is None else self._by_header.get(header, NOBODY)
 
     async def identify(self, request: Request) -> Principal:
-        """Return the principal of a request; `NOBODY` without valid credentials."""
+        """Return the principal of a request; `NOBODY` without valid credentials. Raises TokenRefused."""
         principal = self.known(request)
         if request.origin.delegate is None and not self._access.is_valid(principal):
             header = request.headers.get("Authorization")
             principal = await (self._from_certificate(request) if header is None else self._from_header(header))
         return principal if self._access.is_valid(principal) else NOBODY
+
+    def forget(self) -> None:
+        """Verify every token again at its next use."""
+        self._by_header.clear()
 
     async def _from_header(self, header: str) -> Principal:
         token = _token_in(header)

@@ -16,7 +16,8 @@ from themis_server.api.authentication import Authenticator
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.access import AccessControl, AccessEvent
-from themis_server.security.rights import ALL, Rights, Role
+from themis_server.security.rights import ALL, NOBODY, Rights, Role
+from themis_server.security.tokens import TokenRefused
 
 if TYPE_CHECKING:
     from themis_server.api.call import Call
@@ -109,17 +110,25 @@ class Gate:
         Raises:
             ThemisServerError: unauthenticated, forbidden, or namespace_not_found for another tenant's namespace.
         """
-        call.principal = await self._authenticator.identify(call.request)
+        reason = await self._identify(call)
         if call.principal.user and self._access.is_enforced and self._missing_in(call) is not None:
             await self._access.catch_up()
-        self._check(call)
+        self._check(call, reason)
+
+    async def _identify(self, call: Call) -> str:
+        """Set the principal of a call; returns why its token is refused, if that is known."""
+        try:
+            call.principal = await self._authenticator.identify(call.request)
+        except TokenRefused as refusal:
+            call.principal = NOBODY
+            return str(refusal)
+        return ""
 
     async def recheck(self, call: Call) -> None:
         """Raise as `admit` if a call that has waited would not be admitted now."""
         if not self.passes(call):
-            if not call.principal.user:  # it may have arrived in the mode open
-                call.principal = await self._authenticator.identify(call.request)
-            self._check(call)
+            # It may have arrived in the mode open.
+            self._check(call, "" if call.principal.user else await self._identify(call))
 
     async def guard(self, call: Call, work: Coroutine[Any, Any, T]) -> T:
         """Await a read, and cancel it as soon as its call would no longer be admitted; raises as `admit`."""
@@ -147,12 +156,12 @@ class Gate:
             self._records.rights(call.principal), call.path_values()[0] if rule.has_namespace else ""
         )
 
-    def _check(self, call: Call) -> None:
+    def _check(self, call: Call, reason: str) -> None:
         if self._records.mode == "open":
             return
         role, namespace = _RULES[call.operation.operation_id].role, ""
         if not self._access.is_valid(call.principal):
-            role, error = None, _unauthenticated(call)
+            role, error = None, _unauthenticated(call, reason)
         elif role is not None and (missing := self._missing_in(call)) is not None:
             namespace, error = missing, self._access.refusal(call.principal, role, missing)
         else:
@@ -177,8 +186,10 @@ class Gate:
         )
 
 
-def _unauthenticated(call: Call) -> ThemisServerError:
-    if "Authorization" in call.headers or call.request.origin.delegate is not None:
+def _unauthenticated(call: Call, reason: str) -> ThemisServerError:
+    if reason:
+        detail = reason
+    elif "Authorization" in call.headers or call.request.origin.delegate is not None:
         detail = "the token is unknown, expired or revoked; log in again, or ask an admin for a new one"
     else:
         detail = "this cluster requires a token (THEMIS_TOKEN, or Authorization: Bearer) or the certificate of a user"

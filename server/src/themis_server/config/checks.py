@@ -8,6 +8,7 @@ from urllib.parse import urlsplit
 from themis_server.config.backup_sections import check_backup
 from themis_server.config.cluster_checks import check_cluster, check_metadata, check_peer, check_shards, is_wildcard
 from themis_server.config.files import check_key_permissions, check_readable
+from themis_server.config.oidc_checks import check_oidc
 from themis_server.config.sections import Config, Http, Limits, Query, Raft, is_loopback
 from themis_server.config.settings import SETTINGS
 from themis_server.config.values import strip_quotes
@@ -32,6 +33,7 @@ def check(config: Config) -> list[str]:
         *check_metadata(config.metadata),
         *check_shards(config.shards),
         *check_backup(config.backup),
+        *check_oidc(config.oidc),
     ]
 
 

@@ -17,6 +17,7 @@ from themis_server.config.audit_sections import Audit
 from themis_server.config.backup_sections import Backup
 from themis_server.config.cluster_sections import PATH, Cluster, Metadata, Peer
 from themis_server.config.file_sections import Files
+from themis_server.config.oidc_sections import Oidc
 from themis_server.config.query_sections import Query
 
 __all__ = [
@@ -530,4 +531,5 @@ class Config(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     files: Files = field(default_factory=Files)
     backup: Backup = field(default_factory=Backup)
     audit: Audit = field(default_factory=Audit)
+    oidc: Oidc = field(default_factory=Oidc)
     log: Log = field(default_factory=Log)

@@ -27,6 +27,7 @@ USERS: Final = ROOT + "users/"
 TOKENS: Final = ROOT + "tokens/"
 CHANGED: Final = ROOT + "changed"
 
+_CACHED_MAX: Final = 16_384
 _SYSTEM_RIGHTS: Final = Rights([CLUSTER_ADMIN])
 
 
@@ -133,6 +134,8 @@ class AccessRecords:
         rights = self._rights.get(principal)
         if rights is None:
             rights = self._compute_rights(principal)
+            if len(self._rights) >= _CACHED_MAX:  # each OIDC token is another principal
+                self._rights.clear()
             if rights is not NO_RIGHTS:
                 self._rights[principal] = rights
         return rights
@@ -140,6 +143,8 @@ class AccessRecords:
     def _compute_rights(self, principal: Principal) -> Rights:
         if principal.is_system:
             return _SYSTEM_RIGHTS
+        if principal.external is not None:
+            return Rights(principal.external.grants, expires_ms=principal.external.expires_ms)
         user = self.users.get(principal.user)
         if user is None or user.id != principal.user_id:
             return NO_RIGHTS

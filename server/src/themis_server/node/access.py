@@ -2,15 +2,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
 
 from themis_server.admin.credentials import Credentials
+from themis_server.admin.oidc_logins import OidcLogins
+from themis_server.admin.oidc_provider import OidcProvider
+from themis_server.admin.oidc_tokens import OidcTokens
 from themis_server.admin.passwords import PasswordHasher
 from themis_server.admin.refusals import Refusals
 from themis_server.admin.users import Users
 from themis_server.api.authentication import Authenticator
 from themis_server.api.gate import Gate
 from themis_server.api.handlers.access import AccessHandlers
+from themis_server.api.handlers.oidc import OidcHandlers
 from themis_server.clock import Clock
 from themis_server.config import Config
 from themis_server.gateway.facade import Gateway
@@ -26,6 +31,8 @@ class AccessServices:
     credentials: Credentials
     refusals: Refusals
     handlers: AccessHandlers
+    oidc_handlers: OidcHandlers
+    jobs: Mapping[str, Callable[[], Awaitable[None]]]
 
 
 def build_access(config: Config, gateway: Gateway, calls: NodeCalls, clock: Clock) -> AccessServices:
@@ -34,6 +41,16 @@ def build_access(config: Config, gateway: Gateway, calls: NodeCalls, clock: Cloc
     users = Users(gateway, hasher, clock, has_certificates=bool(config.http.tls_client_ca))
     credentials = Credentials(gateway, users, hasher, clock)
     refusals = Refusals(config.node.id, gateway.access, gateway.routing.topology, calls, clock)
-    gate = Gate(gateway.access, Authenticator(gateway.access, config.node.cluster), clock)
+    authenticator = Authenticator(gateway.access, config.node.cluster)
+    logins, jobs = None, {}
+    if config.oidc.issuer:
+        provider = OidcProvider(config.oidc, clock)
+        provider.on_key_withdrawn = authenticator.forget
+        tokens = OidcTokens(config.oidc, provider, clock)
+        authenticator.verifiers.append(tokens.verify)
+        logins = OidcLogins(provider, tokens, gateway.access, clock) if config.oidc.client_id else None
+        jobs = {"oidc-keys": provider.keep_current}
+    oidc_handlers = OidcHandlers(config, gateway.access.records, logins)
+    gate = Gate(gateway.access, authenticator, clock)
     handlers = AccessHandlers(gateway, users, credentials, refusals, strict_json=config.limits.strict_json)
-    return AccessServices(gate, users, credentials, refusals, handlers)
+    return AccessServices(gate, users, credentials, refusals, handlers, oidc_handlers, jobs)

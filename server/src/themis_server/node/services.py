@@ -244,6 +244,7 @@ def build_services(components: Components) -> Services:
         *governance.handlers,
         resharding.handlers,
         access.handlers,
+        access.oidc_handlers,
         feeds,
         EntityHandlers(gateway, rules),
         BatchHandlers(gateway, rules, limits),
@@ -306,6 +307,7 @@ def build_services(components: Components) -> Services:
     jobs: dict[str, Callable[[], Awaitable[None]]] = {
         "foreign-key-validation": gateway.references.run,
         **resharding.jobs,
+        **access.jobs,
         "moves": moves.run,
         "audit": governance.recorder.run,
         "revoked-queries": queries.stop_revoked,

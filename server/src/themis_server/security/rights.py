@@ -31,8 +31,15 @@ class Grant(msgspec.Struct, frozen=True, order=True):
 CLUSTER_ADMIN: Final = Grant(ALL, "admin")
 
 
+class ExternalRights(msgspec.Struct, frozen=True, gc=False):
+    """What an OIDC token grants. The provider cannot revoke it, so it travels with its principal until it expires."""
+
+    grants: tuple[Grant, ...]
+    expires_ms: int
+
+
 class Principal(msgspec.Struct, frozen=True, omit_defaults=True, cache_hash=True, gc=False):
-    """A caller; sent between nodes. It holds no rights: every check looks them up, so a revocation reaches it."""
+    """A caller; sent between nodes. Every check looks up the rights of a local user, so a revocation reaches it."""
 
     user: str = ""
     user_id: str = ""
@@ -40,6 +47,8 @@ class Principal(msgspec.Struct, frozen=True, omit_defaults=True, cache_hash=True
     token_id: str = ""
     """The session or API token that it presented; empty for a client certificate."""
     is_system: bool = False
+    external: ExternalRights | None = None
+    """Set for a user of the OIDC provider, who has no record in the cluster."""
 
 
 NOBODY: Final = Principal()

@@ -19,6 +19,7 @@ __all__ = [
     "SESSION_PREFIX",
     "TOKEN_PREFIX",
     "JoinToken",
+    "TokenRefused",
     "find_token",
     "id_of_hash",
     "make_token",
@@ -34,6 +35,10 @@ API_TOKEN_PREFIX: Final = "themis-token-"
 _ID_DIGITS: Final = 16
 _TOKEN_BYTES: Final = 32
 _TOKEN_LENGTH_MAX: Final = 128
+
+
+class TokenRefused(Exception):
+    """A token is not accepted. The text tells its sender why, and repeats nothing of it."""
 
 
 class JoinToken(Struct, frozen=True, kw_only=True):

@@ -14,6 +14,7 @@ from server.tests.conformance import operations
 from server.tests.integration.access.tenants import DOCS, MARKER, PASSWORD, Request, Tenants
 from server.tests.integration.agent_cases import MESSAGE, QUESTION, SAMPLE, TEXT
 from server.tests.integration.backup_cases import BYTES, CHUNK, plan
+from server.tests.integration.cases import OIDC_LOGIN
 
 _numbers = itertools.count(100)
 _SPARE = "/namespaces/shop/collections/spare"
@@ -256,6 +257,7 @@ REQUESTS: dict[str, Callable[[Stage], Request]] = {
     "adminCreateJoinToken": _fixed({}),
     "adminRevokeJoinToken": _join_token,
     "logIn": lambda s: Request({"user": s.tenants.bystander.name, "password": PASSWORD}),
+    "logInWithOidc": _fixed(OIDC_LOGIN, error="login_failed"),  # the node has no provider
     "logOut": _fixed(error="token_not_found"),  # the callers have API tokens
     "createUser": lambda s: Request({"name": s.removed("/access/users/spare")}),
     "removeUser": lambda s: Request(at={"user": s.new_user().name}),

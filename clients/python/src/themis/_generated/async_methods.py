@@ -73,6 +73,7 @@ from themis._generated.models import (
     LeaderTransfer,
     LeaderTransferred,
     Login,
+    LoginMethods,
     Model,
     Namespace,
     NamespaceAlter,
@@ -81,6 +82,8 @@ from themis._generated.models import (
     NamespaceOptionsChange,
     NodeChanged,
     NodeRemoved,
+    OidcLogin,
+    OidcToken,
     PasswordChange,
     PointsAppended,
     PointsDownsampling,
@@ -2052,6 +2055,13 @@ class AsyncOperationMethods(AsyncMethods):
             call_operation(self._core, "adminSetReplicas", ReplicasSet, timeout, body=ReplicasTarget(replicas=replicas))
         )
 
+    async def get_login_methods(self, *, timeout: float | None = None) -> LoginMethods:
+        """Describe how one can log in.
+
+        For a login page. Passwords always work; `oidc` is present if the node has an `oidc.client_id`.
+        """
+        return await self._run(call_operation(self._core, "getLoginMethods", LoginMethods, timeout))
+
     async def log_in(
         self, user: str, password: str, *, new_password: str | None = None, timeout: float | None = None
     ) -> AccessTokenCreated:
@@ -2074,6 +2084,29 @@ class AsyncOperationMethods(AsyncMethods):
                 AccessTokenCreated,
                 timeout,
                 body=Login(user=check_name(user, "user"), password=password, new_password=new_password),
+            )
+        )
+
+    async def log_in_with_oidc(
+        self, code: str, code_verifier: str, redirect_uri: str, *, timeout: float | None = None
+    ) -> OidcToken:
+        """Complete a login at the OIDC provider.
+
+        Exchanges an authorization code (PKCE with S256) for the provider's ID token, which then serves as a bearer
+        token until it expires. A code works once. The caller must have checked the `state` that came with it.
+
+        Args:
+            code: The authorization code.
+            code_verifier: What the code challenge was the hash of.
+            redirect_uri: As in the request.
+        """
+        return await self._run(
+            call_operation(
+                self._core,
+                "logInWithOidc",
+                OidcToken,
+                timeout,
+                body=OidcLogin(code=code, code_verifier=code_verifier, redirect_uri=redirect_uri),
             )
         )
 

@@ -73,6 +73,7 @@ from themis._generated.models import (
     LeaderTransfer,
     LeaderTransferred,
     Login,
+    LoginMethods,
     Model,
     Namespace,
     NamespaceAlter,
@@ -81,6 +82,8 @@ from themis._generated.models import (
     NamespaceOptionsChange,
     NodeChanged,
     NodeRemoved,
+    OidcLogin,
+    OidcToken,
     PasswordChange,
     PointsAppended,
     PointsDownsampling,
@@ -2042,6 +2045,13 @@ class OperationMethods(Methods):
             call_operation(self._core, "adminSetReplicas", ReplicasSet, timeout, body=ReplicasTarget(replicas=replicas))
         )
 
+    def get_login_methods(self, *, timeout: float | None = None) -> LoginMethods:
+        """Describe how one can log in.
+
+        For a login page. Passwords always work; `oidc` is present if the node has an `oidc.client_id`.
+        """
+        return self._run(call_operation(self._core, "getLoginMethods", LoginMethods, timeout))
+
     def log_in(
         self, user: str, password: str, *, new_password: str | None = None, timeout: float | None = None
     ) -> AccessTokenCreated:
@@ -2064,6 +2074,29 @@ class OperationMethods(Methods):
                 AccessTokenCreated,
                 timeout,
                 body=Login(user=check_name(user, "user"), password=password, new_password=new_password),
+            )
+        )
+
+    def log_in_with_oidc(
+        self, code: str, code_verifier: str, redirect_uri: str, *, timeout: float | None = None
+    ) -> OidcToken:
+        """Complete a login at the OIDC provider.
+
+        Exchanges an authorization code (PKCE with S256) for the provider's ID token, which then serves as a bearer
+        token until it expires. A code works once. The caller must have checked the `state` that came with it.
+
+        Args:
+            code: The authorization code.
+            code_verifier: What the code challenge was the hash of.
+            redirect_uri: As in the request.
+        """
+        return self._run(
+            call_operation(
+                self._core,
+                "logInWithOidc",
+                OidcToken,
+                timeout,
+                body=OidcLogin(code=code, code_verifier=code_verifier, redirect_uri=redirect_uri),
             )
         )
 

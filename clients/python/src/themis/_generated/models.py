@@ -122,6 +122,7 @@ __all__ = [
     "LeaderTransferred",
     "ListedEntity",
     "Login",
+    "LoginMethods",
     "MergePatch",
     "MetadataStatus",
     "Model",
@@ -137,6 +138,9 @@ __all__ = [
     "NodeGroup",
     "NodeHistory",
     "NodeRemoved",
+    "OidcClient",
+    "OidcLogin",
+    "OidcToken",
     "OnDelete",
     "OpenapiDocument",
     "OperationFigures",
@@ -3141,6 +3145,69 @@ class Login(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=Tru
         return f"Login(user={self.user!r}, password=..., new_password=...)"
 
 
+class OidcClient(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
+    """What an authorization request to the OIDC provider needs."""
+
+    issuer: str
+    """The URL of the provider."""
+
+    client_id: str
+    """The parameter `client_id`."""
+
+    scope: str
+    """The parameter `scope`."""
+
+    authorization_endpoint: str | None = None
+    """Where to send the browser; absent if there is a `problem`."""
+
+    problem: str | None = None
+    """Why nobody can log in at the provider now."""
+
+
+class LoginMethods(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """How one can log in."""
+
+    mode: str
+    """The mode of the cluster."""
+
+    oidc: OidcClient | None = None
+    """The provider, if there is one."""
+
+
+class OidcLogin(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):
+    """The result of an authorization request."""
+
+    code: str
+    """The authorization code."""
+
+    code_verifier: str
+    """What the code challenge was the hash of."""
+
+    redirect_uri: str
+    """As in the request."""
+
+    def __repr__(self) -> str:
+        """Describe it without its secret."""
+        return f"OidcLogin(code=..., code_verifier=..., redirect_uri={self.redirect_uri!r})"
+
+
+class OidcToken(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """A token of the OIDC provider."""
+
+    token: str
+    """The bearer token."""
+
+    user: str
+    """Its user."""
+
+    expires_at: datetime.datetime
+    """When it expires (RFC 3339)."""
+
+    def __repr__(self) -> str:
+        """Describe it without its secret."""
+        return f"OidcToken(token=..., user={self.user!r}, expires_at={self.expires_at!r})"
+
+
 class Grant(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """A role of a user."""
 
@@ -3195,7 +3262,10 @@ class Caller(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """The grants of the user, narrowed to the scope of the token."""
 
     credential: AccessToken | None = None
-    """The token of the request; absent for a client certificate."""
+    """The token of the request; absent for a client certificate and for OIDC."""
+
+    expires_at: datetime.datetime | None = None
+    """When the OIDC token of the request expires (RFC 3339)."""
 
 
 class GrantList(msgspec.Struct, kw_only=True, frozen=True):

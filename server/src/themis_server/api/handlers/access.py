@@ -92,6 +92,7 @@ class AccessHandlers:
             user=caller.user or None,
             grants=_grants(caller.user, self._records.rights(caller).grants),
             credential=None if token is None else models.AccessToken(**_token_fields(caller.token_id, token)),
+            expires_at=None if caller.external is None else time_of(caller.external.expires_ms),
         )
         return Response(200, _encode(body))
 
@@ -166,9 +167,9 @@ class AccessHandlers:
     async def create_token(self, call: Call) -> Response:
         """Create an API token."""
         body = await self._body(call, _token_create)
-        name = or_default(body.user, call.principal.user)
+        name = or_default(body.user, "" if call.principal.external else call.principal.user)
         if not name:
-            detail = "the request has no credentials, so it must name the user of the token"
+            detail = "the request does not come from a local user, so it must name the user of the token"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/user")
         if body.namespaces is not msgspec.UNSET:  # an empty list must not become "all namespaces"
             check_count(body.namespaces, "/namespaces", _SCOPE_NAMESPACES_MAX)

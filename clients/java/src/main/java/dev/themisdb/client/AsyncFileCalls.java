@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** What a client can do with files: exports and imports. */
-abstract class AsyncFileCalls extends AsyncCollectionCalls {
+abstract class AsyncFileCalls extends AsyncLoginCalls {
 
   AsyncFileCalls() {}
 

@@ -12,7 +12,7 @@ import dev.themisdb.client.generated.RejectedRow;
 import java.util.List;
 
 /** What a client can do with files: exports and imports. */
-abstract class FileCalls extends CollectionCalls {
+abstract class FileCalls extends LoginCalls {
 
   FileCalls() {}
 

@@ -5,6 +5,10 @@ package dev.themisdb.client.generated;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  * @param mode the mode of the cluster
  * @param user the user; absent without valid credentials; null if absent
  * @param grants the grants of the user, narrowed to the scope of the token
- * @param credential the token of the request; absent for a client certificate; null if absent
+ * @param credential the token of the request; absent for a client certificate and for OIDC; null if
+ *     absent
+ * @param expiresAt when the OIDC token of the request expires (RFC 3339); null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -23,14 +29,20 @@ public record Caller(
     @JsonProperty(value = "mode", required = true) String mode,
     @Nullable String user,
     @JsonProperty(value = "grants", required = true) List<Grant> grants,
-    @Nullable AccessToken credential) {
+    @Nullable AccessToken credential,
+    @JsonProperty("expires_at")
+        @JsonDeserialize(using = InstantReader.class)
+        @JsonSerialize(using = ToStringSerializer.class)
+        @Nullable Instant expiresAt) {
   /**
    * Checks what must be there, and copies the lists.
    *
    * @param mode the mode of the cluster
    * @param user the user; absent without valid credentials; null if absent
    * @param grants the grants of the user, narrowed to the scope of the token
-   * @param credential the token of the request; absent for a client certificate; null if absent
+   * @param credential the token of the request; absent for a client certificate and for OIDC; null
+   *     if absent
+   * @param expiresAt when the OIDC token of the request expires (RFC 3339); null if absent
    */
   public Caller {
     Objects.requireNonNull(mode, "mode");

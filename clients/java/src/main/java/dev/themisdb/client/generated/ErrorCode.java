@@ -174,7 +174,7 @@ public enum ErrorCode {
   UNAUTHENTICATED("unauthenticated", 401, "Not authenticated", Retryable.NO, false),
 
   /**
-   * 401: The user name or the password is wrong.
+   * 401: The user name or the password is wrong, or the code of an OIDC login is not accepted.
    *
    * <p>What to do: Try again, or have an admin set the password with {@code themis-admin user
    * passwd}.
@@ -786,6 +786,14 @@ public enum ErrorCode {
    * describes.
    */
   METADATA_OUTDATED("metadata_outdated", 503, "Metadata store is outdated", Retryable.NO, false),
+
+  /**
+   * 503: The node could not complete a login at the OpenID Connect provider.
+   *
+   * <p>What to do: Check the provider and the settings, then log in again. Local users are not
+   * affected.
+   */
+  OIDC_UNAVAILABLE("oidc_unavailable", 503, "OIDC provider unavailable", Retryable.NO, false),
 
   /**
    * 503: The metadata store is unreachable or has no quorum. Nothing was changed. Reads, and writes

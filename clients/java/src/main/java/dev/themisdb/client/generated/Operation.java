@@ -1632,6 +1632,20 @@ public enum Operation {
       Routing.ALL,
       true),
 
+  /** Describe how one can log in. */
+  GET_LOGIN_METHODS(
+      "getLoginMethods",
+      "GET",
+      "/access/login",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
   /** Log in with a password. */
   LOG_IN(
       "logIn",
@@ -1644,6 +1658,20 @@ public enum Operation {
       "application/json",
       List.of(201),
       Routing.LEADER,
+      true),
+
+  /** Complete a login at the OIDC provider. */
+  LOG_IN_WITH_OIDC(
+      "logInWithOidc",
+      "POST",
+      "/access/login/oidc",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
       true),
 
   /** End the session of this request. */

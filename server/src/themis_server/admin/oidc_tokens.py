@@ -1,0 +1,119 @@
+"""Verifies the JWTs of an OpenID Connect provider, and turns their claims into a principal."""
+
+from __future__ import annotations
+
+import hashlib
+from collections import defaultdict
+from typing import Any, Final, cast
+
+import jwt
+
+from themis_server.admin.oidc_provider import Jwk, OidcProvider, ProviderError
+from themis_server.clock import Clock
+from themis_server.config.oidc_sections import GROUP_GRANT, Oidc
+from themis_server.security.rights import ALL, ExternalRights, Grant, Principal, Role
+from themis_server.security.tokens import TokenRefused
+
+NAME_CHARS_MAX: Final = 190
+"""With the prefix, the audit log still records it whole."""
+_PREFIX: Final = "oidc:"
+"""Begins the name and the id of each of the provider's users. Those of local users have no colon."""
+_CLOCK_SKEW_S: Final = 60
+"""How far the provider's clock may be ahead."""
+_YEAR_9999_S: Final = 253_370_764_800
+_KEY_TYPES: Final = {
+    **dict.fromkeys(("RS256", "RS384", "RS512", "PS256", "PS384", "PS512"), "RSA"),
+    **dict.fromkeys(("ES256", "ES384", "ES512"), "EC"),
+    "EdDSA": "OKP",
+}
+"""The accepted algorithms. With a symmetric one, whoever can verify a token can forge one."""
+_MALFORMED: Final = (jwt.PyJWTError, ValueError, TypeError, RecursionError)
+
+
+class OidcTokens:
+    """The tokens of one issuer. Event loop only."""
+
+    def __init__(self, settings: Oidc, provider: OidcProvider, clock: Clock) -> None:
+        self._settings = settings
+        self._provider = provider
+        self._now_ms = clock.unix_ms
+        self._audiences = [name for name in (settings.audience, settings.client_id) if name]
+        self._grants: dict[str, set[Grant]] = defaultdict(set)
+        for item in filter(None, map(GROUP_GRANT.fullmatch, settings.grants)):
+            self._grants[item["group"]].add(Grant(item["namespace"] or ALL, cast(Role, item["role"] or "operator")))
+
+    async def verify(self, token: str) -> Principal | None:
+        """Return the principal of a token; None if it is no JWT. Raises TokenRefused."""
+        try:
+            unverified = jwt.decode_complete(token, options={"verify_signature": False})
+        except _MALFORMED:
+            return None
+        algorithm = unverified["header"].get("alg")
+        if not isinstance(algorithm, str) or algorithm not in _KEY_TYPES:
+            raise TokenRefused(f"the token must be signed with one of {', '.join(_KEY_TYPES)}")
+        if unverified["payload"].get("iss") != self._settings.issuer:
+            raise TokenRefused(f"the token's issuer is not {self._settings.issuer}")
+        key = await self._key(unverified["header"].get("kid"), algorithm)
+        return self._principal(self._claims(token, key, algorithm))
+
+    async def _key(self, key_id: str | None, algorithm: str) -> Jwk:
+        try:
+            keys = await self._provider.keys(key_id)
+        except ProviderError as error:
+            raise TokenRefused(f"the token cannot be checked: {error}; retry later") from None
+        keys = [
+            key for key in keys if (key.get("kty"), key.get("alg", algorithm)) == (_KEY_TYPES[algorithm], algorithm)
+        ]
+        if len(keys) != 1:
+            raise TokenRefused("the token's kid and alg do not name a key of the provider; get a new token")
+        return keys[0]
+
+    def _claims(self, token: str, key: Jwk, algorithm: str) -> dict[str, Any]:
+        try:
+            return jwt.decode(
+                token,
+                jwt.PyJWK(key, algorithm),
+                [algorithm],
+                {"require": ["exp", "sub", "aud"], "verify_exp": False, "enforce_minimum_key_length": True},
+                audience=self._audiences,
+                leeway=_CLOCK_SKEW_S,
+            )
+        except jwt.InvalidAudienceError:
+            problem = f"the token's audience is not {self._settings.audience}"
+        except jwt.MissingRequiredClaimError as error:
+            problem = f"the token lacks the claim {error.claim}"
+        except jwt.ImmatureSignatureError:
+            problem = "the token is not valid yet; check the clocks of the node and the provider"
+        except _MALFORMED:
+            problem = "the token's signature, key or claims are not valid"
+        raise TokenRefused(problem)
+
+    def _principal(self, claims: dict[str, Any]) -> Principal:
+        settings, expires_s = self._settings, claims["exp"]
+        if not isinstance(expires_s, int | float) or not expires_s < _YEAR_9999_S or not claims["sub"]:
+            raise TokenRefused("the token's exp or sub is not valid")
+        if expires_s * 1000 <= self._now_ms():
+            raise TokenRefused("the token has expired; get a new one from the provider")
+        name = _claim(claims, settings.user_claim)
+        if not isinstance(name, str) or not 0 < len(name) <= NAME_CHARS_MAX or not name.isprintable():
+            rule = f"1 to {NAME_CHARS_MAX} printable characters"
+            raise TokenRefused(f"the token's claim {settings.user_claim} (oidc.user_claim) must have {rule}")
+        groups = _claim(claims, settings.groups_claim)
+        groups = [] if groups is None else [groups] if isinstance(groups, str) else groups
+        if not isinstance(groups, list) or not all(isinstance(group, str) for group in groups):
+            raise TokenRefused(f"the token's claim {settings.groups_claim} (oidc.groups_claim) is no list of names")
+        grants = {grant for group in groups for grant in self._grants.get(group, ())}
+        # Only `sub` is unique and stable: people can often choose their other names.
+        user_id = hashlib.sha256(ascii((settings.issuer, claims["sub"])).encode()).hexdigest()[:32]
+        rights = ExternalRights(tuple(sorted(grants)), int(expires_s * 1000))
+        return Principal(_PREFIX + name, _PREFIX + user_id, external=rights)
+
+
+def _claim(claims: dict[str, Any], name: str) -> object:
+    """Return a claim by its name, which may be a URL, or else by a path such as `realm_access.roles`."""
+    if name in claims:
+        return claims[name]
+    found: object = claims
+    for part in name.split("."):
+        found = found.get(part) if isinstance(found, dict) else None
+    return found

@@ -1,0 +1,45 @@
+"""The `[oidc]` settings. The conventions of `sections` apply."""
+
+from __future__ import annotations
+
+import re
+from typing import Annotated, Final
+
+from msgspec import Meta, Struct
+
+from themis_server.config.cluster_sections import PATH
+
+_NAMESPACE: Final = r"\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}"
+GROUP_GRANT: Final = re.compile(
+    rf"(?P<group>.+)=(?:operator|(?P<role>reader|writer|admin):(?P<namespace>{_NAMESPACE}))"
+)
+"""An item of `oidc.grants`."""
+
+
+class Oidc(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
+    """Tokens of an OpenID Connect provider. Give all nodes the same settings."""
+
+    issuer: Annotated[str, Meta(description="The provider's URL, exactly as in its tokens' `iss`. Empty: none.")] = ""
+    audience: Annotated[str, Meta(description="What a token's `aud` must contain.")] = ""
+    user_claim: Annotated[
+        str, Meta(min_length=1, description="The claim that names the user in listings and logs.")
+    ] = "sub"
+    groups_claim: Annotated[
+        str, Meta(min_length=1, description="The claim that lists the user's groups; dots reach into objects.")
+    ] = "groups"
+    grants: Annotated[
+        tuple[str, ...],
+        Meta(
+            description="What the members of a group may do: `GROUP=ROLE:NAMESPACE` (`*` for all) or `GROUP=operator`."
+        ),
+    ] = ()
+    client_id: Annotated[
+        str,
+        Meta(description="The console's public client at the provider; its ID tokens are accepted too. Empty: none."),
+    ] = ""
+    scopes: Annotated[tuple[str, ...], Meta(description="The scopes that the console asks for, besides `openid`.")] = (
+        "profile",
+    )
+    ca_file: Annotated[
+        str, Meta(extra=PATH, description="PEM file with the CA certificates of the provider. Empty: the system's.")
+    ] = ""
