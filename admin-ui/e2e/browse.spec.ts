@@ -169,6 +169,10 @@ test("by keyboard, a hub is expanded step by step, and edges show names", async 
   await expect(graph.getByRole("option", { selected: true })).toHaveAccessibleName("Ann, people");
   await user.press("Undo expansion");
   await user.sees("27 vertices, 26 links");
+  await user.press("As a table", "checkbox");
+  await user.rows("Edges").first().getByRole("button").first().click();
+  await expect(details).toContainText("age77");
+  await expect(details).not.toContainText("Added");
 
   await user.visit(`data/${namespace}/knows/documents?sort=since`);
   await expect(user.cells("Documents", 1)).toHaveText(["e1", `${MARKUP} people`, "p1 people (missing)", "1991"]);

@@ -37,6 +37,8 @@ const ASIDE = { p: 1.5, border: `1px solid ${INK.line}`, borderRadius: 1, overfl
 interface Attempt {
     id: string;
     expansion?: Expansion;
+    /** The number of expansions with this one. */
+    step?: number;
     error?: Error;
 }
 
@@ -87,10 +89,12 @@ interface Props extends Network {
     asTable: boolean;
     /** The drawing lacks edges that were asked for. */
     isBehind: boolean;
+    /** How many expansions it shows. */
+    steps: number;
     onAdd: (edges: Edge[]) => void;
 }
 
-export function Explorer({ namespace, vertices, links, asTable, isBehind, onAdd }: Props) {
+export function Explorer({ namespace, vertices, links, asTable, isBehind, steps, onAdd }: Props) {
     const [label, setLabel] = useState("");
     const [edgeLabel, setEdgeLabel] = useState("");
     const [selectedId, select] = useState<string>();
@@ -128,13 +132,14 @@ export function Explorer({ namespace, vertices, links, asTable, isBehind, onAdd 
                 vertices.map((vertex) => vertex.id),
             );
             onAdd(expansion.edges);
-            setAttempt({ id, expansion });
+            setAttempt({ id, expansion, step: steps + 1 });
         } catch (error) {
             setAttempt({ id, error: error as Error });
         }
     }
 
-    const last = attempt?.id === selectedId ? attempt : undefined;
+    // An expansion that was undone has nothing to report.
+    const last = attempt?.id === selectedId && (attempt?.step ?? steps) === steps ? attempt : undefined;
     const details = (
         <Stack component="section" ref={aside} aria-label="Selected vertex" tabIndex={0} spacing={1.5} sx={ASIDE}>
             {selected ? (

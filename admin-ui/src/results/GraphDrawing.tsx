@@ -56,7 +56,13 @@ function course({ source, target }: Link, rank: number) {
     };
 }
 
-function Links({ links, linkLabel, selected }: Pick<Props, "links" | "linkLabel" | "selected">) {
+/** The lines go below the `children`, and their labels above. */
+function Links({
+    links,
+    linkLabel,
+    selected,
+    children,
+}: Pick<Props, "links" | "linkLabel" | "selected"> & { children: ReactNode }) {
     const ranks = new Map<string, number>();
     const drawn = links.map((link) => {
         const pair = JSON.stringify([link.from, link.to].sort());
@@ -66,7 +72,7 @@ function Links({ links, linkLabel, selected }: Pick<Props, "links" | "linkLabel"
         return { ...course(link, rank), isOwn, label: linkLabel(link), width: 0.7 + Math.log10(link.count) / 2 };
     });
     return (
-        <g aria-hidden>
+        <>
             <marker
                 id="arrow"
                 markerUnits="userSpaceOnUse"
@@ -78,7 +84,7 @@ function Links({ links, linkLabel, selected }: Pick<Props, "links" | "linkLabel"
             >
                 <path d="M0 0 8 3 0 6z" fill={INK.faint} />
             </marker>
-            <g fill="none" markerEnd="url(#arrow)">
+            <g aria-hidden fill="none" markerEnd="url(#arrow)">
                 {drawn.map(({ d, isOwn, width }, at) => (
                     <path
                         key={at}
@@ -89,7 +95,17 @@ function Links({ links, linkLabel, selected }: Pick<Props, "links" | "linkLabel"
                     />
                 ))}
             </g>
-            <g className="link-labels" fontSize={11} fill={INK.faint} {...HALO}>
+            {children}
+            <g
+                aria-hidden
+                pointerEvents="none"
+                className="link-labels"
+                fontSize={11}
+                fill={INK.faint}
+                {...HALO}
+                strokeWidth={6}
+                strokeLinejoin="round"
+            >
                 {drawn.map(
                     ({ label, place }, at) =>
                         label && (
@@ -99,7 +115,7 @@ function Links({ links, linkLabel, selected }: Pick<Props, "links" | "linkLabel"
                         ),
                 )}
             </g>
-        </g>
+        </>
     );
 }
 
@@ -114,6 +130,10 @@ export function GraphDrawing(props: Props) {
         top: Math.min(...ys),
         bottom: Math.max(...ys) + 10,
     };
+    const near = new Set(
+        links.flatMap(({ source, target }) => (source === selected || target === selected ? [source, target] : [])),
+    );
+    const isFar = (vertex: Vertex) => selected !== undefined && !near.has(vertex);
     const at = selected ? vertices.indexOf(selected) : -1;
 
     function onKeyDown(event: KeyboardEvent) {
@@ -140,39 +160,45 @@ export function GraphDrawing(props: Props) {
             follow={selected}
             widget={{ role: "listbox", tabIndex: 0, "aria-activedescendant": selected && `${id}${at}`, onKeyDown }}
         >
-            <Links links={links} linkLabel={linkLabel} selected={selected} />
-            {vertices.map((vertex, place) => (
-                <g
-                    key={vertex.id}
-                    id={`${id}${place}`}
-                    role="option"
-                    aria-label={`${caption(vertex)}, ${vertex.collection}`}
-                    aria-selected={vertex === selected}
-                    transform={`translate(${vertex.x} ${vertex.y})`}
-                    cursor="pointer"
-                    style={{ userSelect: "none" }}
-                    onClick={() => onSelect(vertex)}
-                    onDoubleClick={() => onExpand(vertex)}
-                >
-                    <title>{caption(vertex)}</title>
-                    <circle
-                        r={13}
-                        fill="transparent"
-                        stroke={vertex === selected ? INK.text : "none"}
-                        strokeWidth={2}
-                    />
-                    <circle r={7} stroke={colour(vertex)} fill={vertex.labels ? colour(vertex) : INK.ground} />
-                    <text
-                        y={vertex === selected ? 27 : 21}
-                        fontSize={12}
-                        fontWeight={vertex === selected ? 700 : 400}
-                        fill={INK.text}
-                        {...HALO}
+            <Links links={links} linkLabel={linkLabel} selected={selected}>
+                {vertices.map((vertex, place) => (
+                    <g
+                        key={vertex.id}
+                        id={`${id}${place}`}
+                        role="option"
+                        aria-label={`${caption(vertex)}, ${vertex.collection}`}
+                        aria-selected={vertex === selected}
+                        transform={`translate(${vertex.x} ${vertex.y})`}
+                        cursor="pointer"
+                        style={{ userSelect: "none" }}
+                        onClick={() => onSelect(vertex)}
+                        onDoubleClick={() => onExpand(vertex)}
                     >
-                        {abbreviate(caption(vertex), 20)}
-                    </text>
-                </g>
-            ))}
+                        <title>{caption(vertex)}</title>
+                        <circle
+                            r={13}
+                            fill="transparent"
+                            stroke={vertex === selected ? INK.text : "none"}
+                            strokeWidth={2}
+                        />
+                        <circle
+                            r={7}
+                            opacity={isFar(vertex) ? 0.4 : 1}
+                            stroke={colour(vertex)}
+                            fill={vertex.labels ? colour(vertex) : INK.ground}
+                        />
+                        <text
+                            y={vertex === selected ? 27 : 21}
+                            fontSize={12}
+                            fontWeight={vertex === selected ? 700 : 400}
+                            fill={isFar(vertex) ? INK.faint : INK.text}
+                            {...HALO}
+                        >
+                            {abbreviate(caption(vertex), 20)}
+                        </text>
+                    </g>
+                ))}
+            </Links>
         </Viewport>
     );
 }

@@ -38,6 +38,7 @@ function Graph({ result, edges }: { result: Result; edges: Edge[] }) {
                         {...drawn}
                         namespace={namespace}
                         asTable={asTable}
+                        steps={added.length}
                         isBehind={query.isPlaceholderData}
                         onAdd={(more) => {
                             const step = { id: crypto.randomUUID(), edges: more, before: drawn };

@@ -118,7 +118,7 @@ export function Viewport({
                     <IconAction icon={mdiFitToScreenOutline} label="Show all" onClick={() => fitAgain(fits + 1)} />
                 </Row>
             </Row>
-            <WithAside>
+            <WithAside sx={{ "& > svg:focus:not(:focus-visible)": { outline: "none" } }}>
                 <svg
                     ref={svg}
                     role="img"

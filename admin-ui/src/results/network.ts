@@ -84,7 +84,9 @@ export async function network(
   });
   const whole = { vertices: [...byId.values()], links };
   if (before) continueFrom(before, whole);
-  await layOut(whole, before ? 0.4 : 1, signal);
+  const known = new Set(before?.vertices.map(({ id }) => id));
+  const fresh = before ? whole.vertices.filter(({ id }) => !known.has(id)) : [];
+  await layOut(whole, before ? 0.7 : 1, new Set(fresh.length <= ROOMY_MAX ? fresh : []), signal);
   return whole;
 }
 
@@ -133,22 +135,43 @@ function continueFrom(before: Network, { vertices, links }: Network): void {
 
 const TICKS = 240;
 const FEW = 30;
+/** So many new vertices get extra room, in which the labels of their links can be read. */
+const ROOMY_MAX = 6;
 
-async function layOut({ vertices, links }: Network, heat: number, signal: AbortSignal): Promise<void> {
+async function layOut(
+  { vertices, links }: Network,
+  heat: number,
+  roomy: Set<Vertex>,
+  signal: AbortSignal,
+): Promise<void> {
   // Wide on a wide screen, round on a phone.
   const squeeze = innerWidth > innerHeight ? 0.03 : 0.14;
-  // A small graph has room for the labels of its edges.
+  const neighbors = new Map(vertices.map((vertex) => [vertex, new Set<Vertex>()]));
+  for (const { source, target } of links) {
+    neighbors.get(source)?.add(target);
+    neighbors.get(target)?.add(source);
+  }
+  const degree = (vertex: Vertex) => neighbors.get(vertex)?.size ?? 0;
+  // A small graph has room for the labels of its edges. In a large one, a branching vertex leaves the crowd of leaves.
   const isSmall = vertices.length <= FEW;
+  const length = ({ source, target }: Link) => {
+    if (Math.min(degree(source), degree(target)) > 2)
+      return 180 + 20 * Math.sqrt(Math.max(degree(source), degree(target)));
+    return isSmall || roomy.has(source) || roomy.has(target) ? 150 : 90;
+  };
   const simulation = forceSimulation(vertices)
     .alpha(heat)
     .force(
       "links",
-      forceLink(links)
-        .distance(isSmall ? 150 : 90)
+      forceLink<Vertex, Link>(links)
+        .distance(length)
         .strength(isSmall ? 0.4 : 0.1),
     )
     .force("apart", forceManyBody().strength(isSmall ? -400 : -140))
-    .force("labels", forceCollide(22))
+    .force(
+      "labels",
+      forceCollide<Vertex>((vertex) => (roomy.has(vertex) ? 60 : 22)),
+    )
     .force("x", forceX().strength(squeeze))
     .force("y", forceY().strength(0.12))
     .stop();

@@ -148,7 +148,8 @@ export function DocumentTable({ place, items, current, empty, order, selected, o
         .toSorted((a, b) => Number(isEnd(b)) - Number(isEnd(a)))
         .map((name): Column<Item> => ({
             name,
-            field: name,
+            // An end is shown by its name, and the server would sort it by its URN.
+            field: isEnd(name) ? undefined : name,
             value: ({ doc }) => member(doc, name),
             cell: (item) => memberCell(item, name),
         }));
@@ -166,7 +167,7 @@ export function DocumentTable({ place, items, current, empty, order, selected, o
                 rowKey={({ key }) => key}
                 current={current}
                 sorting={{ order, onChange: sort }}
-                height="max(300px, 100vh - 440px)"
+                height="max(300px, 100vh - 405px)"
                 empty={empty}
             />
             {edited && <CellEditor cell={edited} onClose={() => edit(undefined)} />}

@@ -140,7 +140,7 @@ export function Documents({ place, documentKey }: { place: Place; documentKey?: 
         location.assign(withParameters(documentHref(place.namespace, place.collection, key), parameters));
     const actions = (
         <>
-            <Hint sx={{ mr: 1, display: { xs: "none", lg: "inline" } }}>
+            <Hint sx={{ mr: 1, display: { xs: "none", lg: documentKey ? "none" : "inline" } }}>
                 Click a value to edit it · arrow keys move between cells
             </Hint>
             <OpenByKey onOpen={open} />

@@ -97,7 +97,12 @@ function Settings({ overview: { fields, tags }, asked }: { overview: Overview; a
             [name]: [at],
         });
     return (
-        <Row sx={{ rowGap: 2 }}>
+        <Row
+            sx={{
+                rowGap: 2,
+                "& :is(.MuiTextField-root, .MuiAutocomplete-root, .MuiBox-root)": { flexGrow: { xs: 1, sm: 0 } },
+            }}
+        >
             <Choice
                 label="Field"
                 value={asked.field}
