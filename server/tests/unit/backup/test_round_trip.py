@@ -288,7 +288,8 @@ _COVERED = {
     "CollectionRecord": "id model options created_ms points_expired_ms staged_for",
     "CollectionOptions": "description cache_max_age_s change_feed points_retention_days",
     "IndexesRecord": "next_number indexes",
-    "IndexRecord": "number name type fields sparse created_ms expire_after_s stored uniqueness claims failure",
+    "IndexRecord": "number name type fields sparse created_ms expire_after_s stored uniqueness claims failure "
+    "dimensions analyzer",
     "BuildFailure": "code detail fields duplicates",
     "Duplicate": "values keys",
     "SchemaRecord": "schema primary_key checks generated created_ms asserts_formats foreign_keys is_fenced",
