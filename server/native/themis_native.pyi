@@ -686,6 +686,12 @@ class Matrix:
             count_max: If more vectors qualify, none is added and None is returned.
         """
 
+def is_ordinary_document(text: bytes, depth_max: int) -> bool:
+    """Whether a text is certainly a JSON object without reserved attributes, huge numbers or deeper nesting.
+
+    False also for some unusual valid documents, such as those with escaped surrogate pairs.
+    """
+
 def read_samples(text: bytes, count_max: int) -> tuple[list[bytes], list[int], list[tuple[str, list[Any]]]] | None:
     """Parse valid JSON of time series with one point each: their tags as JSON, their times, and each field's values.
 

@@ -25,5 +25,6 @@ fn themis_native(module: &Bound<'_, PyModule>) -> PyResult<()> {
     module.add_class::<vector::Ranking>()?;
     module.add_class::<vector::PreFilter>()?;
     module.add_function(wrap_pyfunction!(json::read_samples, module)?)?;
+    module.add_function(wrap_pyfunction!(json::is_ordinary_document, module)?)?;
     raft::register(module)
 }

@@ -14,6 +14,7 @@ mod samples;
 mod scan;
 mod search;
 mod swar;
+mod validate;
 mod value_cache;
 mod walk;
 mod writer;
@@ -29,6 +30,7 @@ pub use entries::EntryWriter;
 pub use samples::read_samples;
 pub use scan::AttributeScan;
 use search::Search;
+pub use validate::is_ordinary_document;
 use walk::{walk, Names};
 pub use writer::DocumentWriter;
 
@@ -112,7 +114,7 @@ impl AttributeReader {
             walk(text, &self.names, &mut document.places)?;
             document.is_walked = true;
         }
-        document.places.get(attribute).cloned()
+        document.places.get(self.names.first(attribute)).cloned()
     }
 
     fn read_otherwise(&self, stored: &Bound<'_, PyBytes>) -> PyResult<Vec<Py<PyAny>>> {

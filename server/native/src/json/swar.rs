@@ -19,6 +19,13 @@ pub const fn equal(word: u64, byte: u8) -> u64 {
     below(word ^ (ONES * byte as u64), 1)
 }
 
+/// Mark the bytes that are not decimal digits.
+#[inline(always)]
+pub const fn non_digit(word: u64) -> u64 {
+    let values = word ^ (ONES * b'0' as u64);
+    ((values & !HIGHS).wrapping_add(ONES * (0x80 - 10)) | values) & HIGHS
+}
+
 /// Mark opening brackets and braces, which differ in one bit.
 #[inline(always)]
 pub const fn opening(word: u64) -> u64 {

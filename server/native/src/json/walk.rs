@@ -10,6 +10,8 @@ use super::swar::{below, closing, equal, find, opening};
 /// The names of the members that are looked for.
 pub struct Names {
     names: Vec<Box<[u8]>>,
+    /// For each name, where it first occurs: a walk fills only that place.
+    firsts: Vec<usize>,
     /// A bitmap of the name lengths; the last bit stands for all longer ones.
     lengths: u64,
 }
@@ -18,7 +20,15 @@ impl Names {
     pub fn new(names: Vec<String>) -> Self {
         let names: Vec<Box<[u8]>> = names.into_iter().map(|name| name.into_bytes().into()).collect();
         let lengths = names.iter().fold(0, |lengths, name| lengths | Self::bit(name));
-        Names { names, lengths }
+        let firsts = names
+            .iter()
+            .map(|name| names.iter().take_while(|other| *other != name).count())
+            .collect();
+        Names { names, firsts, lengths }
+    }
+
+    pub fn first(&self, place: usize) -> usize {
+        self.firsts[place]
     }
 
     pub fn count(&self) -> usize {

@@ -18,6 +18,7 @@ from themis_server._generated.errors import ErrorCode
 from themis_server.api.validation import explain_validation_error
 from themis_server.errors import ThemisServerError
 from themis_server.statemachine.version import VERSION_MAX
+from themis_server.storage.attributes import is_ordinary_document
 
 _T = TypeVar("_T")
 
@@ -26,9 +27,10 @@ RESERVED_ATTRIBUTES: Final = ("_key", "_id", "_rev")
 _INT_MIN: Final = -(1 << 63)
 _INT_MAX: Final = (1 << 64) - 1
 # Detects possible integers beyond 64 bits, which orjson would turn into doubles; those rare bodies get a slow check.
-# (Mapping every digit to 0 and searching is eight times as fast as a regular expression.)
-_DIGITS_TO_ZERO: Final = bytes(ord("0") if chr(byte).isdigit() and byte < 128 else 0 for byte in range(256))
-_LONG_NUMBER: Final = b"0" * 19
+# The digits after a decimal point, of which embeddings have as many, do not count. (Mapping every digit to 0 and
+# searching is eight times as fast as a regular expression.)
+_DIGITS_TO_ZERO: Final = bytes(ord("0") if byte in b"0123456789" else byte == ord(".") for byte in range(256))
+_LONG_NUMBER: Final = b"\0" + b"0" * 19
 _VERSION_TAG: Final = re.compile(r'"[1-9][0-9]{0,15}"')
 # An entity tag and a list of them (RFC 9110, sections 8.8.3 and 5.6.1).
 _TAG: Final = re.compile(r'(?:W/)?"[^"\x00-\x20\x7f]*"')
@@ -49,6 +51,8 @@ def check_document(raw: bytes, rules: DocumentRules, *, patch: bool = False) -> 
 
     Raises `ThemisServerError`.
     """
+    if not rules.strict and is_ordinary_document(raw, rules.depth_max):
+        return
     try:
         document = orjson.loads(raw)
     except orjson.JSONDecodeError as error:
@@ -105,7 +109,7 @@ def _raise_if_over_limit(raw: bytes, message: str, rules: DocumentRules) -> None
 
 
 def _has_long_number(raw: bytes) -> bool:
-    return _LONG_NUMBER in raw.translate(_DIGITS_TO_ZERO)
+    return _LONG_NUMBER in (b" " + raw).translate(_DIGITS_TO_ZERO)
 
 
 def _kind(value: Any) -> str:

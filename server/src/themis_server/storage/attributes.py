@@ -12,10 +12,10 @@ from typing import Any, Final
 
 import msgspec
 
-from themis_native import AttributeReader, DocumentWriter, EntryWriter, read_samples
+from themis_native import AttributeReader, DocumentWriter, EntryWriter, is_ordinary_document, read_samples
 from themis_server.storage import values
 
-__all__ = ["entry_writer", "read_samples", "reader", "text_reader", "writer"]
+__all__ = ["entry_writer", "is_ordinary_document", "read_samples", "reader", "text_reader", "writer"]
 
 _NULL: Final = b"null"
 _value: Final = msgspec.json.Decoder().decode

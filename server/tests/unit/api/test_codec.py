@@ -3,6 +3,7 @@ from __future__ import annotations
 import base64
 import json
 from pathlib import Path
+from random import Random
 from typing import Any
 
 import msgspec
@@ -24,6 +25,7 @@ from themis_server.api.codec import (
 )
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.statemachine.version import VERSION_MAX
+from themis_server.storage.attributes import is_ordinary_document
 
 _VECTORS = Path(__file__).parents[4] / "spec" / "vectors" / "etag.json"
 ETAGS = [
@@ -312,3 +314,32 @@ def test_a_forged_cursor_is_rejected(inside: bytes) -> None:
         decode_cursor(base64.urlsafe_b64encode(inside).rstrip(b"=").decode(), "namespaces")
 
     assert raised.value.code == ErrorCode.INVALID_CURSOR
+
+
+def test_the_fast_check_accepts_only_what_the_full_parser_accepts() -> None:
+    samples = [
+        b'{"v":[-0.0012345678901234567,1E-7,0,12.5e+30,999999999999999999]}',
+        b' {"a" : {"_key":[[true], false ,null]}, "\xc3\xa4":"\\n\\u00e4\\"", "_ke":{}, "":[]} ',
+    ]
+    pieces = [
+        *[bytes([byte]) for byte in b'{}[]",:\\ \n\0\x1f\xff\xc3-+./019:eEydu'],
+        b"",
+        b"9" * 9,
+        b"\\ud800",
+        b'"_id"',
+    ]
+    random, accepted = Random(3), 0
+    assert all(is_ordinary_document(sample, 4) for sample in samples)
+    for _ in range(40_000):
+        text = bytearray(random.choice(samples))
+        for _ in range(random.randint(1, 2)):
+            at = random.randrange(len(text))
+            text[at : at + random.choice([0, 1, 1, 2, 5])] = random.choice(pieces)
+        depth_max = random.choice([3, 4])
+        if is_ordinary_document(bytes(text), depth_max):
+            accepted += 1
+            try:
+                check_document(bytes(text), DocumentRules(depth_max, strict=True))
+            except ThemisServerError as error:
+                assert error.code == ErrorCode.DUPLICATE_KEY, text  # noqa: PT017
+    assert accepted > 1000

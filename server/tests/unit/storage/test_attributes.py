@@ -186,3 +186,8 @@ def test_a_query_over_its_memory_limit_gets_an_error(reader: str, form: str, cou
     program = _EATER.replace("FORM", form).replace("READER", reader).replace("COUNT", str(count))
     done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, check=False, timeout=60)
     assert (done.returncode, done.stdout, done.stderr) == (0, "refused\n", "")
+
+
+@pytest.mark.parametrize("document", [b'{"a":1}', b'{"b":[],"a":1}'])
+def test_a_name_may_be_read_twice(document: bytes) -> None:
+    assert attributes.reader(["a", "a"]).row(values.pack(1, document)) == (1, 1)
