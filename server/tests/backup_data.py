@@ -64,6 +64,8 @@ def fill(client: httpx.Client) -> None:
         ("users", {"fields": ["place"], "type": "geo"}),
         ("users", {"fields": ["until"], "type": "ttl", "expire_after_s": 60}),
         ("orders", {"fields": ["total"], "stored": ["user"]}),
+        ("pictures", {"fields": ["embedding"], "type": "vector", "dimensions": 2}),
+        ("users", {"fields": ["bio"], "type": "fulltext", "analyzer": "text_de"}),
     ):
         send(client, "POST", f"{SHOP}/collections/{collection}/indexes", index)
     send(client, "DELETE", f"{SHOP}/collections/users/indexes/dropped")

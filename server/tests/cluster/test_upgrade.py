@@ -277,6 +277,9 @@ def _queries_write_beside_the_release_before(cluster: Cluster) -> None:
     assert cluster.ask(newer, "POST", "/query/aql", json=body).json()["extra"]["stats"]["writes_in_parts"]
     refused = cluster.ask(newer, "POST", "/query/aql", json={**body, "options": {"atomic": True}}).json()
     assert "transactions can be used when all nodes have release 0.4" in refused["detail"]
+    index = {"fields": ["a"], "type": "fulltext"}
+    refused = cluster.ask(newer, "POST", "/namespaces/app/collections/things/indexes", json=index).json()
+    assert "fulltext can be used when all nodes have release 0.4" in refused["detail"]
     for node in cluster.nodes:
         assert ask(node, "FOR t IN things FILTER t.a RETURN t.a", keyed()) == [12] * 24, node.id
         assert ask(node, "FOR c IN counters RETURN c.b") == [4] * 24, node.id

@@ -39,7 +39,7 @@ class NeighborSearch:
         self, parts: Sequence[Part[VectorSegment]], passing: Passing | None = None, numbers_max: int = sys.maxsize
     ) -> None:
         """`numbers_max` is the budget of multiplications, beyond which `BudgetExceeded` is raised."""
-        self._parts = parts
+        self._is_small = _is_small(parts)
         self._segments = [part.segment for part in parts]
         *self._firsts, self._count = accumulate(map(len, self._segments), initial=0)
         self._numbers_left = numbers_max
@@ -62,7 +62,7 @@ class NeighborSearch:
         The rows of the segments are numbered consecutively. Incomparable vectors come last.
         """
         measure, ranking = Measure(near.metric, list(near.target)), Ranking(near.limit)
-        is_exact = near.recall == 1 or not self._is_large()
+        is_exact = near.recall == 1 or self._is_small
         unprobed: dict[int, Spans] = {}
         for at, segment in enumerate(self._segments):
             spans = None if is_exact else _spans_to_probe(segment.content, self._prefilters[at], near, measure)
@@ -85,14 +85,6 @@ class NeighborSearch:
                 found += key_list(segment.keys_at(rows[start:end] - first))
         return sorted(found)
 
-    def _is_large(self) -> bool:
-        count = 0
-        for segment, live in self._parts:
-            count += len(segment) if live is None else np.count_nonzero(live)
-            if count >= EXACT_MAX:
-                return True
-        return False
-
     def _rank(self, at: int, ranking: Ranking, measure: Measure, spans: Spans | None, dimension: int) -> None:
         cost, matrix = max(dimension, _ROW_COST_MIN), self._segments[at].content.matrix
         count = matrix.rank(
@@ -101,6 +93,11 @@ class NeighborSearch:
         if count is None:
             raise BudgetExceeded
         self._numbers_left -= count * cost
+
+
+def _is_small(parts: Sequence[Part[VectorSegment]]) -> bool:
+    counts = (len(segment) if live is None else np.count_nonzero(live) for segment, live in parts)
+    return all(count < EXACT_MAX for count in accumulate(counts))
 
 
 def _spans_to_probe(vectors: VectorSegment, prefilter: PreFilter, near: VectorQuery, measure: Measure) -> Spans | None:
