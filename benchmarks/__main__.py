@@ -56,6 +56,8 @@ from benchmarks.scenarios import (
     sdks,
     start,
     transfers,
+    vector_libraries,
+    vectors,
 )
 from benchmarks.servers import ServerError
 from tools import tree
@@ -110,6 +112,9 @@ _ALL: dict[str, Scenario] = {
     "application-clients": application.run_clients,
     "application-cluster": application.run_cluster,
     "large": large.run,
+    "vector-libraries": vector_libraries.run,
+    "vectors": vectors.run,
+    "vectors-million": vectors.run_million,
     **_QUERY,
     **_CLUSTER,
 }

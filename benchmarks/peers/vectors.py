@@ -15,7 +15,7 @@ from benchmarks.peers.database import END, Client, client
 from benchmarks.peers.peer import PeerContext
 from benchmarks.peers.postgres import started
 
-_PGVECTOR: Final = ("pgvector=0.8", "postgresql")
+PGVECTOR: Final = ("pgvector=0.8", "postgresql")
 _FAISS: Final = ("faiss-cpu=1", "numpy")
 
 
@@ -40,7 +40,7 @@ class PgVector:
 @contextlib.contextmanager
 def pgvector(setting: PeerContext, vectors: Vectors) -> Iterator[PgVector]:
     """Install it from conda-forge, once, and run it with vectors in it; raises `PeerMissingError`."""
-    programs = installed(setting.programs, "pgvector", _PGVECTOR)
+    programs = installed(setting.programs, "pgvector", PGVECTOR)
     lines = setting.scratch / "articles.tsv"
     with lines.open("wb") as file:
         for number, (vector, language) in enumerate(zip(vectors.vectors, vectors.languages.tolist(), strict=True)):
