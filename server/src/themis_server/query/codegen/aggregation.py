@@ -6,11 +6,13 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from themis_server.query.aggregates import sets
+from themis_server.query.codegen.bindings import DocumentBinding
 from themis_server.query.codegen.expressions import ExpressionWriter
 from themis_server.query.codegen.function import ONCE
 from themis_server.query.execution.aggregation import COUNTS
-from themis_server.query.planner.steps import Collect
+from themis_server.query.planner.steps import Collect, Variable
 from themis_server.query.spill.space import FIRST_CHECK
+from themis_server.query.tree import Node
 
 if TYPE_CHECKING:
     from themis_server.query.codegen.blocks import BlockWriter
@@ -21,7 +23,8 @@ def emit_collect(block: BlockWriter, step: Collect) -> None:
     write = block.write
     values = [group.value for group in step.groups]
     aggregated = [aggregate.value for aggregate in step.aggregates if aggregate.value is not None]
-    block.read(*values, *aggregated, *[member.value for member in step.members], step.projection)
+    block.read(*values, *aggregated)
+    into = None if step.into is None else _IntoWriter(block, step)
     function, state = write.function, write.name("g")
     names = [write.name("t") for _ in values]
     for name, value in zip(names, values, strict=True):
@@ -36,20 +39,63 @@ def emit_collect(block: BlockWriter, step: Collect) -> None:
         loop = ONCE
     for line in totals.accumulate(state):
         function.line(line)
-    if step.into is not None:
-        if step.projection is not None:
-            row = write.value(step.projection)
-        else:
-            row = f"{{{', '.join([f'{member.name!r}: {write.value(member.value)}' for member in step.members])}}}"
-        function.line(f"{state}[-1].append({row})")
+    if into is not None:
+        function.line(f"{state}[-1].append({into.collected})")
     block.end_rows()
     function.loop(loop)
     for at, group in enumerate(step.groups):
         function.line(f"{block.local(group.variable)} = {state}[{at}]")
     for line in totals.finalize(state, [block.local(aggregate.variable) for aggregate in step.aggregates]):
         function.line(line)
-    if step.into is not None:
-        function.line(f"{block.local(step.into)} = {state}[-1]")
+    if into is not None and step.into is not None:
+        function.line(f"{block.local(step.into)} = {into.array(f'{state}[-1]')}")
+
+
+class _IntoWriter:
+    """Generates the array of INTO. A document waits in its stored form, which is far smaller, until its group is due."""
+
+    def __init__(self, block: BlockWriter, step: Collect) -> None:
+        write = block.write
+        nodes = [member.value for member in step.members] if step.projection is None else [step.projection]
+        stored = [_stored_document(write, node) for node in nodes]
+        block.read(*[node for node, document in zip(nodes, stored, strict=True) if document is None])
+        self._columns: dict[str, str] = {}
+        """The expression of each collected value, by its name when the array is made."""
+        values = []
+        for node, document in zip(nodes, stored, strict=True):
+            name = write.name("t")
+            if document is None:
+                self._columns[name] = write.value(node)
+                values.append(name)
+            else:
+                self._columns |= {f"{name}u": document.uuid, f"{name}s": document.stored}
+                values.append(f"{document.documents}.whole({name}u, {name}s)")
+        self._is_deferred = any(stored)
+        self._element = self._element_of(step, values)
+        self.collected = (
+            f"({''.join([f'{column}, ' for column in self._columns.values()])})"
+            if self._is_deferred
+            else self._element_of(step, list(self._columns.values()))
+        )
+        """What is appended for a row."""
+
+    @staticmethod
+    def _element_of(step: Collect, values: Sequence[str]) -> str:
+        if step.projection is not None:
+            return values[0]
+        members = [f"{member.name!r}: {value}" for member, value in zip(step.members, values, strict=True)]
+        return f"{{{', '.join(members)}}}"
+
+    def array(self, collected: str) -> str:
+        """Return the expression that makes the array of a group's collected rows."""
+        names = "".join([f"{name}, " for name in self._columns])
+        return f"[{self._element} for {names} in {collected}]" if self._is_deferred else collected
+
+
+def _stored_document(write: ExpressionWriter, node: Node) -> DocumentBinding | None:
+    """Return the binding of an expression that is a document not decoded so far."""
+    binding = write.bindings[node.id] if isinstance(node, Variable) else None
+    return binding if isinstance(binding, DocumentBinding) and not binding.has_document else None
 
 
 def _emit_table(write: ExpressionWriter, state: str, names: Sequence[str], initial: str, layout: str) -> str:

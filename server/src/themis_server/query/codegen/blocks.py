@@ -88,8 +88,8 @@ class BlockWriter:
         """The name of the next SORT's input list, if an ordered scan watches its length to stop early."""
         self._incremental_sort = ""
         """The name of the next SORT's `IncrementalSort`, if it streams."""
-        self._constant_filters: list[Node] = []
-        """Constant filters after the first scan. They are evaluated once, before it."""
+        self.applied_filters: list[Node] = []
+        """Conditions that need no code: constant ones, evaluated before the first scan, and those of key joins."""
         self._live: list[int] = []
         """The live variables that this block has defined."""
         self._invariant: set[str] = set()
@@ -136,7 +136,7 @@ class BlockWriter:
                 self._reserve_loop()
                 emit_graph_search(self, step, self._projections)
             case Filter(condition) if self._is_enforced(condition) or any(
-                condition is one for one in self._constant_filters
+                condition is one for one in self.applied_filters
             ):
                 pass
             case Filter(condition):
@@ -329,9 +329,10 @@ class BlockWriter:
         elif step.index_range is not None:
             source = f"({self._index_scan(step, step.index_range, collection, read)} or {source})"
         if not self._at:
-            self._constant_filters = list(filter(is_constant, following_conditions(self.steps, 0)))
-            if self._constant_filters:
-                source = f"({source} if {' and '.join(map(write.truth, self._constant_filters))} else ())"
+            constants = list(filter(is_constant, following_conditions(self.steps, 0)))
+            self.applied_filters += constants
+            if constants:
+                source = f"({source} if {' and '.join(map(write.truth, constants))} else ())"
         write.bindings[step.variable.id] = entity
         self._live.append(step.variable.id)
         write.function.loop(f"for {entity.target()} in {source}")

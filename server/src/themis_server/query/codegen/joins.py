@@ -7,9 +7,10 @@ from typing import TYPE_CHECKING
 
 from themis_server.query.codegen.expressions import ExpressionWriter
 from themis_server.query.codegen.function import FunctionBuilder
+from themis_server.query.optimizer.scans import following_conditions
 from themis_server.query.planner.analysis import has_writing_subquery
 from themis_server.query.planner.steps import Limit, Scan, Step
-from themis_server.query.tree import Node
+from themis_server.query.tree import Attribute, Binary, Node
 
 if TYPE_CHECKING:
     from themis_server.query.codegen.blocks import BlockWriter
@@ -27,7 +28,19 @@ def emit_key_lookup(blocks: BlockWriter, step: Scan, *, is_nested: bool) -> str:
     if not write.function.has_looped or any(map(has_writing_subquery, blocks.steps)):
         return f"{write.once(f'KeyLookup({arguments})')}({key})"
     may_end_early = is_nested or any(isinstance(other, Limit) for other in blocks.later_steps())
-    return blocks.pipe(key, write.once(f"KeyJoin({arguments}, may_end_early={may_end_early})"))
+    equalities = [one for one in following_conditions([step, *blocks.later_steps()], 0) if _is_key_equality(one, step)]
+    blocks.applied_filters += equalities
+    options = f"may_end_early={may_end_early}, is_equality={bool(equalities)}"
+    return blocks.pipe(key, write.once(f"KeyJoin({arguments}, {options})"))
+
+
+def _is_key_equality(condition: Node, step: Scan) -> bool:
+    match condition:
+        case Binary("==", Attribute(of, "_key"), value) | Binary("==", value, Attribute(of, "_key")) if (
+            of == step.variable
+        ):
+            return value is step.key
+    return False
 
 
 def emit_probe(blocks: BlockWriter, step: Scan) -> str:

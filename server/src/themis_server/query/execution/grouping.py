@@ -142,7 +142,9 @@ class GroupTable:
             self._spilled = RowBuffer(self._run, (False,) * layout.columns)
             if layout.aggregator is not None:
                 layout.aggregator.set_flushing(False)
-        self._spilled.add_run(layout.pieces(self._take_sorted()))
+        self._spilled.rows += self.table.values()
+        self.table.clear()
+        self._spilled.spill(layout.pieces)
 
     def _take_sorted(self) -> list[Group]:
         groups = list(self.table.values())

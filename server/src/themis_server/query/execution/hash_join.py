@@ -28,6 +28,8 @@ _PARTITION_BYTES: Final = 1024
 """A probe decodes a whole partition; each partition takes 16 bytes of memory."""
 _BUCKET_MAX: Final = 32
 """The entities of a frequent key are written in slices of this many, and may span partitions."""
+_SPILL_KEYS: Final = 32_768
+"""Keys per run. Their entries take memory while the table is still full."""
 
 
 class SpilledTable:
@@ -96,12 +98,15 @@ class HashTable:
 
 
 def _spill(table: Table, spilled: RowBuffer) -> None:
-    spilled.add_run(_entries(table))
+    keys = iter(table)
+    while batch := list(islice(keys, _SPILL_KEYS)):
+        spilled.rows += _entries(table, batch)
+        spilled.spill()
     table.clear()
 
 
-def _entries(table: Table) -> Iterator[tuple[int, Any, list[Any]]]:
-    for key in sorted(table, key=hash):
+def _entries(table: Table, keys: list[Any]) -> Iterator[tuple[int, Any, list[Any]]]:
+    for key in keys:
         code, bucket = hash(key), table[key]
         if len(bucket) <= _BUCKET_MAX:
             yield code, key, bucket

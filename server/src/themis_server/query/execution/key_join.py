@@ -7,6 +7,7 @@ from itertools import chain, islice
 from typing import Any, Final
 
 from themis_server.query.errors import QueryError
+from themis_server.query.execution.documents import DocumentReader
 from themis_server.query.execution.rows import Row
 from themis_server.query.execution.scan import KEYS_FIRST, KeyLookup, Read, uuid_of, uuids_of
 from themis_server.query.run import Run
@@ -24,7 +25,9 @@ _CACHE_WEIGHT: Final = 2
 class KeyJoin:
     """Joins outer rows with the documents of one collection."""
 
-    def __init__(self, run: Run, collection: Collection, read: Read, *, may_end_early: bool) -> None:
+    def __init__(self, run: Run, collection: Collection, read: Read, *, may_end_early: bool, is_equality: bool) -> None:
+        """`is_equality`: only a document whose `_key` equals the value matches. Otherwise the caller checks again."""
+        self._is_equality = is_equality
         self._lookup = KeyLookup(run, collection, read)
         self._read = read
         self._may_end_early = may_end_early
@@ -36,7 +39,7 @@ class KeyJoin:
         """None once the cache is full."""
 
     def __call__(self, rows: Iterator[tuple[Any, Row]]) -> Iterator[tuple[Iterable[Any], Row]]:
-        """Map each (key or array of keys, row) to (entities, row). The caller's filter checks the keys again."""
+        """Map each (key or array of keys, row) to (entities, row)."""
         return chain.from_iterable(map(self._join, self._batches(rows)))
 
     def _batches(self, rows: Iterator[tuple[Any, Row]]) -> Iterator[list[tuple[Any, Row]]]:
@@ -69,20 +72,25 @@ class KeyJoin:
         cache = self._cache
         missing = {key: None for key, _ in batch if key.__class__ is str and key not in cache}
         uuids = [uuid_of(key) for key in missing]
-        arrays = {id(key): uuids_of(key) for key, _ in batch if key.__class__ is list and len(key) <= KEYS_FIRST}
+        lists = () if self._is_equality else [key for key, _ in batch if key.__class__ is list]
+        arrays = {id(keys): uuids_of(keys) for keys in lists if len(keys) <= KEYS_FIRST}
         found = self._fetch(list(dict.fromkeys(filter(None, chain(uuids, *arrays.values())))), len(batch))
         entities = dict(zip(found, self._read(found.items()), strict=True)) if found else {}
-        new = {key: (entities[uuid],) if uuid in entities else () for key, uuid in zip(missing, uuids, strict=True)}
+        new: dict[str, tuple[Any, ...]] = dict.fromkeys(missing, ())
+        for key, uuid in zip(missing, uuids, strict=True):
+            # A named document is also found by its uuid, which is not its `_key`.
+            if uuid in found and (not self._is_equality or DocumentReader.key(uuid, found[uuid]) == key):
+                new[key] = (entities[uuid],)
         if self._cache_watch is not None:
             cache.update(new)
             if len(cache) >= self._cache_watch.check_at and self._cache_watch.is_full(len(cache), _CACHE_WEIGHT):
                 self._cache_watch = None
         for key, row in batch:
             if key.__class__ is str:
-                yield new[key] if key in new else cache[key], row
+                yield cache.get(key) or new.get(key, ()), row
             elif id(key) in arrays:
                 yield [entities[uuid] for uuid in arrays[id(key)] if uuid in entities], row
-            else:
+            elif not self._is_equality:
                 yield self._lookup(key), row
 
     def _fetch(self, uuids: list[bytes], rows: int) -> dict[Any, bytes]:

@@ -22,7 +22,9 @@ from themis_server.query.values.order import compare
 _MERGE_SHARE: Final = 64
 """A merge holds one block of each run; together they are this fraction of the memory limit, before decoding."""
 _RUNS_MAX: Final = 64
-_BLOCK_BYTES: Final = range(1 << 10, 64 << 10)
+_BLOCK_BYTES: Final = range(1 << 10, 16 << 10)
+_RUN_ROWS: Final = 32_768
+"""Rows are sorted and written this many at a time, which fit the processor's cache; more once there are many runs."""
 _SORT_KEY_WEIGHT: Final = 6
 """The sort key of an array or object is several times its size."""
 
@@ -95,21 +97,19 @@ class RowBuffer:
         ):
             weight = _SORT_KEY_WEIGHT
         if self._watch.is_full(len(rows), weight):
-            self._spill()
+            self.spill()
         return self._watch.check_at
 
-    def _spill(self) -> None:
-        rows = self.rows
-        kinds = order_rows(rows, self._descending)
-        self._kinds = [new | old for new, old in zip(kinds, self._kinds or kinds, strict=True)]
+    def spill(self, expand: Callable[[list[Any]], Iterable[Any]] | None = None) -> None:
+        """Write the rows in memory as sorted runs. `expand` maps the rows of a run to those that are written."""
+        rows, size = self.rows, max(_RUN_ROWS, 2 * self._spilled // _RUNS_MAX, 4 * (self._limit or 0))
         self._spilled += len(rows)
-        self.add_run(islice(rows, self._limit))
-        rows.clear()
-
-    def add_run(self, rows: Iterable[Any]) -> None:
-        """Write rows that are in order already."""
-        self._file = self._file or self._new_file()
-        self._runs.append(self._file.write(rows))
+        while run := rows[:size]:
+            del rows[:size]
+            kinds = order_rows(run, self._descending)
+            self._kinds = [new | old for new, old in zip(kinds, self._kinds or kinds, strict=True)]
+            self._file = self._file or self._new_file()
+            self._runs.append(self._file.write(islice(run, self._limit) if expand is None else expand(run)))
 
     def _new_file(self) -> RowFile:
         space = self._run.spill
@@ -128,8 +128,7 @@ class RowBuffer:
 
     def batches(self) -> Iterator[list[Any]]:
         """Yield the rows of a spilled buffer in order, some at a time."""
-        if self.rows:
-            self._spill()
+        self.spill()
         assert self._file is not None
         if not self._descending:
             yield from map(self._file.read, chain.from_iterable(self._runs))

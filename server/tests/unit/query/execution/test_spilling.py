@@ -17,9 +17,10 @@ from robustness.model_based.model.expressions import array_of, attribute, compar
 from robustness.model_based.model.values import order_key
 from server.tests.unit.query.helpers import ClusterStore, QueryOutput, run_query, tight_space
 from server.tests.unit.query.memory_store import MemoryStore
+from themis_server._generated.names import key_of
 from themis_server.query.aggregates import AGGREGATES
 from themis_server.query.errors import QueryError
-from themis_server.query.execution import grouping
+from themis_server.query.execution import grouping, row_buffer
 from themis_server.query.store import TransactionLimits
 
 AWKWARD = [
@@ -70,6 +71,7 @@ def spilled(text: str, store: MemoryStore, directory: Path, checks: int = 1, **o
 @pytest.fixture(autouse=True)
 def small_pieces(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(grouping, "_PIECE_VALUES", 5)
+    monkeypatch.setattr(row_buffer, "_RUN_ROWS", 20)
 
 
 _MODELED = {
@@ -129,6 +131,7 @@ _QUERIES = [
     f"FOR d IN things COLLECT k = d.b AGGREGATE {_ALL_AGGREGATES} RETURN [k, {_RESULTS}]",
     f"FOR d IN things COLLECT AGGREGATE {_ALL_AGGREGATES} RETURN [{_RESULTS}]",
     "FOR d IN things COLLECT k = d.c AGGREGATE m = MAX(d.a), s = SUM(d.a) SORT m RETURN DISTINCT [m, s]",
+    "FOR d IN things COLLECT k = d.b INTO g = d RETURN [k, g]",
     "FOR d IN things SORT d.n DESC RETURN DISTINCT {c: d.c}",
     "FOR d IN things FOR e IN things FILTER e.c == d.n && e.b == d.b RETURN [d.n, e]",
     "FOR d IN things FILTER d.n < 9 FOR e IN things FILTER e.b == d.b RETURN [d.n, e.n]",
@@ -242,6 +245,20 @@ def test_a_join_by_key_is_batched_and_gives_the_rows_of_a_nested_loop(key: str, 
     assert run_query(text, store).rows == expected
     assert len(store.asked) < 8
     assert run_query(text, store, spill=tight_space(tmp_path)).rows == expected
+
+
+def test_a_named_document_is_not_joined_by_its_uuid() -> None:
+    text = "FOR key IN @keys FOR d IN things FILTER key == d._key RETURN d.n"
+
+    assert run_query(text, filled(), {"keys": [key_of("k1").uuid, ["k2"], "k3"]}).rows == [3]
+
+
+def test_into_gives_whole_documents() -> None:
+    store = filled()
+    text = "FOR d IN things LET x = d.n COLLECT odd = x % 2 INTO g RETURN g"
+    scanned = run_query("FOR d IN things RETURN d", store).rows
+
+    assert run_query(text, store).rows == [[{"d": d, "x": d["n"]} for d in scanned if d["n"] % 2 == k] for k in (0, 1)]
 
 
 def test_a_batch_does_not_fail_for_a_row_beyond_the_limit() -> None:
