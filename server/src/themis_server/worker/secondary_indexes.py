@@ -13,7 +13,7 @@ from themis_server.indexes.secondary.key_encoding import ordering_prefix
 from themis_server.indexes.secondary.layouts import IndexLayout, decode
 from themis_server.indexes.secondary.lookup import document_keys, is_complete, shard_keys
 from themis_server.storage import keys
-from themis_server.storage.pages import PagedReader, Pair, entities_at, paged, values_at
+from themis_server.storage.pages import STEP, PagedReader, Pair, entities_at, paged, values_at
 
 _BATCH_MAX: Final = 256
 _SECOND_ORDERED_BATCH: Final = 8
@@ -26,6 +26,8 @@ _MATCHES_ALWAYS_ALLOWED: Final = 1000
 _EXCERPTS_BYTES_MAX: Final = 32 << 20
 """The most covering data to buffer; beyond it the documents are fetched in small batches."""
 _TIES_MAX: Final = 10_000
+_ROW_BYTES: Final = 200
+"""The memory of a row beyond its document."""
 _UUID_BYTES: Final = 16
 _COUNT_BYTES: Final = 8
 _ENTRY_AT: Final = len(keys.index_prefix(0, 0, 0))
@@ -146,15 +148,23 @@ class IndexReader:
         entries = heapq.merge(*map(chain.from_iterable, shards), key=_entry_and_uuid, reverse=descends)
         batch = list(islice(entries, size))
         while batch:
+            entries_max = len(batch) + _TIES_MAX
             tie = ordering_prefix(batch[-1][_ENTRY_AT:-_UUID_BYTES], order.fixed_bytes, order.fields)
             while (following := next(entries, None)) is not None and following.startswith(tie, _ENTRY_AT):
                 batch.append(following)
-                if len(batch) > _TIES_MAX:
+                if len(batch) > entries_max:
                     yield None
                     return
-            yield entities_at(self._state, document_keys(batch))
+            wanted = document_keys(batch)
+            yield entities_at(self._state, wanted)
             batch = [] if following is None else [following, *islice(entries, growing - 1)]
-            growing = min(2 * growing, _BATCH_MAX)
+            is_large = growing >= _BATCH_MAX and order.batch_bytes
+            growing = min(2 * growing, self._capacity(wanted, order.batch_bytes) if is_large else _BATCH_MAX)
+
+    def _capacity(self, wanted: list[bytes], size: int) -> int:
+        """Return how many documents like these take `size` bytes of memory."""
+        sample = [len(stored or b"") + _ROW_BYTES for stored in self._state.multi_get(wanted[:STEP])]
+        return max(size * len(sample) // sum(sample), _BATCH_MAX)
 
     def _is_complete(self, collection: int, index: int) -> bool:
         return is_complete(self._state, self._shards, collection, index)

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from server.tests.integration.queries.asking import Asking, wait_until_gone
+from server.tests.integration.queries.asking import NAMESPACE, Asking, wait_until_gone
 from server.tests.process import Fleet, wait_for
 
 _TIGHT = {"memory_limit": 12 << 20}
@@ -98,3 +98,22 @@ def test_the_disk_limit_holds_for_all_queries_together(shop: Asking) -> None:
     for other in others:
         shop.stop(other["query_id"])
     assert len(fetch_all(shop, _SORT, **roomy)[0]) == _ROWS
+
+
+def test_a_sort_by_an_index_streams_documents_that_would_spill(shop: Asking) -> None:
+    index = {"fields": ["k"], "name": "k"}
+    shop.ask("FOR i IN 1..20000 INSERT {k: i * 7919 % 2003, text: REPEAT('x', 900)} INTO wide")
+    shop.client.call("createIndex", index, namespace=NAMESPACE, collection="wide", expect=202)
+    query = "FOR d IN wide SORT d.k DESC RETURN d"
+    expected, plain = fetch_all(shop, query, memory_limit=24 << 20, optimizer={"rules": ["-sort-by-index"]})
+
+    def is_ready() -> bool:
+        found = shop.client.call("getIndex", namespace=NAMESPACE, collection="wide", index="k", expect=200)
+        return bool(found.json()["state"] == "ready")
+
+    wait_for(is_ready, "the index")
+    rows, stats = fetch_all(shop, query, memory_limit=24 << 20)
+
+    assert rows == expected
+    assert plain["spilled_bytes"]
+    assert (stats["documents_looked_up"], stats.get("spilled_bytes")) == (20_000, None)

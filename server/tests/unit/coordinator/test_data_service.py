@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import AsyncIterator
 from pathlib import Path
 from types import SimpleNamespace
@@ -81,7 +82,7 @@ async def node() -> AsyncIterator[InProcess]:
 class _Worker:
     """Asks as a worker does."""
 
-    def __init__(self, node: InProcess) -> None:
+    def __init__(self, node: InProcess, runtime_per_write_s: float = 0.0) -> None:
         gateway, state = node.new_gateway(300), _State()
         nothing = DerivedFileRegistry(state, Path("never made"), 0)
         here = LocalState("node-1", state)
@@ -100,6 +101,7 @@ class _Worker:
         asked = QueryRequest(
             text="", params=b"{}", namespace="app", rows_max=1, runtime_s=1, memory_bytes_max=1, idle_ttl_s=1
         )
+        asked = msgspec.structs.replace(asked, runtime_per_write_s=runtime_per_write_s)
         self.data = QueryDataService(of, asked, gateway.read_session(asked.consistency), None)
 
     async def ask(self, request: Request, kind: Any) -> Any:
@@ -144,6 +146,15 @@ async def test_the_first_write_makes_a_collection(node: InProcess) -> None:
     assert await worker.ask(ListCollections(1, "app"), list[Collection]) == [found]
     assert len(await worker.scan(found)) == 40
     assert await worker.ask(CountEntities(1, found), int) == 40
+
+
+async def test_each_document_written_in_parts_extends_the_time_limit(node: InProcess) -> None:
+    worker, when = _Worker(node, runtime_per_write_s=2), asyncio.get_running_loop().time() + 1000
+
+    async with asyncio.timeout_at(when) as worker.data.transaction.time_limit:
+        await worker.write(put(1), put(2), put(3, versions=(7,)))
+
+    assert worker.data.transaction.time_limit.when() == when + 4
 
 
 async def test_every_change_has_its_end(node: InProcess) -> None:

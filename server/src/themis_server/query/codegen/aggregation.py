@@ -52,7 +52,7 @@ def emit_collect(block: BlockWriter, step: Collect) -> None:
 
 
 class _IntoWriter:
-    """Generates the array of INTO. A document waits in its stored form, which is far smaller, until its group is due."""
+    """Generates the array of INTO. A document waits in its far smaller stored form until its group is due."""
 
     def __init__(self, block: BlockWriter, step: Collect) -> None:
         write = block.write

@@ -318,7 +318,9 @@ class BlockWriter:
             source = f"scan_collection(run, {collection}, {read}{tests}{emit_semi_joins(self, step)})"
         if step.order is not None:
             index, descends = write.constant(step.order.index), step.order.descending
-            self._incremental_sort = write.once(f"IncrementalSort(run, {index}, descends={descends})")
+            self._incremental_sort = write.once(
+                f"IncrementalSort(run, {index}, {step.order.fields}, descends={descends})"
+            )
             source = f"({self._incremental_sort}.scan({collection}, {read}) or {source})"
         if step.knn is not None:
             source = f"({self._vector_scan(step, collection, read)} or {source})"

@@ -8,6 +8,7 @@ from operator import itemgetter
 from typing import Any, Final
 
 from themis_server.indexes.secondary.entries import Index, IndexCondition, ScanOrder, spans
+from themis_server.query.execution.documents import FieldReader
 from themis_server.query.execution.index_scan import count_lookups
 from themis_server.query.execution.numeric_strings import check_sorting
 from themis_server.query.execution.row_buffer import RowBuffer
@@ -19,39 +20,58 @@ from themis_server.query.values.order import compare
 from themis_server.storage.pages import Pair, paged
 
 _FIRST_BATCH: Final = 16
+_BATCH_SHARE: Final = 16
+"""Batches grow to this fraction of the memory limit. Each is read in scan order, so large ones share disk blocks."""
+_STREAMED_MIN: Final = 1000
+_STREAMED_SHARE: Final = 64
+"""If only some attributes are needed, scanning and sorting them is several times faster than looking each document up.
+The index then gives only the first rows: this fraction of the collection.
+"""
 
 
 class IncrementalSort:
     """The scan and the sort of one execution. `sort` must get one row for each document of `scan`, without delay."""
 
-    def __init__(self, run: Run, index: Index, *, descends: bool) -> None:
+    def __init__(self, run: Run, index: Index, columns: int, *, descends: bool) -> None:
+        """The sort keys are the first `columns` fields of the index."""
+        self._columns = columns
         self._run = run
         self._index = index
         self._descends = descends
         self._batch = 0
         self._is_rescanning = False
-        """Whether the index gave up, as on very many equal values, and the last batch is the whole collection."""
+        """Whether the index was given up, as for very many equal values, and the last batch is the whole collection."""
 
     def scan(self, collection: Collection, read: Read) -> Iterator[Any] | None:
         """Return the documents in index order; None if the index cannot be used, and all rows are one batch."""
         everything = spans(self._index, IndexCondition([], None, None, False, False))
         assert everything is not None
-        order = ScanOrder(0, len(self._index.fields), self._descends, _FIRST_BATCH)
+        spill = self._run.spill
+        batch_bytes = 0 if spill is None else spill.memory_bytes_max // _BATCH_SHARE
+        order = ScanOrder(0, self._columns, self._descends, _FIRST_BATCH, batch_bytes)
         batches = self._run.store.ordered_index_scan(collection, self._index.number, everything[0], order)
-        return None if batches is None else chain.from_iterable(map(read, self._pages(collection, batches)))
+        if batches is None:
+            return None
+        return chain.from_iterable(map(read, self._pages(collection, batches, isinstance(read, FieldReader))))
 
-    def _pages(self, collection: Collection, batches: Iterator[Iterable[Pair] | None]) -> Iterator[Sequence[Pair]]:
+    def _pages(
+        self, collection: Collection, batches: Iterator[Iterable[Pair] | None], is_projected: bool
+    ) -> Iterator[Sequence[Pair]]:
+        run, streamed = self._run, 0
         for batch in batches:
             self._batch += 1
-            if batch is None:
+            has_enough = is_projected and streamed > _STREAMED_MIN
+            if batch is None or (has_enough and streamed > run.store.count(collection) // _STREAMED_SHARE):
                 self._is_rescanning = True
-                yield from scan_pages(self._run, collection)
+                yield from scan_pages(run, collection)
                 return
-            yield from count_lookups(self._run, paged(batch))
+            for page in count_lookups(run, paged(batch)):
+                streamed += len(page)
+                yield page
 
     def sort(self, rows: Iterable[Row]) -> Iterator[Row]:
         """Sort rows by their leading columns, the fields of the index."""
-        columns = len(self._index.fields)
+        columns = self._columns
         samples: list[Sequence[Any]] = [()] * columns
         last: list[Any] | None = None
         for batch in map(itemgetter(1), groupby(rows, lambda _: self._batch)):
@@ -67,4 +87,4 @@ class IncrementalSort:
     def _beyond(self, rows: Iterable[Row], last: list[Any]) -> Iterator[Row]:
         """Drop the rows that earlier batches had; equal ones are never in different batches."""
         order = -1 if self._descends else 1
-        return (row for row in rows if compare(list(row[: len(last)]), last) == order)
+        return (row for row in rows if (compare(row[0], last[0]) or compare(list(row[: len(last)]), last)) == order)

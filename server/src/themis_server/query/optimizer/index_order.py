@@ -16,7 +16,7 @@ from themis_server.storage.references import EDGE_ENDPOINTS
 def select_index_order(steps: Steps, is_nested: bool) -> Steps:
     """Incremental sort: read a collection in index order, and sort only a few rows at a time.
 
-    The first rows come at once, and nothing spills.
+    The first rows come at once. Whole documents never spill; if only attributes are used, most come from a plain sort.
 
     Query:
         FOR i IN items SORT i.price RETURN i
@@ -32,7 +32,7 @@ def select_index_order(steps: Steps, is_nested: bool) -> Steps:
           RETURN i      about 500 rows
 
     Does not apply in subqueries, to mixed sort directions, to sparse or array indexes, unless the sort directly follows
-    the scan, or if a later step needs all rows anyway. The sort keys must be exactly the index fields.
+    the scan, or if a later step needs all rows anyway. The sort keys must be the first fields of the index.
     """  # noqa: E501
     match steps:
         case (Scan() as scan, Sort(keys, None) as sort, *rest) if not is_nested and is_pure(scan):
@@ -42,8 +42,10 @@ def select_index_order(steps: Steps, is_nested: bool) -> Steps:
             # Edge endpoints are indexed in a normalized form, which has another order.
             fields = [None if path is None or path[0] in EDGE_ENDPOINTS else Field(path) for path in paths]
             for index in scan.collection.indexes:
-                if not index.is_geo and not index.sparse and list(map(parse_field, index.fields)) == fields:
-                    order = IndexOrder(index=index, descending=keys[0].descending)
+                indexed = list(map(parse_field, index.fields))
+                has_all = not (index.is_geo or index.sparse or any(field.each for field in indexed))
+                if has_all and indexed[: len(fields)] == fields:
+                    order = IndexOrder(index=index, fields=len(fields), descending=keys[0].descending)
                     return (msgspec.structs.replace(scan, order=order), sort, *rest)
     return steps
 

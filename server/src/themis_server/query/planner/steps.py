@@ -77,6 +77,8 @@ class IndexOrder(Node, frozen=True):
     """An index whose order is that of the sort after a scan, which can therefore stream."""
 
     index: Index
+    fields: int
+    """How many of its fields are sort keys."""
     descending: bool
 
 

@@ -203,7 +203,7 @@ def test_an_update_that_cannot_be_atomic_finds_out_without_reading_everything() 
 
 
 @pytest.mark.parametrize("few", [1000, 0], ids=["whole index", "index gives up"])
-@pytest.mark.parametrize("order", ["d.a", "d.a DESC", "d.b DESC, d.c DESC"])
+@pytest.mark.parametrize("order", ["d.a", "d.a DESC", "d.b", "d.b DESC, d.c DESC"])
 def test_a_sort_by_an_index_gives_the_rows_of_a_plain_sort(order: str, few: int) -> None:
     store, text = filled(), f"FOR d IN things SORT {order} RETURN d.n"
     expected = run_query(text, store)
@@ -216,6 +216,19 @@ def test_a_sort_by_an_index_gives_the_rows_of_a_plain_sort(order: str, few: int)
     assert (found.rows, found.warnings) == (expected.rows, expected.warnings)
     assert found.execution.stats.documents_looked_up
     assert found.execution.stats.documents_scanned == (0 if few else _ROWS)
+
+
+@pytest.mark.parametrize(("result", "scanned"), [("d", 0), ("d.n", 3000)])
+def test_only_whole_documents_are_all_looked_up(result: str, scanned: int) -> None:
+    store, text = MemoryStore(), f"FOR d IN things SORT d.c DESC RETURN {result}"
+    store.create("things", documents(3000))
+    expected = run_query(text, store)
+    store.index("things", "c")
+
+    found = run_query(text, store)
+
+    assert found.rows == expected.rows
+    assert found.execution.stats.documents_scanned == scanned
 
 
 def test_a_sort_by_an_index_streams() -> None:
