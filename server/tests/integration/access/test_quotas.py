@@ -10,6 +10,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+import msgspec
 import pytest
 
 from server.tests.access_client import Caller, outcome, urn
@@ -21,7 +22,8 @@ from server.tests.integration.backup_cases import BYTES, CHUNK, plan
 from server.tests.process import Node
 from server.tests.uploads import ended, sent
 from themis import DiskFull, ThemisClient
-from themis_server.backup.plan import Selection, plan_restore
+from themis_server.backup.chunks import decode_json, encode_json
+from themis_server.backup.plan import Plan, Selection, plan_restore
 from themis_server.backup.repository import open_repository
 from themis_server.cli.admin import main
 
@@ -253,7 +255,7 @@ def test_a_backup_has_no_quota(node: Node, root: Caller, tmp_path: Path, monkeyp
 
 def test_a_restore_needs_room_and_keeps_the_quota(root: Caller) -> None:
     def restore() -> Any:
-        whole = plan("restored").replace(b'"is_partial":true', b'"is_partial":false')
+        whole = encode_json(msgspec.structs.replace(decode_json(plan("restored"), Plan), is_partial=False))
         return root("POST", "/api/admin/restores?overwrite=true", whole, **BYTES)
 
     root.ok("POST", "/namespaces", {"name": "spec", "options": {"auto_create_collections": False}})
@@ -266,6 +268,7 @@ def test_a_restore_needs_room_and_keeps_the_quota(root: Caller) -> None:
     limits = root.ok("PUT", "/access/quotas/spec", {"collections": 1, "stored_bytes": 100})["limits"]
     root.ok("POST", chunks, CHUNK, **BYTES)
     assert restore().json()["state"] == "done"
+    assert root.ok("GET", "/namespaces/spec")["options"] == {"auto_create_collections": True}
     assert root.ok("GET", "/access/quotas/spec")["limits"] == limits
     root.ok("DELETE", "/namespaces/spec?force=true")
     root.ok("POST", "/namespaces", {"name": "spec"})

@@ -137,6 +137,16 @@ def test_a_disk_that_fills_anywhere_loses_and_repeats_nothing(tmp_path: Path, be
         assert any("torn line of 3 bytes" in note for note in verdict.notes)
 
 
+def test_events_wait_while_their_file_cannot_be_opened(tmp_path: Path) -> None:
+    chain = _chain(AuditFiles(tmp_path, "log"))
+    (tmp_path / chain.files.name_of(1)).mkdir()
+    _add(chain, range(3))
+    assert (chain.failure, chain.head) == ("Is a directory", Head())
+    (tmp_path / chain.files.name_of(1)).rmdir()
+    chain.write()
+    assert _users(chain.files) == [0, 1, 2]
+
+
 async def test_a_flood_of_refusals_is_counted_and_displaces_nothing(tmp_path: Path) -> None:
     clock, instruments = ManualClock(), Instruments("test")
     recorder = Recorder(tmp_path, BYTES_MAX, clock, instruments)

@@ -30,10 +30,8 @@ class AuditFiles:
 
     def size(self, number: int) -> int:
         """Return how many bytes `read` would return."""
-        try:
-            return self._path(number).stat().st_size
-        except (FileNotFoundError, NotADirectoryError):
-            return 0
+        path = self._path(number)
+        return path.stat().st_size if path.is_file() else 0
 
     def read(self, number: int) -> bytes:
         """Return the contents of a file; nothing if it has been deleted."""
