@@ -143,8 +143,8 @@ export const ErrorCode = {
    * 400: The query exceeded a time, memory or length limit. `detail` names the
    * limit and `limit` is its value.
    *
-   * What to do: Process less data per query, or raise `options.max_runtime_ms`
-   * or `options.memory_limit`.
+   * What to do: Process less data per query, or raise `options.max_runtime_ms`,
+   * `options.memory_limit` or the setting that the error names.
    */
   QUERY_LIMIT: "query_limit",
   /**

@@ -535,7 +535,7 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         title="Query limit exceeded",
         meaning="The query exceeded a time, memory or length limit. `detail` names the limit and `limit` is its value.",
         cause="Sorting or grouping very many documents without a FILTER, a subquery per row over many rows, or a runaway regular expression.",
-        remedy="Process less data per query, or raise `options.max_runtime_ms` or `options.memory_limit`.",
+        remedy="Process less data per query, or raise `options.max_runtime_ms`, `options.memory_limit` or the setting that the error names.",
         retryable="no",
     ),
     ErrorCode.UNAUTHENTICATED: ErrorInfo(

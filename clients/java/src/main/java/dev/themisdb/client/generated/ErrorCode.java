@@ -160,8 +160,8 @@ public enum ErrorCode {
    * 400: The query exceeded a time, memory or length limit. {@code detail} names the limit and
    * {@code limit} is its value.
    *
-   * <p>What to do: Process less data per query, or raise {@code options.max_runtime_ms} or {@code
-   * options.memory_limit}.
+   * <p>What to do: Process less data per query, or raise {@code options.max_runtime_ms}, {@code
+   * options.memory_limit} or the setting that the error names.
    */
   QUERY_LIMIT("query_limit", 400, "Query limit exceeded", Retryable.NO, false),
 
