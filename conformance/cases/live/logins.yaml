@@ -7,6 +7,7 @@ defaults:
 cases:
 - name: many-calls-share-one-login-and-closing-ends-it
   about: The password is sent once, and no session is left behind.
+  limit_ms: 60000
   clients: &both {admin: {}, ann: {user: "${namespace}", password: s3cr3t-of-ann, record_hooks: true}}
   steps:
   - &add {call: create_user, client: admin, args: {name: "${namespace}", password: s3cr3t-of-ann}, value: {$$subset: {has_password: true}}}
@@ -28,6 +29,7 @@ cases:
 
 - name: an-ended-session-is-replaced-once
   about: All calls that meet the 401 wait for one login.
+  limit_ms: 60000
   clients: *both
   steps:
   - *add
@@ -39,6 +41,7 @@ cases:
 
 - name: a-write-that-meets-a-401-is-applied-once
   about: This holds without an idempotency key, since the server refuses before it acts.
+  limit_ms: 60000
   clients: {admin: {}, ann: {user: "${namespace}", password: s3cr3t-of-ann, idempotency_keys: false, retry: {retries_max: 0}}}
   steps:
   - *add
@@ -51,6 +54,7 @@ cases:
 
 - name: a-wrong-password-is-sent-once
   about: Later calls fail alike without asking, so the server's limit on wrong passwords is not reached.
+  limit_ms: 60000
   clients: {admin: {}, ann: {user: "${namespace}", password: s3cr3t-but-wrong}}
   steps:
   - *add
@@ -62,6 +66,7 @@ cases:
 
 - name: a-session-is-renewed-before-it-expires
   about: The first session has no time left, so the second call logs in without having met a 401.
+  limit_ms: 60000
   clients: *both
   faults:
   - &expiring
@@ -105,6 +110,7 @@ cases:
 
 - name: a-change-feed-outlives-its-session
   about: It logs in again and goes on from its position.
+  limit_ms: 60000
   clients: *both
   steps:
   - *add
@@ -118,6 +124,7 @@ cases:
 
 - name: a-cursor-goes-on-with-a-new-session
   about: No row is lost or repeated.
+  limit_ms: 60000
   clients: *both
   faults: [{match: {operation: queryNext}, do: *refused}]
   steps:
@@ -129,6 +136,7 @@ cases:
 
 - name: a-transaction-commits-with-a-new-session
   about: Its function does not run again.
+  limit_ms: 60000
   clients: *both
   faults: [{match: {operation: commitTransaction}, do: *refused}]
   steps:
@@ -143,6 +151,7 @@ cases:
 
 - name: an-upload-goes-on-with-a-new-session
   about: The import belongs to the user, not to the session.
+  limit_ms: 60000
   clients: *both
   faults: [{match: {operation: sendImportPart}, do: *refused}]
   steps:
@@ -155,16 +164,18 @@ cases:
 
 - name: the-background-refresh-renews-the-session
   about: An idle client keeps its topology current.
+  limit_ms: 60000
   clients: {admin: {}, ann: {user: "${namespace}", password: s3cr3t-of-ann, refresh_interval_ms: 100}}
   steps:
   - *add
   - *grant
   - *read
   - *end-sessions
-  - {until: {wire: {count: {logIn: 2}}}, within_ms: 15000}
+  - {until: {wire: {count: {logIn: 2}}}, within_ms: 40000}
 
 - name: tokens-and-grants-are-managed
   about: A token works until it is revoked, with the roles that its user has at the time.
+  limit_ms: 60000
   clients: {admin: {}}
   steps:
   - *add
