@@ -20,7 +20,7 @@ from themis_server.cache.segments import ABSENT, Segments
 from themis_server.indexes.secondary.entries import Span
 from themis_server.indexes.secondary.lookup import is_complete, lookup_keys
 from themis_server.storage import keys as layout
-from themis_server.storage.engine import Engine, Overlay
+from themis_server.storage.engine import Cursor, Engine, Overlay
 
 _ENTITY = b"E"
 _ENTRY = b"A"
@@ -46,6 +46,7 @@ class EntityCache:
         self._lock = threading.Lock()
         self._writes = 0
         self._writing = 0
+        self.writes_begun = 0
         self.hits = 0
         self.negative_hits = 0
         self.misses = 0
@@ -188,6 +189,7 @@ class EntityCache:
         """Invalidate the keys of a write that is about to start, and cache nothing until `end_write`."""
         with self._lock:
             self._writing += 1
+            self.writes_begun += 1
             if any(start < high and end > low for start, end in overlay.ranges for low, high in _RANGES):
                 self._clear()
                 return
@@ -203,6 +205,15 @@ class EntityCache:
         with self._lock:
             self._writing -= 1
             self._writes += 1
+
+    def write_stamp(self) -> int | None:
+        """Return the value that `writes_begun` keeps for as long as the state is unchanged; None during a write."""
+        begun = self.writes_begun
+        return None if self._writing else begun
+
+    def cursor(self) -> Cursor:
+        """Return a point-in-time view of the engine."""
+        return self._engine.cursor()
 
     def keys_within(self, ranges: Sequence[tuple[bytes, bytes]], limit: int) -> list[bytes]:
         """Return at most `limit` keys of some ranges, range by range."""
@@ -227,6 +238,7 @@ class CoherentEngine:
         self.keys_within = engine.keys_within
         self.scan = engine.scan
         self.snapshot = engine.snapshot
+        self.cursor = engine.cursor
         self.bulk_load = engine.bulk_load
         self.bulk_loads = engine.bulk_loads
         self.discard_load = engine.discard_load

@@ -35,7 +35,18 @@ class Query(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     workers_idle_max: Annotated[
         int,
         Meta(ge=0, le=1024, description="Maximum idle worker processes kept for reuse, each for 30 seconds."),
-    ] = 4
+    ] = 8
+    inline_max_s: Annotated[
+        float,
+        Meta(
+            ge=0,
+            le=60,
+            description=(
+                "CPU time for which a repeated query may run in the node itself, delaying other requests, before it "
+                "starts again in a worker; 0 sends every query to a worker."
+            ),
+        ),
+    ] = 0.005
     text_bytes_max: Annotated[int, Meta(ge=64, le=_MIB, description="Maximum length of the query string.")] = 64 * _KIB
     runtime_max_s: Annotated[
         float,

@@ -1,157 +1,217 @@
-"""Inline execution: small read-only queries run on the event loop, which is cheaper than a round trip to a worker.
+"""Inline execution: short queries run on the event loop, which is cheaper than a round trip to a worker.
 
-    first execution    a worker runs the query and reports that its plan can run inline (`query.planner.inline`)
-    later ones         the same plan runs here, on an `InlineStore`; if it has to wait for data, it is restarted after
+    first execution    a worker runs the query, so a text that is always long or invalid never reaches the event loop
+    later ones         its plan runs here within a budget; if it has to wait for data, it starts again afterwards
 
-Anything unusual (an error, too many documents or rows) abandons the attempt, and a worker starts the query afresh.
+An attempt has no effect: its writes are committed only once it has all its rows. So whatever abandons it, such as the
+budget, an error or a refused commit, a worker can start the query afresh. A commit that may have succeeded ends it.
 """
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable
-from random import Random
-from typing import Any, Final
+import traceback
+from collections.abc import Awaitable, Callable, Sequence
+from random import SystemRandom
+from typing import Any, Final, NamedTuple
 
 import msgspec
 
 from themis_server.clock import Clock
-from themis_server.coordinator.inline_store import InlineSources, InlineStore, NeedsFetch, NeedsWorker, Prefetched
+from themis_server.coordinator.inline_reader import ReadBudget
+from themis_server.coordinator.inline_store import InlineSources, InlineStore, NeedsFetch, Prefetched, ViewOutdated
 from themis_server.coordinator.request import QueryRequest
-from themis_server.coordinator.statements import CachedStatement, StatementCache
+from themis_server.coordinator.statements import InlineHistory, StatementCache
+from themis_server.coordinator.time_slice import SliceExpired, TimeSlice
+from themis_server.errors import ThemisServerError
 from themis_server.gateway.read_session import BarrierRequired, ReadSession
-from themis_server.query.engine import QueryExecution, Statement, execute_query
+from themis_server.observability.log import get_logger
+from themis_server.query.atomic_executor import StagedCommit
+from themis_server.query.engine import QueryExecution
 from themis_server.query.errors import QueryError
+from themis_server.query.execution.size_checks import NeedsWorker
+from themis_server.query.execution.write_buffer import NotAtomic, with_revisions
+from themis_server.query.execution.writer import Conflict
+from themis_server.query.inline_engine import Evaluation, evaluate
+from themis_server.query.planning import Plan, Statement, plan_query
+from themis_server.query.run import Run
+from themis_server.query.store import CommitStatus
+from themis_server.storage.engine import EngineError
 from themis_server.worker.api_models import query_extra
-from themis_server.worker.batches import encode_row
-from themis_server.worker.messages import Rows
+from themis_server.worker.messages import Commit, Rows
 
-_TEXT_MAX: Final = 1024
-_PARAMS_BYTES_MAX: Final = 32 << 10
-_RESULT_BYTES_MAX: Final = 256 << 10
-_SKIPS: Final = 16
-"""A text that exceeded its budget is retried after this many executions: the number of index matches varies."""
+TEXT_MAX: Final = 2048
+PARAMS_BYTES_MAX: Final = 64 << 10
+RESULT_BYTES_MAX: Final = 256 << 10
 _ATTEMPTS_MAX: Final = 4
-"""A join that has to wait for more collections than this goes to a worker."""
+_COMMITS_MAX: Final = 2
+"""After this many conflicts a worker takes over, which can lock the documents."""
 _PLAIN_EXTRA: Final = (
-    b'{"warnings":[],"stats":{"writes_executed":0,"writes_ignored":0,"documents_scanned":0,'
+    b'{"warnings":[],"stats":{"writes_executed":%d,"writes_ignored":%d,"documents_scanned":%d,'
     b'"documents_looked_up":%d,"execution_time_s":%.6f,"memory_bytes_max":0}}'
 )
 """The usual `QueryExtra`, as a template: building and encoding the model costs as much as reading a document."""
+_OVER_BUDGET: Final = (NeedsWorker, SliceExpired, NotAtomic, EngineError, RecursionError)
+_FOR_A_WORKER_TO_REPORT: Final = (QueryError, ThemisServerError, Conflict)
+_RANDOM: Final = SystemRandom()
+"""Shared by all callers, so it must not be predictable."""
 
 _decode_params: Final = msgspec.json.Decoder(dict[str, Any]).decode
 _encode: Final = msgspec.json.Encoder().encode
-_UNUSED_RANDOM: Final = Random(0)
-"""Inline plans call no random functions."""
+_log = get_logger(__name__).limited()
+
+Barrier = Callable[[ReadSession, QueryRequest], Awaitable[bool]]
+"""Runs a read barrier on the local replicas of a query's shards; returns whether all have passed it."""
+
+
+class _Attempt(NamedTuple):
+    store: InlineStore
+    plan: Plan
+    run: Run
+    evaluation: Evaluation
+    execution_s: float
 
 
 class InlineExecutor:
-    """Runs the queries that workers have reported as small. Event loop only."""
+    """Runs the queries that a worker has run before. Event loop only."""
 
-    def __init__(self, statements: StatementCache, sources: InlineSources, clock: Clock) -> None:
+    def __init__(
+        self, statements: StatementCache, sources: InlineSources, barrier: Barrier, time_slice: TimeSlice, clock: Clock
+    ) -> None:
         self._statements = statements
         self._sources = sources
+        self._barrier = barrier
+        self._time_slice = time_slice
         self._clock = clock
+        limits = sources.limits
+        self._bytes_max = min(RESULT_BYTES_MAX, limits.batch_bytes_max, limits.row_bytes_max)
 
     def register(self, request: QueryRequest, rows: Rows | None) -> None:
-        """Record whether a query that a worker ran can run inline; `rows` is None unless they fitted one batch."""
-        if rows is None or not rows.can_run_inline or request.fragment_shards or request.explain:
-            return
-        if len(request.text) <= _TEXT_MAX:
-            self._statements.get_or_add(request.text).can_inline = True
+        """Record that a worker has run a query; `rows` is None unless they fitted one batch."""
+        if rows is not None and rows.can_run_inline and self._may_run(request):
+            self._history(request).is_known = True
 
-    def try_execute(self, request: QueryRequest, reads: ReadSession) -> Rows | None:
-        """Return the complete result if it is available without waiting; otherwise None."""
-        statement = self._eligible(request)
-        if statement is None:
+    def history(self, request: QueryRequest) -> InlineHistory | None:
+        """Return how earlier attempts have ended; None if the query must not be attempted."""
+        if not self._may_run(request):
             return None
-        try:
-            return self._attempt(statement, request, reads, None)
-        except (NeedsFetch, BarrierRequired):
-            return None
+        history = self._history(request)
+        return history if history.is_known or request.prefer_inline else None
 
-    async def execute(
-        self, request: QueryRequest, reads: ReadSession, barrier: Callable[[], Awaitable[bool]]
-    ) -> Rows | None:
-        """Return the complete result, or None if the query needs a worker.
+    def _may_run(self, request: QueryRequest) -> bool:
+        return (
+            len(request.text) <= TEXT_MAX
+            and len(request.params) <= PARAMS_BYTES_MAX
+            and request.idempotency_key is None
+            and not (request.explain or request.profile or request.is_snapshot)
+            and self._sources.limits.inline_s > 0
+        )
 
-        Args:
-            request: the query.
-            reads: its read session.
-            barrier: runs a read barrier on the local replicas; returns whether they cover every shard.
+    def _history(self, request: QueryRequest) -> InlineHistory:
+        statement = self._statements.get_or_add(request.text)
+        return statement.fragment if request.fragment_shards else statement.query
+
+    async def execute(self, request: QueryRequest, reads: ReadSession, history: InlineHistory) -> Rows | None:
+        """Return the complete result; None if nothing was written and the query needs a worker.
 
         Raises:
-            ThemisServerError: documents cannot be read.
+            ThemisServerError: documents cannot be read, or the commit failed.
         """
-        statement = self._eligible(request)
-        if statement is None:
+        if history.skip() and not request.prefer_inline:
             return None
         prefetched: Prefetched = {}
+        commits = 0
         for _ in range(_ATTEMPTS_MAX):
             try:
-                return self._attempt(statement, request, reads, prefetched)
+                attempt = self._attempt(request, reads, prefetched)
             except NeedsFetch as missing:
-                collection, uuids = missing.collection, missing.uuids
-                found = await reads.fetch(collection, b"".join(uuids))
-                if len(found) < len(uuids):
-                    return None
-                prefetched.update({(collection.id, uuid): stored for uuid, stored in zip(uuids, found, strict=True)})
+                if await _prefetch(missing, reads, prefetched):
+                    continue
+                break
             except BarrierRequired:
-                if not await barrier():
-                    return None
+                if await self._barrier(reads, request):
+                    continue
+                return None
+            except ViewOutdated:
+                continue
+            except _OVER_BUDGET:
+                break
+            except _FOR_A_WORKER_TO_REPORT:
+                return None
+            except Exception as error:  # the message is omitted: it may contain bind parameters or document values
+                _log.error(
+                    "query.failed", trace="".join([*traceback.format_tb(error.__traceback__), repr(type(error))])
+                )
+                break
+            history.record_success(attempt.execution_s)
+            if (commit := attempt.evaluation.commit) is None:
+                return _rows(attempt, attempt.evaluation.json)
+            status, versions = await _commit(attempt.store, commit, reads)
+            if status is CommitStatus.COMMITTED:
+                return _rows(attempt, with_revisions(attempt.evaluation.json, commit.prefix, versions))
+            reads.refresh()
+            prefetched.clear()
+            commits += 1
+            if status is not CommitStatus.CONFLICT or commits == _COMMITS_MAX:
+                return None
+        history.record_failure()
         return None
 
-    def _eligible(self, request: QueryRequest) -> CachedStatement | None:
-        if len(request.params) > _PARAMS_BYTES_MAX or request.explain or request.profile or request.fragment_shards:
-            return None
-        if request.is_snapshot:
-            return None
-        if request.prefer_inline and len(request.text) <= _TEXT_MAX:
-            return self._statements.get_or_add(request.text)
-        statement = self._statements.get(request.text)
-        if statement is None or not statement.can_inline:
-            return None
-        if statement.inline_skips:
-            statement.inline_skips -= 1
-            return None
-        return statement
-
-    def _attempt(
-        self, cached: CachedStatement, request: QueryRequest, reads: ReadSession, prefetched: Prefetched | None
-    ) -> Rows | None:
-        """Run the plan once; None if the query needs a worker. Raises `NeedsFetch` and `BarrierRequired`."""
-        clock = self._clock
-        started_s = clock.monotonic_s()
+    def _attempt(self, request: QueryRequest, reads: ReadSession, prefetched: Prefetched) -> _Attempt:
         statement = Statement(
             request.text,
             _decode_params(request.params),
             full_count=request.full_count,
-            fail_on_warning=request.fail_on_warning,
-            max_warning_count=request.max_warning_count,
             rules=request.rules,
+            is_fragment=bool(request.fragment_shards),
+            is_inline=True,
         )
-        store = InlineStore(self._sources, request, reads, prefetched)
-        rows: list[bytes] = []
-        size = 0
+        clock, time_slice = self._clock, self._time_slice
+        store = InlineStore(self._sources, request, reads, prefetched, ReadBudget(time_slice))
+        run = Run(
+            store,
+            now_ms=clock.unix_ms(),
+            random=_RANDOM,
+            fails_on_warning=request.fail_on_warning,
+            warnings_max=request.max_warning_count,
+        )
         try:
-            execution = execute_query(statement, store, now_ms=clock.unix_ms(), random=_UNUSED_RANDOM)
-            if not execution.can_inline:
-                return None
-            for row in map(encode_row, execution.rows):
-                rows.append(row)
-                size += len(row)
-                if size >= _RESULT_BYTES_MAX or len(rows) > request.rows_max:
-                    return None
-        except NeedsWorker:
-            cached.inline_skips = _SKIPS
-            return None
-        except (QueryError, RecursionError):
-            return None
-        extra = _encode_extra(execution, clock.monotonic_s() - started_s)
-        return Rows(b",".join(rows), len(rows), False, extra, len(rows))
+            with time_slice:
+                plan = plan_query(statement, run)
+                if not plan.can_inline:
+                    raise NeedsWorker
+                time_slice.start_counting()
+                started_s = clock.monotonic_s()
+                evaluation = evaluate(plan, run, statement.params, rows_max=request.rows_max, bytes_max=self._bytes_max)
+        finally:
+            store.close()
+        return _Attempt(store, plan, run, evaluation, clock.monotonic_s() - started_s)
 
 
-def _encode_extra(execution: QueryExecution, execution_s: float) -> bytes:
-    stats = execution.stats
-    if execution.run.warnings or stats.full_count is not None:
-        return _encode(query_extra(execution, execution_s, 0))
-    return _PLAIN_EXTRA % (stats.documents_looked_up, execution_s)
+async def _prefetch(missing: NeedsFetch, reads: ReadSession, prefetched: Prefetched) -> bool:
+    """Fetch documents for the next attempt; return False if they are too large."""
+    collection, uuids = missing.collection, missing.uuids
+    found = await reads.fetch(collection, b"".join(uuids))
+    prefetched.update({(collection.id, uuid): stored for uuid, stored in zip(uuids, found, strict=False)})
+    return len(found) == len(uuids)
+
+
+async def _commit(store: InlineStore, commit: StagedCommit, reads: ReadSession) -> tuple[CommitStatus, Sequence[int]]:
+    request = Commit(0, tuple(commit.collections), tuple(commit.operations), None, commit.is_observed)
+    result = await store.transaction.commit(request, reads.provenance)
+    return result.status, result.versions
+
+
+def _rows(attempt: _Attempt, json: bytes) -> Rows:
+    run, stats, count = attempt.run, attempt.run.stats, attempt.evaluation.rows
+    if run.warnings or stats.full_count is not None:
+        execution = QueryExecution(iter(()), run, stats, changes_data=False)
+        extra = _encode(query_extra(execution, attempt.execution_s, 0))
+    else:
+        extra = _PLAIN_EXTRA % (
+            stats.writes_executed,
+            stats.writes_ignored,
+            stats.documents_scanned,
+            stats.documents_looked_up,
+            attempt.execution_s,
+        )
+    return Rows(json, count, False, extra, count, reads=attempt.plan.depends_on)

@@ -1,34 +1,58 @@
-"""The `query.store.Store` of inline queries: a few documents by key, secondary index or vector index, never a wait."""
+"""The store of an inline query. It never waits: where it would have to, it raises an exception that says for what."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
-from itertools import islice
+from collections.abc import Iterable, Iterator, Sequence
+from functools import cached_property, partial
+from itertools import chain, islice
 from typing import Final, NamedTuple, NoReturn
 
-from themis_server.cache.entities import EntityCache
-from themis_server.coordinator.inline_vectors import InlineVectorSearch
-from themis_server.coordinator.request import QueryRequest
-from themis_server.gateway.local_state import LocalView
-from themis_server.gateway.read_session import ReadSession
-from themis_server.indexes.secondary.entries import EntrySpan, Span
-from themis_server.indexes.secondary.lookup import Pairs, lookup_documents
-from themis_server.query.store import Collection, VectorQuery
-from themis_server.storage.pages import Pair
-from themis_server.worker.neighbor_search import BudgetExceeded
+import msgspec
 
-_BUDGET: Final = (32, 32 << 10)
-"""The documents and bytes that an inline query may read. They may be parsed while other requests wait."""
-_PREFERRED_BUDGET: Final = (128, 512 << 10)
-"""The same with `prefer_inline`: those plans copy no document twice. Fits ten vectors of 1,536 dimensions."""
+from themis_server._generated.urn import uuid_from_bytes
+from themis_server.cache.entities import EntityCache
+from themis_server.coordinator.inline_reader import InlineReader, ReadBudget
+from themis_server.coordinator.inline_vectors import InlineVectorSearch
+from themis_server.coordinator.query_transaction import QueryTransaction
+from themis_server.coordinator.query_writer import QueryWriter
+from themis_server.coordinator.request import QueryLimits, QueryRequest
+from themis_server.derived.search_indexes import SearchIndexes
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.local_state import LocalView
+from themis_server.gateway.read_session import BarrierRequired, LocalRead, ReadSession
+from themis_server.gateway.resolve import Action, QualifiedName
+from themis_server.indexes.fulltext.inverted_index import Field, field_names
+from themis_server.indexes.secondary.entries import EntrySpan, IndexRanges, ScanOrder, Span
+from themis_server.query.execution.size_checks import NeedsWorker
+from themis_server.query.store import (
+    Collection,
+    Graph,
+    Mutation,
+    TermStatistics,
+    TermWeight,
+    TextQuery,
+    TransactionLimits,
+    VectorQuery,
+)
+from themis_server.query.values.relevance import RelevanceFormula
+from themis_server.shard.replica import owned_rows
+from themis_server.storage import keys
+from themis_server.storage.ownership import OwnedPages, RowFilter
+from themis_server.storage.pages import PagedReader, Pair, values_at
+from themis_server.worker.fulltext import MergedTextIndex, fields_of
+from themis_server.worker.neighbor_search import BudgetExceeded
+from themis_server.worker.secondary_indexes import IndexReader
+
 _UUID: Final = slice(-16, None)
+_SINGLE_READS_MAX: Final = 3
+"""For more keys, guarding all shards once is cheaper than guarding each read."""
+_CACHED_MATCHES_MAX: Final = 64
+_SEARCH_PAGE_MAX: Final = 256
+_TEXT_ROWS_MAX: Final = 500_000
+"""Each step of a text search goes over all rows of the index."""
 
 Prefetched = dict[tuple[int, bytes], bytes | None]
 """Documents fetched between attempts, by collection id and uuid; None if the document does not exist."""
-
-
-class NeedsWorker(Exception):
-    """The query exceeds the inline budget, or uses an operation that only workers have."""
 
 
 class NeedsFetch(Exception):
@@ -40,108 +64,281 @@ class NeedsFetch(Exception):
         self.uuids = uuids
 
 
-class InlineSources(NamedTuple):
-    """What all inline queries of a node read from."""
+class ViewOutdated(Exception):
+    """A search index, which shows only the present, may be ahead of the query's view."""
 
+
+class InlineSources(NamedTuple):
+    """What all inline queries of a node use."""
+
+    gateway: Gateway
+    writer: QueryWriter
     cache: EntityCache
     vectors: InlineVectorSearch
+    search_indexes: SearchIndexes
+    limits: QueryLimits
+
+
+class _View:
+    """The local shards at one point in time, for which the read guard has passed."""
+
+    def __init__(self, reader: InlineReader, read: LocalRead) -> None:
+        self.reader = reader
+        self.read = read
+        self.groups = tuple([group for group, _ in read.shards])
+        self.rows: PagedReader = OwnedPages(reader, RowFilter(read.moving)) if read.moving else reader
+        self.indexes = IndexReader(self.rows, self.groups)
+        self.collections: set[int] = set()
+        """Those that may be read in it."""
+        self.text_indexes: dict[tuple[int, tuple[str, ...]], MergedTextIndex] = {}
 
 
 class InlineStore:
-    """The store of one attempt to run a query inline. Raises `NeedsWorker`, `NeedsFetch` and `BarrierRequired`."""
+    """A `query.store.WritingStore` for one attempt, apart from the commit.
+
+    Raises `NeedsWorker`, `NeedsFetch`, `BarrierRequired` and `ViewOutdated`.
+    """
 
     fragment_count = 1
     has_all_data = True
 
     def __init__(
-        self, sources: InlineSources, request: QueryRequest, reads: ReadSession, prefetched: Prefetched | None
+        self,
+        sources: InlineSources,
+        request: QueryRequest,
+        reads: ReadSession,
+        prefetched: Prefetched,
+        budget: ReadBudget,
     ) -> None:
         self.namespace = request.namespace
         self._sources = sources
+        self._request = request
         self._reads = reads
         self._prefetched = prefetched
-        self._documents_left, self._bytes_left = _PREFERRED_BUDGET if request.prefer_inline else _BUDGET
+        self._budget = budget
+        self._view: _View | None = None
+        self._single_reads = 0
+
+    def close(self) -> None:
+        """Release the view."""
+        if self._view is not None:
+            self._view.reader.release()
+
+    def _view_of(self, collection: Collection) -> _View:
+        view = self._view or self._open_view()
+        if collection.id not in view.collections:
+            if collection.id <= 0 or not self._reads.may_read_local(view.read, collection):
+                raise NeedsWorker
+            view.collections.add(collection.id)
+        return view
+
+    def _open_view(self) -> _View:
+        read = self._reads.begin_local_read(self._request.fragment_shards)
+        if read is None:
+            raise NeedsWorker
+        view = self._view = _View(InlineReader(self._sources.cache, self._budget), read)
+        if not self._reads.end_local_read(read):
+            raise NeedsWorker
+        return view
+
+    # The catalog
 
     def collection(self, name: str, namespace: str | None = None) -> Collection | None:
-        """Find a collection in the local catalog."""
-        found = self._reads.find_cached(namespace or self.namespace, name)
+        """Find a collection in the local catalog. Only a worker can tell that there is none."""
+        is_fragment = bool(self._request.fragment_shards)
+        found = self._reads.find_cached(namespace or self.namespace, name, finds_rows=not is_fragment)
         if found is None:
             raise NeedsWorker
         return found
+
+    def graph(self, name: str) -> Graph | None:
+        """Find a graph in the local catalog."""
+        gateway = self._sources.gateway
+        if not gateway.access.allows(self._request.principal, "reader", self.namespace):
+            raise NeedsWorker
+        found = gateway.catalog_sync.catalog.graphs.get(self.namespace, name)
+        return Graph(found.name, found.record.edge_collections, found.record.vertex_collections)
+
+    # Reading
 
     def fetch(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
         """Read entities by uuid."""
-        found: Sequence[bytes | None] | None
         prefetched = self._prefetched
         if prefetched and all([(collection.id, uuid) in prefetched for uuid in uuids]):
-            found = [prefetched[collection.id, uuid] for uuid in uuids]
-        else:
-            found = self._reads.fetch_local(collection, uuids)
-            if found is None:
-                raise NeedsFetch(collection, uuids)
-        self._charge(found)
-        return found
+            return self._budget.values([prefetched[collection.id, uuid] for uuid in uuids])
+        if self._view is None:
+            self._single_reads += len(uuids)
+            found = self._reads.fetch_local(collection, uuids) if self._single_reads <= _SINGLE_READS_MAX else None
+            if found is not None:
+                return self._budget.values(found)
+            self._open_view_to_fetch(collection, uuids)
+        view, shard_map = self._view_of(collection), self._reads.shard_map
+        owners = map(shard_map.table.shard_for_uuid, map(uuid_from_bytes, uuids))
+        groups = list(map(shard_map.groups.__getitem__, owners))
+        if self._request.fragment_shards and not set(groups).issubset(view.groups):
+            raise NeedsFetch(collection, uuids)
+        wanted = [keys.entity_prefix(group, collection.id) + uuid for group, uuid in zip(groups, uuids, strict=True)]
+        return list(values_at(view.rows, wanted))
 
     fetch_as_scanned = fetch
 
+    def _open_view_to_fetch(self, collection: Collection, uuids: Sequence[bytes]) -> None:
+        """Asking the leaders of a few keys is cheaper than a barrier for all shards, but not again and again."""
+        if not self._reads.has_local_replicas:
+            raise NeedsFetch(collection, uuids)
+        try:
+            self._open_view()
+        except BarrierRequired:
+            if self._prefetched or len(uuids) > _SINGLE_READS_MAX:
+                raise
+            raise NeedsFetch(collection, uuids) from None
+
+    def count(self, collection: Collection) -> int:
+        """Count the entities of a collection."""
+        view = self._view_of(collection)
+        if view.read.moving or self._request.fragment_shards:
+            raise NeedsWorker
+        return view.indexes.document_count(collection.id)
+
+    def scan(self, collection: Collection) -> Iterator[Sequence[Pair]]:
+        """Read a collection in pages."""
+        view = self._view_of(collection)
+        for group in view.groups:
+            for page in view.rows.scan(*keys.entity_range(group, collection.id)):
+                yield [(key[_UUID], stored) for key, stored in page]
+
+    def scan_values(self, collection: Collection) -> Iterator[Sequence[bytes]]:
+        """Like `scan`, without the uuids."""
+        view = self._view_of(collection)
+        return chain.from_iterable(
+            view.rows.scan_values(*keys.entity_range(group, collection.id)) for group in view.groups
+        )
+
+    def columns(self, collection: Collection, names: Sequence[str]) -> None:
+        """Return None: column files are for collections that exceed the budget."""
+
     def index_scan(
         self, collection: Collection, index: int, spans: Sequence[Span], part_max: float, *, covered: bool = False
-    ) -> Iterator[Pairs]:
-        """Read the entities with index entries in `spans`. The keys under a single entry come from the entity cache."""
-        cache, count_max = self._sources.cache, self._documents_left
+    ) -> Iterator[Sequence[Pair]] | None:
+        """Read the entities with index entries in `spans`; None: scan instead."""
+        view = self._view_of(collection)
+        if covered:
+            return view.indexes.lookup_covered(collection.id, index, spans, part_max)
+        cached = self._cached_lookup(view, collection, index, spans[0]) if len(spans) == 1 else None
+        return cached or view.indexes.lookup(collection.id, [(index, spans)], part_max)
 
-        def read(local: LocalView) -> Pairs | None:
-            shards = tuple([group for group, _ in local.shards])
-            if len(spans) != 1 or not isinstance(spans[0], EntrySpan):
-                return lookup_documents(local.engine, shards, collection.id, index, spans, count_max)
-            keys = cache.lookup_entry(shards, collection.id, index, spans[0].start, count_max)
-            if keys is None:
-                return None
-            return [
-                (key[_UUID], stored) for key, stored in zip(keys, local.engine.multi_get(keys), strict=True) if stored
-            ]
+    def index_lookup(self, collection: Collection, index: int, entry: Span) -> Iterator[Sequence[Pair]] | None:
+        """Lazily read the entities with one index entry; None: scan instead."""
+        view = self._view_of(collection)
+        return self._cached_lookup(view, collection, index, entry) or view.indexes.scan_equal(
+            collection.id, index, entry
+        )
 
-        found = self._reads.read_local(collection, read)
-        if found is None:
+    def _cached_lookup(
+        self, view: _View, collection: Collection, index: int, span: Span
+    ) -> Iterator[Sequence[Pair]] | None:
+        """Read the few entities under a single entry, whose keys the entity cache remembers."""
+        if not isinstance(span, EntrySpan) or self._request.fragment_shards or not view.reader.is_current:
+            return None
+        found = self._sources.cache.lookup_entry(view.groups, collection.id, index, span.start, _CACHED_MATCHES_MAX)
+        return view.indexes.fetch(found) if found is not None and view.reader.is_current else None
+
+    def index_union(
+        self, collection: Collection, ranges: IndexRanges, part_max: float
+    ) -> Iterator[Sequence[Pair]] | None:
+        """Read the entities with entries in the spans of several indexes; None: scan instead."""
+        return self._view_of(collection).indexes.lookup(collection.id, ranges, part_max)
+
+    def index_count(self, collection: Collection, index: int, spans: Sequence[Span]) -> int | None:
+        """Count the entries in some spans; None: read the entities instead."""
+        return self._view_of(collection).indexes.count(collection.id, index, spans)
+
+    def ordered_index_scan(
+        self, collection: Collection, index: int, span: Span, order: ScanOrder
+    ) -> Iterator[Iterable[Pair] | None] | None:
+        """Read the entities of a span in entry order; None: scan instead."""
+        return self._view_of(collection).indexes.scan_ordered(collection.id, index, span, order)
+
+    # Search indexes
+
+    def _live(self, view: _View) -> LocalView:
+        """Return the present state, from which a search index reads the changes that it has yet to absorb."""
+        if self._request.fragment_shards:
             raise NeedsWorker
-        self._charge([stored for _, stored in found])
-        return iter([found])
+        return LocalView(owned_rows(self._sources.cache, view.read.moving), view.read.shards)
 
-    def vector_search(self, collection: Collection, query: VectorQuery) -> Iterator[Pairs]:
-        """Read entities in order of vector similarity. Each page is a separate guarded read."""
-        pages: Iterator[Iterator[Pair]] | None = None
-        installs: object = None
+    def vector_search(self, collection: Collection, query: VectorQuery) -> Iterator[Sequence[Pair]]:
+        """Read entities in order of vector similarity."""
+        view = self._view_of(collection)
+        try:
+            pages = self._sources.vectors.nearest(collection.id, query, self._live(view))
+            if pages is None:
+                raise NeedsWorker
+            for page in pages:
+                pairs = list(islice(page, _SEARCH_PAGE_MAX + 1))
+                if len(pairs) > _SEARCH_PAGE_MAX:
+                    raise NeedsWorker
+                if not view.reader.is_current:
+                    raise ViewOutdated
+                yield self._budget.pairs(pairs)
+        except BudgetExceeded:
+            raise NeedsWorker from None
 
-        def read_page(local: LocalView) -> list[Pairs] | None:
-            """Return a list with the next page, or an empty one at the end."""
-            nonlocal pages, installs
-            try:
-                if pages is None:
-                    pages, installs = self._sources.vectors.nearest(collection.id, query, local), local.shards
-                if pages is None or installs != local.shards:
-                    return None
-                return [list(islice(page, self._documents_left + 1)) for page in islice(pages, 1)]
-            except BudgetExceeded:
-                return None
+    def term_statistics(self, collection: Collection, attribute: str, analyzer: str) -> TermStatistics:
+        """Return the term statistics of an attribute."""
+        field = Field(attribute, analyzer)
+        return self._text_index(collection, [field]).counts(field)
 
-        while found := self._reads.read_local(collection, read_page):
-            self._charge([stored for _, stored in found[0]])
-            yield found[0]
-        if found is None:
+    def fulltext_search(
+        self, collection: Collection, query: TextQuery, formula: RelevanceFormula | None, weights: Sequence[TermWeight]
+    ) -> Iterator[Iterable[Pair]] | None:
+        """Read the entities that may match a text query; None if a scan is cheaper."""
+        fields = [*fields_of(query), *[Field(weight.attribute, weight.analyzer) for weight in weights]]
+        return self._text_index(collection, list(dict.fromkeys(fields))).pages(query, formula, weights)
+
+    def _text_index(self, collection: Collection, fields: Sequence[Field]) -> MergedTextIndex:
+        view, names = self._view_of(collection), field_names(fields)
+        if (index := view.text_indexes.get((collection.id, names))) is not None:
+            return index
+        engine, shards = self._live(view)
+        try:
+            parts = self._sources.search_indexes.read_now("words", collection.id, names, tuple(shards), engine)
+        except OSError:
+            raise NeedsWorker from None
+        if not view.reader.is_current:
+            raise ViewOutdated
+        if parts is None or sum([len(part.segment) for part in parts]) > _TEXT_ROWS_MAX:
             raise NeedsWorker
+        index = view.text_indexes[collection.id, names] = MergedTextIndex(parts, view.rows)
+        return index
 
-    def _charge(self, documents: Sequence[bytes | None]) -> None:
-        """Deduct documents from the budget."""
-        self._documents_left -= len(documents)
-        for stored in documents:
-            if stored is not None:
-                self._bytes_left -= len(stored)
-        if self._documents_left < 0 or self._bytes_left < 0:
+    # Writing
+
+    @cached_property
+    def transaction(self) -> QueryTransaction:
+        """What commits the query's writes; raises `NeedsWorker` if its caller may not write."""
+        gateway, request = self._sources.gateway, self._request
+        if not gateway.access.allows(request.principal, "writer", self.namespace):
             raise NeedsWorker
+        context = msgspec.structs.replace(self._reads.context, deadline_s=gateway.deadline_in(request.runtime_s))
+        return QueryTransaction(gateway, self._sources.writer, context, None)
+
+    @property
+    def transaction_limits(self) -> TransactionLimits | None:
+        """What the query may write atomically."""
+        return self.transaction.limits(self._sources.limits.row_bytes_max)
+
+    def apply_schema(self, collection: Collection, puts: Sequence[Mutation]) -> Sequence[bytes]:
+        """Validate documents, and return them with their defaults."""
+        name = QualifiedName(collection.namespace, collection.name)
+        handle = self._sources.gateway.resolver.resolve_cached(self._reads.context, name, Action.WRITE)
+        if handle is None:
+            raise NeedsWorker
+        self._budget.values([put.document for put in puts])
+        return list(map(partial(self.transaction.with_defaults, handle.collection), puts))
 
     def _needs_worker(self, *args: object, **kwargs: object) -> NoReturn:
         raise NeedsWorker
 
-    gather = collections = graph = count = points = _needs_worker
-    scan = scan_values = columns = index_lookup = index_union = index_count = ordered_index_scan = _needs_worker
-    term_statistics = fulltext_search = _needs_worker
+    gather = collections = points = _needs_worker
+    commit = write = back_off = swap_record = lock = unlock = lock_documents = _needs_worker

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import secrets
-from collections.abc import Set
-from typing import Final, NamedTuple
+from collections.abc import Awaitable, Callable, Coroutine, Set
+from typing import Any, Final, NamedTuple
 
 import msgspec
 
@@ -23,10 +23,11 @@ from themis_server.coordinator.query_info import QueryInfo, describe
 from themis_server.coordinator.query_metrics import QueryMetrics
 from themis_server.coordinator.request import QueryLimits, QueryRequest
 from themis_server.coordinator.response import ResultBatch, encode_response
-from themis_server.coordinator.result_cache import ResultCache
+from themis_server.coordinator.result_cache import RUNTIME_MIN_S, CacheLookup, ResultCache
 from themis_server.coordinator.running_query import QueryServices, RunningQuery
 from themis_server.coordinator.slow_log import SlowQueryLog
 from themis_server.coordinator.statements import StatementCache
+from themis_server.coordinator.time_slice import TimeSlice
 from themis_server.errors import ThemisServerError, not_ready, shutting_down
 from themis_server.gateway import session
 from themis_server.gateway.features import Feature
@@ -75,6 +76,9 @@ class FirstResponse(msgspec.Struct, frozen=True, gc=False):
     """Where its rows come from, which grows as it runs; None if no worker ran it."""
 
 
+AwaitWorker = Callable[[Coroutine[Any, Any, FirstResponse]], Awaitable[FirstResponse]]
+
+
 class QueryManager:
     """Runs and tracks the queries of this node. Event loop only."""
 
@@ -101,8 +105,8 @@ class QueryManager:
         self._results = ResultCache(data.gateway, limits.result_cache_bytes_max)
         self.statements = StatementCache()
         vectors = InlineVectorSearch(data.search_indexes, data.columns)
-        sources = InlineSources(data.cache, vectors)
-        self._inline = InlineExecutor(self.statements, sources, clock)
+        sources = InlineSources(data.gateway, data.writer, data.cache, vectors, data.search_indexes, limits)
+        self._inline = InlineExecutor(self.statements, sources, self._read_barrier, TimeSlice(limits.inline_s), clock)
         self._language: bytes | None = None
         self._ids = RequestIds()
         """Ids for queries that have no cursor, and so need no secret token."""
@@ -129,34 +133,43 @@ class QueryManager:
 
     # Client operations
 
-    def try_inline(self, request: QueryRequest) -> FirstResponse | None:
-        """Return the response if the query can run inline without waiting; None: call `run`."""
-        reads = self._reads(request)
-        rows = None if self._closing else self._inline.try_execute(request, reads)
-        if rows is None:
-            return None
-        self._metrics.count_inline()
-        return self._complete_response(request, self._ids.next(), rows, reads)
+    async def run(self, request: QueryRequest, await_worker: AwaitWorker | None = None) -> FirstResponse:
+        """Run a query and return its first batch; raises `ThemisServerError`.
+
+        `await_worker` awaits the part that may take long, and may cancel it.
+        """
+        if self._closing:
+            raise shutting_down()
+        reads, history, cached = self._reads(request), self._inline.history(request), None
+        if history is not None:
+            if history.execution_s >= RUNTIME_MIN_S:
+                cached = await self._results.look_up(request, reads.provenance)
+            if cached is None or cached.rows is None:
+                rows = await self._inline.execute(request, reads, history)
+                if rows is not None:
+                    self._metrics.count_inline()
+                    if cached is not None:
+                        self._results.store(request, cached, rows, history.execution_s)
+                    return self._complete_response(request, self._ids.next(), rows, reads)
+        work = self._run_on_worker(request, reads, cached)
+        return await (work if await_worker is None else await_worker(work))
 
     def _reads(self, request: QueryRequest) -> ReadSession:
         return self._data.gateway.read_session(request.consistency, request.table_epoch, request.principal)
 
-    async def run(self, request: QueryRequest) -> FirstResponse:
-        """Run a query and return its first batch; raises `ThemisServerError`."""
+    async def _run_on_worker(
+        self, request: QueryRequest, reads: ReadSession, cached: CacheLookup | None
+    ) -> FirstResponse:
         if self._closing:
             raise shutting_down()
         token = secrets.token_hex(_TOKEN_BYTES)
         if request.is_snapshot and not request.fragment_shards:
             return await self._run_in_snapshot(request, token)
-        reads = self._reads(request)
         if request.idempotency_key is not None:  # only a worker checks the key's earlier use
             query = self._start(request, token, reads)
             return FirstResponse((await query.first()).body, await self._session_of(query), query.is_replay)
-        rows = await self._inline.execute(request, reads, lambda: self._read_barrier(reads))
-        if rows is not None:
-            self._metrics.count_inline()
-            return self._complete_response(request, token, rows, reads)
-        cached = await self._results.look_up(request, reads.provenance)
+        if cached is None:
+            cached = await self._results.look_up(request, reads.provenance)
         if cached.rows is not None:
             self._metrics.count_cached()
             return self._complete_response(request, token, cached.rows, reads)
@@ -200,10 +213,11 @@ class QueryManager:
             await query.data.reads.include_latest()
         return session.render(query.data.reads.provenance.session)
 
-    async def _read_barrier(self, reads: ReadSession) -> bool:
-        """Run a read barrier on the local replicas; return whether they cover every shard."""
-        shards = [place.group for place in reads.placements()]
-        return await reads.await_local_barriers(self._data.local_state, shards, self._data.timeout_s) == len(shards)
+    async def _read_barrier(self, reads: ReadSession, request: QueryRequest) -> bool:
+        """Run a read barrier on the local replicas; return whether they cover every shard of the query."""
+        shards = request.fragment_shards or [place.group for place in reads.placements()]
+        timeout_s = min(self._data.timeout_s, request.runtime_s)
+        return await reads.await_local_barriers(self._data.local_state, shards, timeout_s) == len(shards)
 
     def _complete_response(self, request: QueryRequest, token: str, rows: Rows, reads: ReadSession) -> FirstResponse:
         body = encode_response(request, self._id_of(request, token), rows, None)

@@ -21,7 +21,7 @@ from themis_server.gateway.transactions.service import Options, Report, is_confl
 from themis_server.gateway.transactions.transaction import WRITES_MAX, Item, Transaction
 from themis_server.gateway.write import Applied, EntityWrite
 from themis_server.metadata.catalog import Collection
-from themis_server.query.store import CommitResult, CommitStatus, TransactionLimits
+from themis_server.query.store import CommitResult, CommitStatus, Mutation, TransactionLimits
 from themis_server.statemachine.command import SUCCEEDED, Outcome, Status, WriteOp
 from themis_server.worker.messages import ApplySchema, Commit, LockDocuments
 
@@ -86,16 +86,20 @@ class QueryTransaction:
     async def apply_schema(self, request: ApplySchema) -> list[bytes]:
         """Validate documents, and return each with its defaults; empty if it has none."""
         collection = (await self._writer.resolve(self._context, request.collection)).collection
-        self._schemas.setdefault(collection.id, _enforced_revision(collection))
         documents = []
         for count, change in enumerate(request.changes, 1):
             if count % _SLICE == 0:
                 await asyncio.sleep(0)
-            assert change.document is not None
-            self._writer.validate(change.document)
-            completed = self._gateway.writes.with_defaults(collection, change.uuid, change.document)
-            documents.append(b"" if completed == change.document else completed)
+            documents.append(self.with_defaults(collection, change))
         return documents
+
+    def with_defaults(self, collection: Collection, put: Mutation) -> bytes:
+        """Validate a document, and return it with its defaults; empty if it has none."""
+        assert put.document is not None
+        self._schemas.setdefault(collection.id, _enforced_revision(collection))
+        self._writer.validate(put.document)
+        completed = self._gateway.writes.with_defaults(collection, put.uuid, put.document)
+        return b"" if completed == put.document else completed
 
     async def lock(self, request: LockDocuments) -> None:
         """Replace the locks. They only avoid conflicts, so the query goes on without them if they cannot be had."""

@@ -42,7 +42,7 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True):
     is_index_build: bool = False
     """Whether it runs only to build the derived files that it reads."""
     prefer_inline: bool = False
-    """Always try inline execution first, with a larger budget. Only for vector searches that the server wrote."""
+    """Always try inline execution first. Only for texts that the server wrote."""
     consistency: Consistency = STRONG
     fragment_shards: tuple[int, ...] = ()
     """For a fragment of a distributed query, the numbers of the shards that it reads."""
@@ -77,3 +77,5 @@ class QueryLimits:
     memory_total_bytes_max: int
     result_cache_bytes_max: int
     slow_s: float
+    inline_s: float
+    """The CPU time after which an inline query starts again in a worker; 0 disables inline execution."""

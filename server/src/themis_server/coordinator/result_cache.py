@@ -23,7 +23,7 @@ from themis_server.lru import LruCache
 from themis_server.shard.read_guard import is_strong
 from themis_server.worker.messages import Rows
 
-_RUNTIME_MIN_S: Final = 0.002
+RUNTIME_MIN_S: Final = 0.002
 """A faster query costs less to rerun than to fetch its collections' versions from all shards."""
 _CANDIDATES_MAX: Final = 4096
 _ENTRY_BYTES: Final = 512
@@ -99,7 +99,7 @@ class ResultCache:
 
     def store(self, request: QueryRequest, lookup: CacheLookup, rows: Rows | None, execution_s: float) -> None:
         """Offer the result of a query; `rows` is None unless they fitted one batch."""
-        if rows is None or rows.reads is None or execution_s < _RUNTIME_MIN_S or not self._is_cacheable(request):
+        if rows is None or rows.reads is None or execution_s < RUNTIME_MIN_S or not self._is_cacheable(request):
             return
         key = _cache_key(request, self._access.readable(request.principal))
         self._candidates.put(key, rows.reads)

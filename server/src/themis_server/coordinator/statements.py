@@ -8,13 +8,39 @@ request options again (`api`) and records whether the text can run inline (`inli
 from __future__ import annotations
 
 from collections.abc import Hashable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Final
 
 from themis_server.coordinator.request import QueryRequest
 from themis_server.lru import LruCache
 
 _STATEMENTS_MAX: Final = 512
+_SKIPS_MAX: Final = 1023
+
+
+@dataclass(slots=True)
+class InlineHistory:
+    """How the inline attempts of a text have ended. Its cost varies with the bind parameters and the data."""
+
+    is_known: bool = False
+    """Whether a worker has run it, and reported that it can be interrupted."""
+    execution_s: float = 0.0
+    """How long the last successful attempt took."""
+    _skips: int = 0
+    _next_skips: int = 0
+
+    def skip(self) -> bool:
+        """Whether this execution goes straight to a worker."""
+        self._skips -= 1
+        return self._skips >= 0
+
+    def record_success(self, execution_s: float) -> None:
+        """Record an attempt within the budget."""
+        self.execution_s, self._next_skips = execution_s, 0
+
+    def record_failure(self) -> None:
+        """Record an attempt that exceeded the budget. Each in a row doubles the pause before the next."""
+        self._skips, self._next_skips = self._next_skips, min(2 * self._next_skips + 1, _SKIPS_MAX)
 
 
 @dataclass(slots=True)
@@ -25,10 +51,9 @@ class CachedStatement:
     """The latest request with this text, without bind parameters and session."""
     template_key: Hashable = None
     """The unparsed options that `template` was built from."""
-    can_inline: bool = False
-    """Whether a worker has reported that the plan is small enough for the event loop."""
-    inline_skips: int = 0
-    """How many more executions go straight to a worker, because the last inline attempt exceeded its budget."""
+    query: InlineHistory = field(default_factory=InlineHistory)
+    fragment: InlineHistory = field(default_factory=InlineHistory)
+    """The same for its fragments on this node."""
 
 
 class StatementCache(LruCache[str, CachedStatement]):

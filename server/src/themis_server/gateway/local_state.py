@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Final, NamedTuple, Protocol
 
 from themis_server.derived.registry import WatchableEngine
@@ -41,10 +41,10 @@ class StateDatabase(WatchableEngine, Reader, Protocol):
 
 
 class LocalView(NamedTuple):
-    """This node's state, for a read of all shards that the read guard checks afterwards."""
+    """This node's state, for a read of all shards that the read guard has passed."""
 
     engine: BatchReader
-    shards: tuple[tuple[int, int], ...]
+    shards: Sequence[tuple[int, int]]
     """The Raft group of each shard, and the `generation` of its state."""
 
 

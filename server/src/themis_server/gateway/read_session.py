@@ -8,15 +8,16 @@ Its scans keep the shard map that it began with, so each key is in exactly one o
 
 from __future__ import annotations
 
-from collections.abc import Callable, Container, Sequence
-from functools import lru_cache
-from typing import Final, TypeVar
+from collections.abc import Container, Sequence
+from functools import lru_cache, partial
+from operator import attrgetter
+from typing import Final, NamedTuple
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found
 from themis_server.gateway import rerouting
 from themis_server.gateway.context import RequestContext
-from themis_server.gateway.local_state import LocalState, LocalView, generation, intact_shards
+from themis_server.gateway.local_state import LocalState, generation, intact_shards
 from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.rerouting import PageRequest
 from themis_server.gateway.resolve import Action, QualifiedName, Resolver
@@ -36,22 +37,34 @@ from themis_server.shard.read_guard import (
     Level,
     ReadRequirement,
     ReadStart,
+    blocking_intents,
     is_strong,
     requirement_for,
 )
-from themis_server.shard.replica import Replica, owned_rows
+from themis_server.shard.replica import Replica
 from themis_server.shard.wire import LookupPart
-
-T = TypeVar("T")
+from themis_server.storage.ownership import ShardOwnership
 
 UUID_BYTES: Final = 16
 _FETCHED_BYTES_MAX: Final = 8 << 20
+_STRONG_READ: Final = ReadRequirement(collections=())
+_group: Final = attrgetter("group")
 _collection: Final = lru_cache(1024)(Collection)
 """Interned, so that comparing two collections is an identity check."""
 
 
 class BarrierRequired(Exception):
     """The local replicas can serve the read after a read barrier: see `await_local_barriers`."""
+
+
+class LocalRead(NamedTuple):
+    """Local replicas as they were before their state was read, ordered by Raft group."""
+
+    begun: list[tuple[Replica, ReadRequirement, ReadStart]]
+    shards: list[tuple[int, int]]
+    """The group of each, and the `generation` of its state."""
+    moving: list[tuple[int, ShardOwnership]]
+    """Those that store rows which they do not own."""
 
 
 class ReadSession:
@@ -112,67 +125,97 @@ class ReadSession:
             if served.version > self.session.get(served.shard_id, 0):
                 self.session[served.shard_id] = served.version
 
-    def fetch_local(self, collection: Collection, uuids: Sequence[bytes]) -> list[bytes] | None:
-        """Return entities if all exist and local replicas can serve them without waiting; else None."""
-        found: list[bytes] = []
+    def fetch_local(self, collection: Collection, uuids: Sequence[bytes]) -> list[bytes | None] | None:
+        """Return entities, with None for missing ones, if local replicas can serve them without waiting; else None."""
+        routing, found = self._shards.routing, list[bytes | None]()
         for uuid in uuids:
             shard_id = self._router.shard_of(uuid_from_bytes(uuid))
-            need = requirement_for(shard_id, self.consistency(shard_id))
-            if shard_id in self._awaited_intents:
-                need = need._replace(collections=())
-            hit = self._shards.get_local(shard_id, collection.id, uuid, need)
-            if hit is None:
+            replica = routing.replicas.by_shard.get(shard_id)
+            if replica is None:
                 return None
-            found.append(hit[0])
-            self.observe(hit[1])
+            level, max_lag_ms, version, *_ = self._local_need(shard_id)
+            blocking = b"" if shard_id in self._awaited_intents else collection.id.to_bytes(4) + uuid
+            since = routing.topology.shard_map.ranges_since[replica.group]
+            need = ReadRequirement(level, max_lag_ms, version, (), blocking, since)
+            try:
+                done = replica.read_now(partial(replica.get, collection.id, uuid), need)
+            except Rejected:
+                return None
+            if done is None or (done[0] is None and self._resolver.may_be_stale and replica.is_dropped(collection.id)):
+                return None
+            stored, grant = done
+            found.append(stored)
+            self.observe(ServedBy(routing.me, shard_id, grant.role, grant.lag_ms, grant.version))
         return found
 
-    def read_local(self, collection: Collection, read_all: Callable[[LocalView], T | None]) -> T | None:
-        """Run `read_all` over local replicas of all shards under the read guard; None if this node cannot serve it.
+    @property
+    def has_local_replicas(self) -> bool:
+        """Whether this node has a replica of every shard."""
+        return self._shards.routing.local_replicas() is not None
+
+    def begin_local_read(self, groups: Sequence[int] = ()) -> LocalRead | None:
+        """Begin to read the local replicas of some shards, or of all; None if this node cannot serve that.
+
+        The caller then takes a point-in-time view of the state, and calls `end_local_read`.
 
         Raises:
             BarrierRequired: it can after a read barrier.
         """
-        replicas = self._shards.routing.local_replicas()
-        if replicas is None:
+        routing, ranges_since = self._shards.routing, self.shard_map.ranges_since
+        if groups:
+            replicas = [one for group in groups if (one := routing.replicas.by_group.get(group)) is not None]
+        else:
+            replicas = routing.local_replicas() or []
+        if len(replicas) != len(groups or ranges_since) or self.shard_map is not routing.topology.shard_map:
             return None
-        begun: list[tuple[Replica, ReadRequirement, ReadStart]] = []
-        same = None if self.session or self._synced else requirement_for("", self._requested)
-        ranges_since = self._shards.routing.topology.shard_map.ranges_since
-        for replica in replicas:
-            need = same or requirement_for(replica.shard_id, self.consistency(replica.shard_id))
+        read = LocalRead([], [], [])
+        for replica in sorted(replicas, key=_group):
+            need = self._local_need(replica.shard_id)
             before = replica.begin_read(need)
             if before is None:
                 raise BarrierRequired
-            if before.ownership.epoch != ranges_since[replica.group]:
+            owned = before.ownership
+            if owned.epoch != ranges_since[replica.group]:
                 return None
-            if before.intents:
-                need = need._replace(collections=() if replica.shard_id in self._awaited_intents else (collection.id,))
-            begun.append((replica, need, before))
-        view = LocalView(
-            owned_rows(
-                replicas[0].storage,
-                [(one.group, at.ownership) for one, _, at in begun if at.ownership.has_foreign_rows],
-            ),
-            tuple([(one.group, generation(at.installs, at.ownership.epoch)) for one, _, at in begun]),
-        )
-        found, seen = read_all(view), list[ServedBy]()
+            if owned.has_foreign_rows:
+                read.moving.append((replica.group, owned))
+            read.shards.append((replica.group, generation(before.installs, owned.epoch)))
+            read.begun.append((replica, need, before))
+        return read
+
+    def _local_need(self, shard_id: str) -> ReadRequirement:
+        """Return what the next read of a shard needs, apart from waiting for write intents."""
+        if self._is_strong:
+            is_synced = shard_id in self._synced
+            return ReadRequirement(Level.EVENTUAL, 0, self.session.get(shard_id, 0), ()) if is_synced else _STRONG_READ
+        return requirement_for(shard_id, self.consistency(shard_id))._replace(collections=())
+
+    def end_local_read(self, read: LocalRead) -> bool:
+        """Return whether the view passes the read guard, apart from write intents. Raises `BarrierRequired`."""
+        me, seen = self.provenance.local_node_id, []
         try:
-            for replica, need, before in begun:
-                read = replica.end_read(need, before)
-                if read is None:
+            for replica, need, before in read.begun:
+                grant = replica.end_read(need, before)
+                if grant is None:
                     raise BarrierRequired
-                seen.append(
-                    ServedBy(self.provenance.local_node_id, replica.shard_id, read.role, read.lag_ms, read.version)
-                )
+                seen.append(ServedBy(me, replica.shard_id, grant.role, grant.lag_ms, grant.version))
         except Rejected:
-            return None
-        if self._resolver.may_be_stale and any([one.is_dropped(collection.id) for one in replicas]):
-            return None  # this node's catalog has not seen the drop yet
-        if found is not None:
-            for served in seen:
-                self.observe(served)
-        return found
+            return False
+        for served in seen:
+            self.observe(served)
+        return True
+
+    def may_read_local(self, read: LocalRead, collection: Collection) -> bool:
+        """Whether a collection may be read in the view; raises `BarrierRequired` if it has write intents."""
+        for replica, need, before in read.begun:
+            if (
+                before.intents
+                and replica.shard_id not in self._awaited_intents
+                and blocking_intents(before.intents, need._replace(collections=(collection.id,)))
+            ):
+                raise BarrierRequired
+        # This node's catalog may not have seen a drop yet.
+        return not (self._resolver.may_be_stale and any([one.is_dropped(collection.id) for one, _, _ in read.begun]))
 
     async def await_local_barriers(self, local_state: LocalState, shards: Container[int], timeout_s: float) -> int:
         """Wait until this node's replicas of some shards are fresh enough to be read; return how many are."""
@@ -205,10 +248,10 @@ class ReadSession:
         since = self.shard_map.ranges_since
         return tuple(sorted([(one.group, generation(one.view.installs, since[one.group])) for one in self._snapshot]))
 
-    def find_cached(self, namespace: str, name: str) -> Collection | None:
+    def find_cached(self, namespace: str, name: str, *, finds_rows: bool = True) -> Collection | None:
         """Resolve a collection without waiting; None if this node's catalog does not have it."""
         handle = self._resolver.resolve_cached(self.context, QualifiedName(namespace, name), Action.READ)
-        return None if handle is None else query_collection(handle.collection)
+        return None if handle is None else query_collection(handle.collection, finds_rows=finds_rows)
 
     async def scan_page(
         self, collection: int, group: int, after: bytes | None, count_max: int, bytes_max: int

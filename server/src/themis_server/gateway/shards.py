@@ -123,7 +123,7 @@ class Shards:
         replica = self._replicas.by_shard.get(shard_id)
         if replica is None or (before := replica.begin_read(need)) is None:
             return None
-        if before.intents and need.collections is None:
+        if before.intents:
             need = need._replace(entity_keys=collection.to_bytes(4) + uuid)
         stored = replica.get(collection, uuid)
         try:

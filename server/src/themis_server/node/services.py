@@ -411,6 +411,7 @@ def _query_limits(config: Config) -> QueryLimits:
         memory_total_bytes_max=query.memory_total_bytes_max,
         result_cache_bytes_max=query.remembered_bytes_max,
         slow_s=query.slow_s,
+        inline_s=query.inline_max_s,
     )
 
 

@@ -7,6 +7,7 @@ the unoptimized one.
     text -> tokens -> syntax tree -> plan -> optimized plan -> generated Python -> rows
 
     engine              the entry points: execute and explain
+    inline_engine       evaluation in one go and without effect, for the node's event loop
     planning            the pipeline from text to compiled plan, and the plan cache
     parser/             text -> syntax tree
     tree, walk          the syntax tree and its traversal

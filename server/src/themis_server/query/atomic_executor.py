@@ -10,7 +10,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable
 from random import Random
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 import msgspec
 
@@ -31,7 +31,7 @@ from themis_server.query.execution.write_log import BATCH_MAX, WriteLog
 from themis_server.query.execution.writer import Conflict
 from themis_server.query.planner.write_analysis import WriteSummary
 from themis_server.query.run import Run
-from themis_server.query.store import CommitStatus, Refusal, TransactionLimits, WritingStore
+from themis_server.query.store import Collection, CommitStatus, Operation, Refusal, TransactionLimits, WritingStore
 
 _LOCK_WRITES_AFTER: Final = 2
 """Conflicts, after which the written and the contended documents are locked. A large query locks after the first."""
@@ -39,6 +39,15 @@ _LOCK_READS_AFTER: Final = 3
 _KEY_SEED_BITS: Final = 128
 encode_rows: Final = msgspec.json.Encoder(decimal_format="number").encode
 decode_rows: Final = msgspec.json.Decoder(list[msgspec.Raw]).decode
+
+
+class StagedCommit(NamedTuple):
+    """The arguments of `WritingStore.commit`, and the prefix of the placeholders for its versions in the rows."""
+
+    collections: list[Collection]
+    operations: list[Operation]
+    is_observed: bool
+    prefix: bytes
 
 
 class AtomicExecutor:
@@ -91,8 +100,22 @@ class AtomicExecutor:
         run.key_random, run.on_key_reads = Random(self._key_seed), buffer.record_reads
         return buffer
 
-    def _attempt(self, evaluate: Callable[[], list[Any]], buffer: WriteBuffer) -> list[msgspec.Raw] | None:
-        """Evaluate and commit once; None if that has to be repeated, but not because of a conflict."""
+    def stage(self, evaluate: Callable[[], list[Any]]) -> StagedCommit:
+        """Evaluate the query once, and return the commit for the caller to make.
+
+        Raises:
+            QueryError, NotAtomic, Conflict: `execute` would know how to go on.
+        """
+        if self._writes.computes_with_revisions:
+            raise needs_revisions()
+        buffer = self._begin()
+        self._evaluate(evaluate, buffer)
+        if not buffer.validates_reads:
+            raise too_large("reads too many documents by key")
+        operations = buffer.operations([*written, *buffer.checked]) if (written := buffer.written) else []
+        return StagedCommit(buffer.collections(), operations, buffer.is_observed, buffer.prefix)
+
+    def _evaluate(self, evaluate: Callable[[], list[Any]], buffer: WriteBuffer) -> bytes:
         try:
             json = encode_rows(evaluate())
         except QueryError:
@@ -102,6 +125,11 @@ class AtomicExecutor:
         if buffer.stale:
             raise Conflict
         self._check_row_sizes(json)
+        return json
+
+    def _attempt(self, evaluate: Callable[[], list[Any]], buffer: WriteBuffer) -> list[msgspec.Raw] | None:
+        """Evaluate and commit once; None if that has to be repeated, but not because of a conflict."""
+        json = self._evaluate(evaluate, buffer)
         written = buffer.written
         if not written and self._journal is None:
             return decode_rows(json)

@@ -36,7 +36,7 @@ class QueryExecution:
         stats: Stats,
         *,
         changes_data: bool,
-        is_brief: bool = False,
+        can_inline: bool = False,
         reads: tuple[int, ...] | None = None,
         explain: Callable[[], Explanation] | None = None,
     ) -> None:
@@ -45,8 +45,8 @@ class QueryExecution:
         self.stats = stats
         self.changes_data = changes_data
         """Whether the query writes. If so, all writes complete before the first row."""
-        self.can_inline = is_brief
-        """Whether it is cheap enough, for any parameter values, to run on the node's event loop."""
+        self.can_inline = can_inline
+        """Whether it can be interrupted, and so may run on the node's event loop."""
         self.reads = reads
         """Ids of the collections that fully determine the result; None if it is not deterministic."""
         self.explain = explain
@@ -94,7 +94,7 @@ def execute_query(
         run,
         run.stats,
         changes_data=changes_data,
-        is_brief=plan.can_inline,
+        can_inline=plan.can_inline,
         reads=plan.depends_on,
     )
 

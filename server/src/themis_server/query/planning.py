@@ -1,7 +1,8 @@
 """Turns a statement into a compiled plan (parse, plan, optimize, generate code), through an LRU plan cache.
 
 A cached plan is reused while its inputs are unchanged: the collections and graphs it resolved, the types of its bind
-parameters, and the values of the parameters embedded in it (a LIMIT, a collection name).
+parameters, and the values of the parameters embedded in it (a LIMIT, a collection name). A text has a
+plan for each combination of those values.
 """
 
 from __future__ import annotations
@@ -27,7 +28,7 @@ from themis_server.query.optimizer.join_ordering import LARGEST_FIRST, order_joi
 from themis_server.query.parser import parse
 from themis_server.query.planner.analysis import is_pure
 from themis_server.query.planner.builder import PlanBuilder, with_full_count
-from themis_server.query.planner.inline import can_inline
+from themis_server.query.planner.inline_checks import can_inline
 from themis_server.query.planner.parameters import Parameters
 from themis_server.query.planner.steps import Block
 from themis_server.query.planner.vector_searches import VectorSearch, vector_searches
@@ -35,7 +36,7 @@ from themis_server.query.planner.write_analysis import WriteSummary, summarize_w
 from themis_server.query.run import WARNINGS_MAX, Run
 from themis_server.query.store import Collection, Graph
 
-PLAN_CACHE_SIZE: Final = 256
+PLAN_CACHE_SIZE: Final = 512
 CACHED_CHARACTERS_MAX: Final = 4096
 """Longer queries are not cached: most are generated, with values inlined."""
 
@@ -59,6 +60,8 @@ class Statement(msgspec.Struct, frozen=True, array_like=True):
     """Whether it reads a snapshot of all shards, which has no derived files and cannot be written."""
     atomic: bool = False
     """Whether to fail rather than write in parts."""
+    is_inline: bool = False
+    """Whether it runs on the node's event loop, so that its program must check the sizes of values."""
 
 
 class Plan(NamedTuple):
@@ -79,7 +82,7 @@ class Plan(NamedTuple):
     depends_on: tuple[int, ...] | None
     """Ids of the collections that fully determine the result; None if it is not deterministic."""
     can_inline: bool
-    """Whether it is cheap enough to run on the node's event loop."""
+    """Whether it can be interrupted, and so may run on the node's event loop."""
     vector_searches: tuple[VectorSearch, ...]
     """The searches to validate (see `vector_check`). Empty for a fragment, which sees too few documents."""
 
@@ -88,13 +91,9 @@ class Plan(NamedTuple):
         return compile_plan(self.block, reads_used_attributes=self.reads_used_attributes, profiler=profiler)
 
 
-class _CachedPlan(NamedTuple):
-    plan: Plan
-    fixed: Mapping[str, str]
-    """The `repr` of each parameter embedded in the plan. Values will not do, because `[True] == [1]`."""
-
-
-_plan_cache: Final[LruCache[tuple[Any, ...], _CachedPlan]] = LruCache(PLAN_CACHE_SIZE)
+_embedded_names: Final[LruCache[tuple[Any, ...], tuple[str, ...]]] = LruCache(PLAN_CACHE_SIZE)
+"""The parameters whose values a statement's plans depend on."""
+_plan_cache: Final[LruCache[tuple[Any, ...], Plan]] = LruCache(PLAN_CACHE_SIZE)
 
 
 def plan_query(statement: Statement, run: Run) -> Plan:
@@ -110,30 +109,34 @@ def plan_query(statement: Statement, run: Run) -> Plan:
         statement.full_count,
         statement.is_fragment,
         statement.is_snapshot,
+        statement.is_inline,
         store.fragment_count > 1,
         store.has_all_data,
         store.namespace,
         *params,
         *map(type, params.values()),
     )
-    cached = _plan_cache.get(key)
-    if cached is not None and _is_valid(cached, params, run):
-        for number, detail in cached.plan.warnings:
+    plan = _plan_cache.get(_with_values(key, _embedded_names.get(key), params))
+    if plan is not None and _is_valid(plan, run):
+        for number, detail in plan.warnings:
             run.warn(number, detail)
-        return cached.plan
+        return plan
     plan, fixed = _build_plan(statement, run)
     if len(statement.text) <= CACHED_CHARACTERS_MAX:
-        _plan_cache.put(key, _CachedPlan(plan, {name: repr(params[name]) for name in fixed}))
+        _embedded_names.put(key, names := tuple(sorted(fixed)))
+        _plan_cache.put(_with_values(key, names, params), plan)
     return plan
 
 
-def _is_valid(cached: _CachedPlan, params: Mapping[str, Any], run: Run) -> bool:
-    plan, store = cached.plan, run.store
-    found, graphs = plan.collections, plan.graphs
-    return (
-        list(map(store.collection, found)) == list(found.values())
-        and (not cached.fixed or all([repr(params[name]) == value for name, value in cached.fixed.items()]))
-        and (not graphs or all([store.graph(name) == graph for name, graph in graphs.items()]))
+def _with_values(key: tuple[Any, ...], names: tuple[str, ...] | None, params: Mapping[str, Any]) -> tuple[Any, ...]:
+    """Add the embedded parameters to a key, as text because `[True] == [1]`."""
+    return (key, names, *[repr(params[name]) for name in names]) if names else key
+
+
+def _is_valid(plan: Plan, run: Run) -> bool:
+    found, graphs, store = plan.collections, plan.graphs, run.store
+    return list(map(store.collection, found)) == list(found.values()) and (
+        not graphs or all([store.graph(name) == graph for name, graph in graphs.items()])
     )
 
 
@@ -162,7 +165,6 @@ def _build_plan(statement: Statement, run: Run) -> tuple[Plan, set[str]]:
             optimizer.applied.append(LARGEST_FIRST)
             block = ordered
     block = optimizer.optimize(block)
-    inline = can_inline(block)  # before splitting: inline execution never splits
     # A write query must track the version of everything it reads, so it is not split.
     splits = store.fragment_count > 1 and not writes.collections and not (store.has_all_data and is_ranked(block))
     if RUN_AT_THE_DATA in enabled and (statement.is_fragment or splits):
@@ -180,10 +182,10 @@ def _build_plan(statement: Statement, run: Run) -> tuple[Plan, set[str]]:
         collections.graphs,
         sorted(collections.read),
         writes,
-        compile_plan(block, reads_used_attributes=reads_used_attributes),
+        compile_plan(block, reads_used_attributes=reads_used_attributes, is_inline=statement.is_inline),
         list(run.warnings),
         tuple(sorted([collection.id for collection in collections.read.values()])) if is_pure(unoptimized) else None,
-        inline,
+        can_inline(block),
         () if statement.is_fragment else vector_searches(unoptimized),
     )
     return plan, parameters.fixed

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Protocol
 
+from themis_server.storage.pages import PagedReader
+
 
 class EngineError(Exception):
     """An engine operation failed; assume that the store is damaged or its disk is failing."""
@@ -62,6 +64,14 @@ class ReadView(Reader, Protocol):
         ...
 
 
+class Cursor(PagedReader, Protocol):
+    """A point-in-time view for a few short reads on one thread. It must be released before that thread waits."""
+
+    def release(self) -> None:
+        """Release the view."""
+        ...
+
+
 class BulkLoad(Protocol):
     """Sorted pairs staged outside a store, to be ingested by `Engine.replace`.
 
@@ -104,6 +114,10 @@ class Engine(BatchReader, Protocol):
 
     def snapshot(self) -> ReadView:
         """Return a point-in-time view. Takes well under a millisecond at any size."""
+        ...
+
+    def cursor(self) -> Cursor:
+        """Return a point-in-time view for short reads."""
         ...
 
     def bulk_load(self, name: str) -> BulkLoad:

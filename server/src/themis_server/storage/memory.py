@@ -123,6 +123,10 @@ class MemoryEngine:
         self._views = [other for other in self._views if not other.released] + [view]
         return view
 
+    def cursor(self) -> MemoryCursor:
+        """Return a point-in-time view for short reads."""
+        return MemoryCursor(self.snapshot())
+
     @property
     def views_held(self) -> int:
         """How many views were taken and not released."""
@@ -213,6 +217,34 @@ class MemoryView:
         """Release the view."""
         self._values = None
         self._keys = []
+
+
+class MemoryCursor:
+    """A `Cursor` over a `MemoryView`. Each page has one row."""
+
+    def __init__(self, view: MemoryView) -> None:
+        self._view = view
+        self.release = view.release
+
+    def multi_get(self, keys: list[bytes]) -> list[bytes | None]:
+        """Return the values at `keys`, in that order; None where there is none."""
+        return list(map(self._view.get, keys))
+
+    def scan(self, start: bytes, end: bytes) -> Iterator[list[tuple[bytes, bytes]]]:
+        """Yield the pairs with start <= key < end in key order."""
+        return ([pair] for pair in self._view.scan(start, end))
+
+    def scan_values(self, start: bytes, end: bytes) -> Iterator[list[bytes]]:
+        """Like `scan`, but yields only values."""
+        return ([value] for _, value in self._view.scan(start, end))
+
+    def scan_keys(self, start: bytes, end: bytes, *, descends: bool = False, first: int = 1) -> Iterator[list[bytes]]:
+        """Like `scan`, but yields only keys, optionally in descending order."""
+        return iter(sorted([[key] for key, _ in self._view.scan(start, end)], reverse=descends))
+
+    def scan_ranges(self, ranges: Sequence[tuple[bytes, bytes]]) -> Iterator[list[bytes]]:
+        """Like `scan_keys` for one range after another."""
+        return (page for bounds in ranges for page in self.scan_keys(*bounds))
 
 
 class MemoryLoad:

@@ -50,7 +50,7 @@ class PagedReader(KeyReader, Protocol):
         ...
 
     def scan_ranges(self, ranges: Sequence[tuple[bytes, bytes]]) -> Iterator[list[bytes]]:
-        """Like `scan_keys` for one range after another. A page may span several."""
+        """Like `scan_keys` for one range after another. A page may span several, or be empty."""
         ...
 
 

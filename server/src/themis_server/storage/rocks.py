@@ -35,6 +35,7 @@ from rocksdict import (  # type: ignore[attr-defined, unused-ignore]
 
 from themis_server.storage import bulk_loads, torn_writes
 from themis_server.storage.bulk_loads import LoadDirectory
+from themis_server.storage.cursor import RocksCursor, cursor_options
 from themis_server.storage.engine import (
     CorruptionError,
     DirectoryLocked,
@@ -97,6 +98,7 @@ class RocksEngine:
         self._closed = False
         self._in_total_order = ReadOptions()
         self._in_total_order.set_total_order_seek(True)
+        self._short_reads = cursor_options()
         self.truncated_bytes = 0
         """Bytes of torn write-ahead log that were truncated on open, after a power failure."""
         self._open()
@@ -249,6 +251,10 @@ class RocksEngine:
             view = RocksView(self._db.iter(options), self._views.discard)
             self._views.add(view)
         return view
+
+    def cursor(self) -> RocksCursor:
+        """Return a point-in-time view for short reads."""
+        return RocksCursor(self._cursor(self._short_reads), _check)
 
     def _release_views(self) -> None:
         for view in list(self._views):

@@ -116,7 +116,7 @@ class IndexReader:
                 yield key[-_UUID_BYTES:], stored
 
     def _matches_max(self, collection: int, part_max: float) -> int:
-        return max(int(part_max * self._count(collection)), _MATCHES_ALWAYS_ALLOWED)
+        return max(int(part_max * self.document_count(collection)), _MATCHES_ALWAYS_ALLOWED)
 
     def scan_equal(self, collection: int, index: int, entry: Span) -> Iterator[Pairs] | None:
         """Lazily read the documents with one entry; None if the index is incomplete.
@@ -169,7 +169,8 @@ class IndexReader:
     def _is_complete(self, collection: int, index: int) -> bool:
         return is_complete(self._state, self._shards, collection, index)
 
-    def _count(self, collection: int) -> int:
+    def document_count(self, collection: int) -> int:
+        """Return the number of documents that the shards have counted."""
         counts = self._state.multi_get([keys.count(shard, collection) for shard in self._shards])
         return sum([int.from_bytes((raw or b"")[:_COUNT_BYTES]) for raw in counts])
 

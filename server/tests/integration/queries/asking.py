@@ -41,7 +41,7 @@ class Asking:
 
     def work(self) -> None:
         """Have a worker carry out a query that no node answers itself or from memory."""
-        assert self.rows("FOR i IN 1..1 RETURN i", options={"cache": False}) == [1]
+        assert self.rows("FOR i IN RANGE(1, 1) RETURN i", options={"cache": False}) == [1]
 
     def answered_by_node(self) -> float:
         """Return how many questions the node has answered without a worker."""

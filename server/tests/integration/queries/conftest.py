@@ -19,6 +19,7 @@ def fleet(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Fleet]:
 
 @pytest.fixture(scope="module")
 def shop(fleet: Fleet) -> Asking:
-    shop = Asking(fleet.start(settings={"query.slow_s": 0.05}))
+    # So that the other budgets decide what runs inline, however slow the machine is.
+    shop = Asking(fleet.start(settings={"query.slow_s": 0.05, "query.inline_max_s": 0.25}))
     shop.fill("items", 2500)
     return shop

@@ -103,7 +103,7 @@ class _Data:
         self.transaction = SimpleNamespace(is_in_doubt=False, is_committed=False, limits=lambda row_bytes_max: None)
         self.fragment_count = 1
         self.has_all_shards = True
-        self.is_building = self.wants_build = False
+        self.is_building = self.is_building_columns = self.wants_build = False
         self.closed = False
 
     def close(self) -> None:
@@ -115,6 +115,7 @@ class Stage:
 
     def __init__(self, *steps: Step, running_max: int = 1, room: bool = True, **asked: Any) -> None:
         limits = QueryLimits(
+            inline_s=0,
             running_max=running_max,
             waiting_max=0,
             cursors_max=1,

@@ -42,6 +42,7 @@ from themis_server.observability import definitions
 from themis_server.observability.metrics import Counter
 from themis_server.query.store import Mutation
 from themis_server.shard.read_guard import STRONG
+from themis_server.shard.replica import owned_rows
 from themis_server.statemachine.command import SetOwnership, WriteOp, encode_command
 from themis_server.storage import keys, values
 from themis_server.storage.ownership import Ownership
@@ -139,16 +140,14 @@ async def query_count(node):
 
 
 async def query_read_local(node):
-    """As index lookups and vector searches on the event loop do."""
+    """As an inline query does."""
     session, collection = await session_of(node)
-
-    def read(view):
-        return sum(len(list(view.engine.scan(*keys.entity_range(group, collection.id)))) for group, _ in view.shards)
-
     with suppress(BarrierRequired):
         await session.await_local_barriers(LocalState(node.me.node_id, node.state), GROUPS, 1.0)
-        total = session.read_local(collection, read)
-        return DECLINED if total is None else total
+        read = session.begin_local_read()
+        if read is not None and session.end_local_read(read) and session.may_read_local(read, collection):
+            rows = owned_rows(node.state, read.moving)
+            return sum(len(list(rows.scan(*keys.entity_range(group, collection.id)))) for group, _ in read.shards)
     return DECLINED
 
 

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Coroutine, Mapping
+from contextlib import closing
 from datetime import UTC, datetime
-from typing import Final, TypeVar
+from functools import partial
+from typing import Any, Final, TypeVar
 
 import msgspec
 
@@ -17,7 +19,7 @@ from themis_server.api.routes import Handler
 from themis_server.config import Query as Settings
 from themis_server.coordinator.cluster_queries import ClusterQueries, QueryListing
 from themis_server.coordinator.query_info import QueryInfo
-from themis_server.coordinator.query_manager import QueryManager
+from themis_server.coordinator.query_manager import FirstResponse, QueryManager
 from themis_server.gateway import session
 
 T = TypeVar("T")
@@ -55,15 +57,9 @@ class QueryHandlers:
         call.query()
         raw, token = await call.body(), call.header_list(session.HEADER)
         key = call.idempotency_key()
-        request, first = msgspec.structs.replace(self._parser.parse(raw, token), principal=call.principal), None
+        request = msgspec.structs.replace(self._parser.parse(raw, token), principal=call.principal, idempotency_key=key)
         call.use_for_query(request.namespace)
-        if key is None:
-            first = self._local.try_inline(request)
-        else:
-            request = msgspec.structs.replace(request, idempotency_key=key)
-        if first is None:
-            with call.reserve_body(raw):
-                first = await call.cancel_on_disconnect(self._local.run(request))
+        first = await self._local.run(request, partial(_await_worker, call, raw))
         head = f"{session.HEADER}: {first.session}\r\n" if first.session else ""
         if first.is_replay:
             head += "Idempotency-Replayed: true\r\n"
@@ -120,6 +116,11 @@ class QueryHandlers:
         """Return the description of the query language."""
         call.query()
         return Response(200, await self._local.language())
+
+
+async def _await_worker(call: Call, body: bytes, work: Coroutine[Any, Any, FirstResponse]) -> FirstResponse:
+    with closing(work), call.reserve_body(body):
+        return await call.cancel_on_disconnect(work)
 
 
 def _or(given: T | msgspec.UnsetType, default: T) -> T:

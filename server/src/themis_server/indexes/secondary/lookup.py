@@ -12,30 +12,17 @@ from themis_server.storage import keys
 from themis_server.storage.engine import BatchReader
 from themis_server.storage.pages import KeyReader
 
-Pairs = list[tuple[bytes, bytes]]
-"""Documents as (uuid, stored value) pairs."""
 _SHARD_AND_COLLECTION: Final = slice(1, keys.ENTITY_PREFIX_BYTES)
 _UUID: Final = slice(-16, None)
-
-
-def lookup_documents(
-    engine: BatchReader, shards: Sequence[int], collection: int, index: int, spans: Sequence[Span], count_max: int
-) -> Pairs | None:
-    """Return the documents with entries in `spans`, by shard and then in uuid order.
-
-    Returns None if the index is incomplete or more than `count_max` entries match.
-    """
-    entity_keys = lookup_keys(engine, shards, collection, index, spans, count_max)
-    if entity_keys is None:
-        return None
-    found = engine.multi_get(entity_keys) if entity_keys else []
-    return [(key[_UUID], value) for key, value in zip(entity_keys, found, strict=True) if value is not None]
 
 
 def lookup_keys(
     engine: BatchReader, shards: Sequence[int], collection: int, index: int, spans: Sequence[Span], count_max: int
 ) -> list[bytes] | None:
-    """Return the keys of the documents that `lookup_documents` returns."""
+    """Return the keys of the documents with entries in `spans`, in scan order.
+
+    Returns None if the index is incomplete or more than `count_max` entries match.
+    """
     layout_keys, prefixes = shard_keys(tuple(shards), collection, index)
     if not _has_complete(tuple(engine.multi_get(layout_keys)), index):
         return None

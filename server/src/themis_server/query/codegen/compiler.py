@@ -35,7 +35,9 @@ from themis_server.query.execution import (
     writer,
 )
 from themis_server.query.execution.profiling import Profiler
+from themis_server.query.execution.size_checks import check_value_size, short_span_array
 from themis_server.query.graph import search_operators
+from themis_server.query.planner.inline_checks import SizeChecks
 from themis_server.query.planner.steps import Block
 from themis_server.query.run import Run
 from themis_server.query.values import arrays, casts, order
@@ -92,10 +94,13 @@ _GLOBALS: Final[dict[str, Any]] = {
 
 
 def generate_source(
-    block: Block, *, reads_used_attributes: bool = True, profiler: Profiler | None = None
+    block: Block, *, reads_used_attributes: bool = True, profiler: Profiler | None = None, is_inline: bool = False
 ) -> tuple[str, dict[str, Any]]:
     """Return the Python source of a plan, and its globals."""
     constants: dict[str, Any] = {**_GLOBALS, "profiler": profiler}
+    if is_inline:
+        constants |= {"span_array": short_span_array, "check_value_size": check_value_size}
+    checks = SizeChecks(block) if is_inline else None
     projections = projections_of(variable_uses(block, is_output=True))
 
     def write_block(inner: Block, is_output: bool) -> str:
@@ -103,18 +108,22 @@ def generate_source(
         write.function.functions.append(function)
         return function.name
 
-    write = ExpressionWriter(constants, write_block, reads_used_attributes=reads_used_attributes)
+    write = ExpressionWriter(constants, write_block, reads_used_attributes=reads_used_attributes, checks=checks)
     write.program.line(f"return {write_block(block, True)}()")
     return "\n".join(write.program.text()), constants
 
 
-def compile_plan(block: Block, *, reads_used_attributes: bool = True, profiler: Profiler | None = None) -> Program:
-    """Compile a plan; with `profiler`, instrument each step.
+def compile_plan(
+    block: Block, *, reads_used_attributes: bool = True, profiler: Profiler | None = None, is_inline: bool = False
+) -> Program:
+    """Compile a plan; with `profiler`, instrument each step; with `is_inline`, check the sizes of values.
 
     Raises:
         QueryError: the query exceeds Python's nesting limit.
     """
-    text, names = generate_source(block, reads_used_attributes=reads_used_attributes, profiler=profiler)
+    text, names = generate_source(
+        block, reads_used_attributes=reads_used_attributes, profiler=profiler, is_inline=is_inline
+    )
     try:
         code = compile(text, "<query>", "exec")
     except SyntaxError as error:

@@ -11,6 +11,7 @@ from themis_server.query.codegen.bindings import Binding
 from themis_server.query.codegen.comparisons import emit_binary, emit_quantified
 from themis_server.query.codegen.function import FunctionBuilder
 from themis_server.query.functions.registry import FUNCTIONS
+from themis_server.query.planner.inline_checks import SizeChecks
 from themis_server.query.planner.steps import Block, CollectionName, Parameter, Subplan, Variable
 from themis_server.query.tree import (
     Array,
@@ -41,7 +42,12 @@ class ExpressionWriter:
     """Generates expressions in the context of the current function."""
 
     def __init__(
-        self, constants: dict[str, Any], block: Callable[[Block, bool], str], *, reads_used_attributes: bool
+        self,
+        constants: dict[str, Any],
+        block: Callable[[Block, bool], str],
+        *,
+        reads_used_attributes: bool,
+        checks: SizeChecks | None = None,
     ) -> None:
         """Create the writer.
 
@@ -49,6 +55,7 @@ class ExpressionWriter:
             constants: the globals of the generated program.
             block: generates a subquery and returns its function's name.
             reads_used_attributes: whether projection pushdown is enabled.
+            checks: the size checks of an inline query.
         """
         self.reads_used_attributes = reads_used_attributes
         self.constants = constants
@@ -62,6 +69,7 @@ class ExpressionWriter:
         self.elements: list[str] = []
         """The name of `Element` in each enclosing expansion."""
         self._block = block
+        self._checks = checks
         self._names = 0
         self._depth = 0
 
@@ -81,10 +89,14 @@ class ExpressionWriter:
         self._depth += 1
         try:
             if self._depth % _DEPTH_MAX:
-                return self._value(node)
-            return self.outline(lambda: self._value(node))
+                return self._checked(node, self._value(node))
+            return self.outline(lambda: self._checked(node, self._value(node)))
         finally:
             self._depth -= 1
+
+    def _checked(self, node: Node, expression: str) -> str:
+        size_max = None if self._checks is None else self._checks.values.get(id(node))
+        return expression if size_max is None else f"check_value_size({expression}, {size_max})"
 
     def outline(self, write: Callable[[], str], parameters: str = "") -> str:
         """Move an expression into its own function. Return a call of it, or its name if it has parameters."""
@@ -119,13 +131,13 @@ class ExpressionWriter:
         """Return the Python expression for a result value, in which documents stay raw JSON."""
         match node:
             case Variable(id=variable):
-                return self.bindings[variable].text()
+                return self._checked(node, self.bindings[variable].text())
             case Object(members) if not any(isinstance(member, Spread) for member in members):
-                return self._object(node, self.output)
+                return self._checked(node, self._object(node, self.output))
             case Array(items) if not any(isinstance(item, Spread) for item in items):
-                return f"[{', '.join([self.output(item) for item in items])}]"
+                return self._checked(node, f"[{', '.join([self.output(item) for item in items])}]")
             case Subplan():
-                return self._all_rows(node, is_output=True)
+                return self._checked(node, self._all_rows(node, is_output=True))
         return self.value(node)
 
     def _all_rows(self, node: Subplan, *, is_output: bool = False) -> str:
@@ -168,7 +180,10 @@ class ExpressionWriter:
                 return self._object(node, self.value)
             case Call(name, arguments):
                 self.constants[f"f_{name}"] = FUNCTIONS[name].call
-                return f"f_{name}({', '.join(['run', *[self.value(argument) for argument in arguments]])})"
+                values = ", ".join([self.value(argument) for argument in arguments])
+                if self._checks is not None and id(node) in self._checks.arguments:
+                    values = f"*check_value_size([{values}], {self._checks.arguments[id(node)]})"
+                return f"f_{name}(run, {values})"
             case Unary("!", operand):
                 return f"(not {self.truth(operand)})"
             case Unary("-", operand):

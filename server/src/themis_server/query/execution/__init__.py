@@ -20,6 +20,7 @@ distinct          duplicate elimination
 grouping          the hash table of COLLECT
 aggregation       batched aggregation for COLLECT
 windows           WINDOW
+size_checks       the limits on the values of an inline query
 profiling         rows and time per step
 writer, upsert    write operations
 tracking_store    the store of a write query, which tracks its reads

@@ -13,5 +13,5 @@ null_distances    sorts null vector distances last
 analysis          properties of steps and expressions: variables, purity
 write_analysis    what a plan writes, and how it can be retried
 vector_searches   the approximate vector searches in a plan
-inline            whether a plan is cheap enough for the event loop
+inline_checks     what makes a plan safe for the event loop
 """

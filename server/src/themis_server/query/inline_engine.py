@@ -1,0 +1,57 @@
+"""Evaluates a query in one go, without waiting and without effect: writes are returned, not made."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Any, NamedTuple
+
+import msgspec
+
+from themis_server.query.atomic_executor import AtomicExecutor, StagedCommit, encode_rows
+from themis_server.query.execution.size_checks import NeedsWorker
+from themis_server.query.planning import Plan
+from themis_server.query.run import Run
+from themis_server.query.store import WritingStore
+from themis_server.query.vector_check import check_searches, checked_rows
+
+
+class Evaluation(NamedTuple):
+    """The rows of a query as comma-separated JSON, and the commit that they depend on, if any."""
+
+    json: bytes
+    rows: int
+    commit: StagedCommit | None = None
+
+
+def evaluate(plan: Plan, run: Run, params: Mapping[str, Any], *, rows_max: int, bytes_max: int) -> Evaluation:
+    """Compute all rows; raises `NeedsWorker` if there are too many, or whatever the query raises."""
+    if not plan.writes.collections:
+        if plan.vector_searches:
+            rows = checked_rows(lambda: plan.program(run, params), run, plan.vector_searches, params)
+        else:
+            rows = plan.program(run, params)
+        encoded = _encode(rows, rows_max, bytes_max)
+        return Evaluation(b",".join(encoded), len(encoded))
+    store: WritingStore = run.store  # type: ignore[assignment]  # checking the protocol costs as much as the query
+    if store.transaction_limits is None or plan.writes.exclusive:
+        raise NeedsWorker
+    check_searches(run, plan.vector_searches, params)
+    encoded = []
+
+    def evaluate_rows() -> list[Any]:
+        run.clear_shared()
+        encoded.extend(_encode(plan.program(run, params), rows_max, bytes_max))
+        return list(map(msgspec.Raw, encoded))
+
+    commit = AtomicExecutor(run, store, plan.writes, store.transaction_limits, None).stage(evaluate_rows)
+    return Evaluation(b",".join(encoded), len(encoded), commit if commit.operations else None)
+
+
+def _encode(rows: Iterable[Any], rows_max: int, room: int) -> list[bytes]:
+    encoded = []
+    for row in map(encode_rows, rows):
+        encoded.append(row)
+        room -= len(row)
+        if room <= 0 or len(encoded) > rows_max:
+            raise NeedsWorker
+    return encoded

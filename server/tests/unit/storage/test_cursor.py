@@ -1,0 +1,49 @@
+"""The cursor of a RocksDB engine, against a sorted list."""
+
+from __future__ import annotations
+
+from contextlib import closing
+from itertools import chain, zip_longest
+from pathlib import Path
+from random import Random
+
+import pytest
+
+from themis_server.storage.engine import EngineError, Overlay
+from themis_server.storage.rocks import RocksEngine
+from themis_server.storage.tuning import Role
+
+
+def _write(engine: RocksEngine, changes: dict[bytes, bytes | None]) -> None:
+    overlay = Overlay(engine)
+    overlay.pending = changes
+    engine.write(overlay)
+
+
+def test_interleaved_reads_show_the_state_at_the_creation_of_the_cursor(tmp_path: Path) -> None:
+    random = Random(1)
+    stored = {b"key-%04d" % number: b"%d" % number * (number % 300) for number in range(0, 3000, 2)}
+    with closing(RocksEngine(tmp_path, Role.STATE)) as engine:
+        _write(engine, {**stored})
+        cursor = engine.cursor()
+        _write(engine, {b"key-%04d" % number: b"later" if number % 3 else None for number in range(3000)})
+        ranges = [(b"key-%04d" % random.randrange(3100), b"key-%04d" % random.randrange(3100)) for _ in range(100)]
+        expected = [[key for key in stored if start <= key < end] for start, end in ranges]
+        assert list(chain(*cursor.scan_ranges(ranges))) == list(chain(*expected))
+        for bounds, keys in zip(ranges, expected, strict=True):
+            scans = cursor.scan_keys(*bounds, first=3), cursor.scan_keys(*bounds, descends=True), cursor.scan(*bounds)
+            pages = list(zip_longest(*scans, fillvalue=[]))
+            up, down, pairs = [[row for turn in pages for row in turn[at]] for at in range(3)]
+            assert (up, down, pairs) == (keys, keys[::-1], [(key, stored[key]) for key in keys])
+            assert cursor.multi_get(list(bounds)) == list(map(stored.get, bounds))
+        cursor.release()
+
+
+def test_a_long_run_of_tombstones_is_an_error_and_not_an_early_end(tmp_path: Path) -> None:
+    with closing(RocksEngine(tmp_path, Role.STATE)) as engine:
+        _write(engine, {b"key-%05d" % number: None for number in range(20_000)} | {b"last": b""})
+        cursor = engine.cursor()
+        for pages in (cursor.scan(b"a", b"z"), cursor.scan_keys(b"a", b"z"), cursor.scan_ranges([(b"a", b"z")])):
+            with pytest.raises(EngineError):
+                list(pages)
+        cursor.release()
