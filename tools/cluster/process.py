@@ -14,7 +14,7 @@ from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from tools import tree
+from tools import credentials, tree
 from tools.cluster import log
 from tools.cluster.state import ClusterError, NodeState, Program
 
@@ -132,12 +132,13 @@ def ask(
     node: NodeState, method: str, path: str, body: object = None, timeout_s: float = _ASK_TIMEOUT_S
 ) -> tuple[int, bytes]:
     """Make one request to a node; returns status and body."""
+    headers = credentials.authorization()
     connection = http.client.HTTPConnection(node.client_host, node.client_port, timeout=timeout_s)
     try:
         if body is None:
-            connection.request(method, path)
+            connection.request(method, path, headers=headers)
         else:
-            connection.request(method, path, json.dumps(body), {"Content-Type": "application/json"})
+            connection.request(method, path, json.dumps(body), headers | {"Content-Type": "application/json"})
         answer = connection.getresponse()
         return answer.status, answer.read()
     finally:

@@ -16,7 +16,7 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
-from tools import tree
+from tools import credentials, tree
 
 HOST = "127.0.0.1"
 _READY_TIMEOUT_S = 60.0
@@ -166,7 +166,7 @@ def ask(port: int, path: str) -> tuple[int, bytes]:
     """GET a path of the node; returns status and body."""
     connection = http.client.HTTPConnection(HOST, port, timeout=_ASK_TIMEOUT_S)
     try:
-        connection.request("GET", path)
+        connection.request("GET", path, headers=credentials.authorization())
         answer = connection.getresponse()
         return answer.status, answer.read()
     finally:
