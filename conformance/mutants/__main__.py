@@ -18,6 +18,9 @@ source has passed them. `./themis test mutants` runs it.
 To add one, write it with `cases: []`, let `python -m conformance.mutants.discover TARGET NAME` say which cases notice
 it (`--filter scenarios/tokens` for fewer), and name those whose rule it breaks. If none does, a case is missing.
 
+The target `access` removes each access check of the server in turn. Its cases are tests below `server/tests`. A check
+without a mutant fails `test_every_access_check_has_a_mutant`.
+
 Made by `python -m conformance.mutants` from the `*.yaml` beside it; do not edit.
 """
 

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import json
+import os
+import re
 import shlex
 import subprocess
 import sys
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
@@ -18,6 +20,9 @@ from server.tests.process import Node
 __all__ = ["Breadth", "failing", "ran"]
 
 _RUNNER: Final = [sys.executable, "-m", "themis_conformance", "run", "--quiet"]
+_PYTEST: Final = [sys.executable, "-m", "pytest", "--quiet", "-rpf", "--tb=no", "--assert=plain"]
+_TESTS: Final = "server/tests/"
+_ACCESS_TESTS: Final = ("integration/access", "integration/test_access.py", "unit/admin")
 _TIMEOUT_S: Final = 600
 
 
@@ -58,6 +63,8 @@ def ran(
     target: Target, mutant: Mutant | None, cases: Sequence[str], scratch: Path, breadth: Breadth = Breadth()
 ) -> dict[str, bool]:
     """Return for each case that was run whether it passed, in every mode; raises what `failing` does."""
+    if target == "access":
+        return _ran_tests(mutant, cases, scratch)
     report = scratch / "report.json"
     command = [*_RUNNER, "--json", str(report), *breadth.options()]
     for case in cases:
@@ -85,5 +92,21 @@ def ran(
     return results
 
 
-def _run(command: list[str]) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(command, cwd=ROOT, capture_output=True, text=True, timeout=_TIMEOUT_S, check=False)
+def _ran_tests(mutant: Mutant | None, cases: Sequence[str], scratch: Path) -> dict[str, bool]:
+    """Run tests of the server. One whose fixtures fail has no result: that is not how a fault is noticed."""
+    command = [*_PYTEST, f"--basetemp={scratch / 'tests'}", *[_TESTS + case for case in cases or _ACCESS_TESTS]]
+    ended = _run(command, os.environ | server_environment(mutant, scratch))
+    found = re.findall(rf"^(PASSED|FAILED) {_TESTS}(\S+)", ended.stdout, re.MULTILINE)
+    if not found:
+        raise RuntimeError(f"no test was run: {', '.join(cases)}\n{ended.stdout}{ended.stderr}")
+    results: dict[str, bool] = {}
+    for verdict, test in found:
+        case = test if test in cases else test.partition("[")[0]
+        results[case] = results.get(case, True) and verdict == "PASSED"
+    return results
+
+
+def _run(command: list[str], environment: Mapping[str, str] | None = None) -> subprocess.CompletedProcess[str]:
+    return subprocess.run(
+        command, cwd=ROOT, env=environment, capture_output=True, text=True, timeout=_TIMEOUT_S, check=False
+    )

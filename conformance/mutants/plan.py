@@ -13,7 +13,8 @@ __all__ = ["ROOT", "TARGETS", "Mutant", "PlanError", "Target", "load", "load_all
 ROOT: Final = Path(__file__).resolve().parents[2]
 HERE: Final = Path(__file__).resolve().parent
 
-Target: TypeAlias = Literal["python", "javascript", "java", "server"]
+Target: TypeAlias = Literal["python", "javascript", "java", "server", "access"]
+"""`access` is the server without one of its access checks. Its cases are ids of pytest, below `server/tests`."""
 TARGETS: Final[tuple[Target, ...]] = get_args(Target)
 
 SOURCES: Final[dict[Target, Path]] = {
@@ -21,6 +22,7 @@ SOURCES: Final[dict[Target, Path]] = {
     "javascript": ROOT / "clients/javascript/src",
     "java": ROOT / "clients/java/src/main/java",
     "server": ROOT / "server/src",
+    "access": ROOT / "server/src",
 }
 """Where the sources of each target begin; `Mutant.file` is below it."""
 

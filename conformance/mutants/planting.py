@@ -102,7 +102,7 @@ def _compile_java(sources: Sequence[Path], path: Sequence[Path], to: Path, mutan
 
 def _harmed_copy(mutant: Mutant, scratch: Path) -> Path:
     copy = scratch / "src"
-    shutil.copytree(SOURCES[mutant.target], copy, ignore=shutil.ignore_patterns("__pycache__"))
+    shutil.copytree(SOURCES[mutant.target], copy)  # with its bytecode, which is valid for all but the harmed file
     _write_harmed(mutant, copy / mutant.file)
     return copy
 

@@ -8,13 +8,19 @@ import pytest
 
 from conformance.mutants import plan
 from conformance.mutants.__main__ import main
+from conformance.mutants.access_checks import unmutated
 from conformance.mutants.judging import Breadth, failing, ran
 from conformance.mutants.plan import TARGETS, Mutant, PlanError, Target, load, load_all
-from tools.matrices import sample
+from tools.matrices import is_sampled, sample
 
 pytestmark = pytest.mark.timeout(600)
 
-MUTANTS = load_all()
+ACCESS_SAMPLE = ("cached-name-unchecked", "cache-shared", "foreign-cursor-read", "token-id-suffices")
+"""Most mutants of `access` start a node, so CI plants only these."""
+MUTANTS = [
+    *sample([mutant for mutant in load_all() if mutant.target != "access"]),
+    *[mutant for mutant in load("access") if mutant.name in ACCESS_SAMPLE or not is_sampled()],
+]
 ENOUGH = 12
 # A mutant meets one to three cases: starting several adapters for them would cost more than it saves.
 FEW_CASES = Breadth(jobs=1)
@@ -30,14 +36,15 @@ def test_there_are_enough(target: Target) -> None:
 
 @pytest.mark.parametrize("target", TARGETS)
 def test_the_unharmed_passes_all_cases_that_are_named(target: Target, tmp_path: Path) -> None:
-    named = {case for mutant in load(target) for case in mutant.cases}
+    mutants = [mutant for mutant in MUTANTS if mutant.target == target] if target == "access" else load(target)
+    named = {case for mutant in mutants for case in mutant.cases}
     results = ran(target, None, sorted(named), tmp_path)
     assert not [case for case, passed in results.items() if not passed]
     missing = named - {case.partition("@")[0] for case in results}
     assert not missing, "a named case did not run"
 
 
-@pytest.mark.parametrize("mutant", sample(MUTANTS), ids=lambda mutant: f"{mutant.target}:{mutant.name}")
+@pytest.mark.parametrize("mutant", MUTANTS, ids=lambda mutant: f"{mutant.target}:{mutant.name}")
 def test_a_mutant_is_caught(mutant: Mutant, tmp_path: Path) -> None:
     missed = mutant.cases
     for attempt in range(ATTEMPTS):
@@ -48,6 +55,12 @@ def test_a_mutant_is_caught(mutant: Mutant, tmp_path: Path) -> None:
         if not missed:
             break
     assert not missed, f"{mutant.about} Not noticed by: {', '.join(missed)}"
+
+
+def test_every_access_check_has_a_mutant() -> None:
+    mutants = load("access")
+    assert unmutated(mutants) == [], "add a mutant to access.yaml that removes the check"
+    assert {check.file for check in unmutated(mutants[1:])} == {mutants[0].file}
 
 
 def test_a_fault_that_changes_nothing_is_not_caught(tmp_path: Path) -> None:

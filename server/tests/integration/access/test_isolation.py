@@ -5,6 +5,8 @@ from __future__ import annotations
 import json
 import re
 import zlib
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Any
 
 import pytest
@@ -12,6 +14,8 @@ import pytest
 from server.tests.access_client import Caller, outcome, urn
 from server.tests.integration.access.tenants import DOCS, MARKER, Tenants
 from server.tests.process import wait_for
+from themis import ThemisClient, ThemisError
+from themis.assistants.backend import ToolBackend
 
 _VARYING = re.compile(r'shop|void|"(request_id|query_id|execution_time_s|memory_bytes_max|_rev)":[^,}]*')
 _HEAVY = "LET n = SUM(FOR i IN 1..100000 RETURN i * i) "
@@ -273,3 +277,55 @@ def test_a_new_tenant_does_not_inherit_the_grants_of_a_dropped_namespace(tenants
     root.ok("PUT", f"/entity/{urn('reused')}", {})
     assert outcome(former("GET", f"/entity/{urn('reused')}")) == "namespace_not_found"
     assert [one["namespace"] for one in former.ok("GET", "/access/caller")["grants"]] == ["shop"]
+
+
+def test_an_empty_foreign_namespace_looks_absent(tenants: Tenants) -> None:
+    tenants.root.ok("POST", "/namespaces", {"name": "empty"})
+    assert outcome(tenants["foreigner"]("POST", "/graph/traverse", {"start": urn("empty")})) == "namespace_not_found"
+
+
+def test_a_read_only_token_cannot_use_up_the_idempotency_key_of_its_user(tenants: Tenants) -> None:
+    # One writes nothing, and one is too large for a transaction, so that it records each batch before it writes.
+    texts = ("FOR d IN docs FILTER d.never REMOVE d IN docs", "FOR i IN 1..30000 INSERT {} INTO docs")
+    other = _query("UPDATE 'named' WITH {} IN docs", "shop")
+    for key, text in zip(("idle", "large"), texts, strict=True):
+        tenants["read_only"]("POST", "/query/aql", _query(text, "shop"), Idempotency_Key=key)
+        assert outcome(tenants["cluster"]("POST", "/query/aql", other, Idempotency_Key=key)) == 200
+
+
+def test_a_foreigner_neither_sees_nor_spends_a_quota(tenants: Tenants) -> None:
+    tenants.root.ok("PUT", "/access/quotas/shop", {"requests_per_s": 1, "concurrent_queries": 1})
+    try:
+        cursor = tenants["reader"].query("FOR d IN docs RETURN d", batch_size=1).json()["cursor"]
+        for _ in range(5):
+            foreign, absent = [
+                _seen(tenants["foreigner"], "POST", "/query/aql", _query("FOR d IN docs RETURN d", one))
+                for one in ("shop", "void")
+            ]
+            assert foreign == absent
+            assert outcome(tenants["foreigner"]("GET", f"/entity/{urn('shop')}")) == "namespace_not_found"
+            assert outcome(tenants["foreigner"]("POST", "/batch/get", {"urns": [urn("shop")]})) == 200
+    finally:
+        tenants.root.ok("DELETE", "/access/quotas/shop")
+    tenants["reader"].ok("DELETE", f"/query/cursor/{cursor}")
+
+
+def test_the_audit_log_shows_an_admin_only_its_namespaces(tenants: Tenants) -> None:
+    tenants["admin"].ok("PATCH", "/namespaces/shop", {"options": {}})
+    wait_for(lambda: "shop" in tenants["admin"]("GET", "/access/audit?operation=alterNamespace").text, "the event")
+    assert "shop" not in tenants["foreigner"]("GET", "/access/audit?operation=alterNamespace").text
+
+
+def test_an_assistant_has_the_rights_of_its_token_even_if_it_may_write(tenants: Tenants) -> None:
+    @contextmanager
+    def tools(name: str) -> Iterator[ToolBackend]:
+        with ThemisClient(f"http://127.0.0.1:{tenants.port}", namespace="shop", token=tenants[name].token) as client:
+            yield ToolBackend(client, may_write=True)
+
+    with tools("read_only") as reading:
+        assert MARKER in str(reading.collections(None))
+        with pytest.raises(ThemisError, match="needs the role writer"):
+            reading.query("INSERT {} INTO docs", None, None)
+    with tools("foreigner") as foreign:
+        assert foreign.collections(None) == {"namespace": "shop", "collections": [], "other_namespaces": ["rival"]}
+        assert MARKER not in str(foreign.query(f"RETURN DOCUMENT('{urn('shop')}')", None, "rival"))

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import base64
 import io
+import os
 import random
+import signal
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
@@ -45,10 +47,12 @@ def test_losing_a_namespace_ends_only_the_work_that_has_read_it(tenants: Tenants
         name: ann.ok("POST", "/query/exports", {"query": text, "namespace": "shop"})["path"]
         for name, text in texts.items()
     }
+    inline = {"query": f"RETURN DOCUMENT('{urn('rival')}')", "namespace": "shop"}
+    downloads["inline"] = [ann.ok("POST", "/query/exports", inline)["path"] for _ in range(3)][-1]
     _revoke(tenants, ann, "reader", "rival")
     wait_for(lambda: _running(ann) == ["stays"], "one query to be stopped", 5)
     assert [outcome(ann("POST", f"/query/cursor/{one}", {})) for one in cursors.values()] == [200, "forbidden"]
-    assert [outcome(tenants["nobody"]("GET", one)) for one in downloads.values()] == [200, "export_not_found"]
+    assert [outcome(tenants["nobody"]("GET", one)) for one in downloads.values()] == [200, *["export_not_found"] * 2]
 
 
 def test_a_query_that_reads_no_collection_ends_with_its_token(tenants: Tenants) -> None:
@@ -86,16 +90,32 @@ def test_an_import_is_checked_again_at_each_request(tenants: Tenants) -> None:
     assert outcome(ann("GET", f"{path}/rejects")) == "import_not_found"
 
 
-def test_a_revocation_ends_the_long_poll_of_an_import(tenants: Tenants) -> None:
+def test_a_revocation_ends_the_long_poll_of_an_import(node: Node, tenants: Tenants) -> None:
     ann = tenants.root.new_user("writer shop")
-    path = _uploaded(ann)
+    path, others = _uploaded(ann), set(_family(node.pid))
+
+    def pause_child() -> bool:
+        """Return whether the import's child stands, or has ended before it could be stopped."""
+        for pid in set(_family(node.pid)) - others:
+            with suppress(OSError):
+                if b"files.child" in Path(f"/proc/{pid}/cmdline").read_bytes():
+                    os.kill(pid, signal.SIGSTOP)
+                    return True
+        return bool(ann.ok("GET", path)["state"] != "reading")
+
+    ann.ok("POST", f"{path}/preview", {})
+    wait_for(pause_child, "the child")
+    is_waiting = ann.ok("GET", path)["state"] == "reading"
     with RawConnection(tenants.port) as connection:
-        poll = request("GET", f"{path}?max_wait_ms=20000", None, ann.headers)
-        connection.send(request("POST", f"{path}/preview", b"{}", ann.headers) + poll)
+        poll = request("GET", f"{path}?max_wait_ms=5000", None, ann.headers)
+        connection.send(request("GET", "/version", None, ann.headers) + poll)
         connection.reply()
         tenants.root.ok("DELETE", f"/access/tokens/{ann.token_id}")
-        reply = connection.reply()
-    assert reply.code == "unauthenticated" or reply.json()["state"] != "reading"  # unless the child was faster
+        code = connection.reply().code
+    tenants.root.new_token(ann.name).ok("DELETE", path)
+    if not is_waiting:
+        pytest.skip("the preview ended before its child was stopped")
+    assert code == "unauthenticated"
 
 
 @pytest.fixture

@@ -14,7 +14,7 @@ from themis_server.admin.passwords import PasswordHasher
 from themis_server.admin.users import Users
 from themis_server.errors import ErrorCode
 from themis_server.security.passwords import PasswordHash, hash_password
-from themis_server.security.rights import CLUSTER_ADMIN, SYSTEM, UNSCOPED, Grant, Principal
+from themis_server.security.rights import CLUSTER_ADMIN, SYSTEM, UNSCOPED, Grant, Principal, Scope
 
 PASSWORD = "correct horse battery"
 
@@ -97,3 +97,18 @@ async def test_short_lived_tokens_do_not_pile_up(cluster: Cluster) -> None:
         await cluster.credentials.create(ann, "ann", 1, UNSCOPED, "")
         cluster.node.clock.advance(1)
     assert len(cluster.node.gateway.access.records.tokens) == TOKENS_MAX + 1
+
+
+async def test_a_removed_user_creates_no_token_for_its_namesake(cluster: Cluster) -> None:
+    old = await cluster.user("ann")
+    await cluster.users.remove(SYSTEM, "ann")
+    await cluster.user("ann")
+    await refused(cluster.credentials.create(old, "ann", 60, UNSCOPED, ""), ErrorCode.FORBIDDEN)
+
+
+async def test_a_narrowed_token_revokes_no_other_token_of_its_user(cluster: Cluster) -> None:
+    ann = await cluster.user("ann")
+    full, narrowed = [await cluster.credentials.create(ann, "ann", 60, one, "") for one in (UNSCOPED, Scope(("shop",)))]
+    caller = Principal("ann", ann.user_id, narrowed.token_id)
+    await refused(cluster.credentials.revoke(caller, full.token_id), ErrorCode.TOKEN_NOT_FOUND)
+    assert list(await cluster.credentials.listing(ann, None)) == [full.token_id, narrowed.token_id]

@@ -1,0 +1,719 @@
+- name: no-gate
+  about: "No request is authenticated."
+  file: themis_server/api/edge.py
+  find: "if not self._gate.passes(call):"
+  replace: "if not self._gate.passes(call) and False:"
+  cases:
+  - integration/test_access.py::test_without_credentials_only_public_operations_answer
+
+- name: known-token-never-expires
+  about: "A token that was used before does not expire."
+  file: themis_server/api/gate.py
+  find: "self._now_ms() >= rights.expires_ms or "
+  replace: "not rights.grants or "
+  cases:
+  - integration/access/test_revocation.py::test_an_expired_token_ends_its_downloads
+
+- name: known-caller-needs-no-role
+  about: "A caller who was seen before needs no role."
+  file: themis_server/api/gate.py
+  find: " or rule.missing_in(rights, namespace) is not None:"
+  replace: ":"
+  cases:
+  - integration/access/test_table.py::test_row[adminStatus]
+
+- name: no-credentials-needed
+  about: "A request without credentials is admitted."
+  file: themis_server/api/gate.py
+  find: "if not self._access.is_valid(call.principal):"
+  replace: "if False:"
+  cases:
+  - integration/access/test_table.py::test_row[getTopology]
+
+- name: missing-role-admitted
+  about: "A missing role is not refused."
+  file: themis_server/api/gate.py
+  find: "elif role is not None and (missing :="
+  replace: "elif False and (missing :="
+  cases:
+  - integration/access/test_table.py::test_row[adminStatus]
+
+- name: cluster-role-unchecked
+  about: "An operation of the cluster needs no role."
+  file: themis_server/api/gate.py
+  find: "role != \"operator\" and rights.has(role, ALL) else"
+  replace: "True else"
+  cases:
+  - integration/access/test_table.py::test_row[createNamespace]
+
+- name: role-held-nowhere
+  about: "A caller who holds the role nowhere is admitted."
+  file: themis_server/api/gate.py
+  find: "if not rights.namespaces[role]:"
+  replace: "if False:"
+  cases:
+  - integration/access/test_table.py::test_row[createImport]
+
+- name: path-namespace-unchecked
+  about: "The namespace in the path is not checked."
+  file: themis_server/api/gate.py
+  find: "self.has_namespace and not rights.has(role, namespace)"
+  replace: "False"
+  cases:
+  - integration/access/test_table.py::test_row[listSavedQueries]
+
+- name: waiting-read-unchecked
+  about: "A read that waits is not checked again."
+  file: themis_server/api/gate.py
+  find: "                await self.recheck(call)\n"
+  replace: ""
+  cases:
+  - integration/access/test_revocation.py::test_a_revocation_ends_the_long_poll_of_the_topology
+
+- name: recheck-does-nothing
+  about: "A call is never checked again."
+  file: themis_server/api/call.py
+  find: "await self._gate.recheck(self)"
+  replace: "pass"
+  cases:
+  - integration/test_access.py::test_a_body_that_arrives_after_a_revocation_is_refused
+
+- name: late-body-unchecked
+  about: "A body may arrive after a revocation."
+  file: themis_server/api/call.py
+  find: "await self.recheck()"
+  replace: "pass"
+  cases:
+  - integration/test_access.py::test_a_body_that_arrives_after_a_revocation_is_refused
+
+- name: keys-shared-by-users
+  about: "Users share idempotency keys."
+  file: themis_server/api/call.py
+  find: "f\"{user_id} {key}\" if user_id else key"
+  replace: "key"
+  cases:
+  - integration/test_access.py::test_idempotency_keys_are_per_user
+
+- name: expired-token-identifies
+  about: "An expired token names its user."
+  file: themis_server/api/authentication.py
+  find: "return principal if self._access.is_valid(principal) else NOBODY"
+  replace: "return principal"
+  cases:
+  - unit/api/test_authentication.py::test_a_token_must_match_in_its_whole_hash_and_be_unexpired
+
+- name: credentials-not-read
+  about: "Unknown credentials are not looked up."
+  file: themis_server/api/authentication.py
+  find: "request.origin.delegate is None and not self._access.is_valid(principal)"
+  replace: "False"
+  cases:
+  - unit/api/test_authentication.py::test_a_token_must_match_in_its_whole_hash_and_be_unexpired
+
+- name: token-id-suffices
+  about: "Only the id of a token is compared."
+  file: themis_server/api/authentication.py
+  find: " or not hmac.compare_digest(record.sha256, digest)"
+  replace: ""
+  cases:
+  - unit/api/test_authentication.py::test_a_token_must_match_in_its_whole_hash_and_be_unexpired
+
+- name: node-certificate-is-a-user
+  about: "A node's certificate names a user."
+  file: themis_server/api/authentication.py
+  find: "holder.kind != \"client\" or "
+  replace: ""
+  cases:
+  - unit/api/test_authentication.py::test_only_a_client_certificate_of_this_cluster_names_a_user
+
+- name: certificate-of-any-cluster
+  about: "Another cluster's certificate names a user."
+  file: themis_server/api/authentication.py
+  find: " or holder.cluster != self._cluster"
+  replace: ""
+  cases:
+  - unit/api/test_authentication.py::test_only_a_client_certificate_of_this_cluster_names_a_user
+
+- name: token-not-narrowed
+  about: "A token's namespaces are ignored."
+  file: themis_server/security/rights.py
+  find: "        if self.namespaces:\n"
+  replace: "        if False:\n"
+  cases:
+  - integration/access/test_table.py::test_row[getEntity]
+
+- name: read-only-token-writes
+  about: "A read-only token writes."
+  file: themis_server/security/rights.py
+  find: "        if self.read_only:\n"
+  replace: "        if False:\n"
+  cases:
+  - integration/access/test_table.py::test_row[putEntity]
+
+- name: read-only-token-operates
+  about: "A read-only token changes the cluster."
+  file: themis_server/security/rights.py
+  find: " and not (changes and self.scope.read_only)"
+  replace: ""
+  cases:
+  - integration/access/test_table.py::test_row[adminCreateJoinToken]
+
+- name: token-of-a-namesake
+  about: "The token of a removed user is kept for its namesake."
+  file: themis_server/metadata/access.py
+  find: " or user.id != token.user_id"
+  replace: ""
+  cases:
+  - unit/admin/test_users_and_tokens.py::test_ended_tokens_are_swept
+
+- name: rights-of-a-namesake
+  about: "A removed user has the rights of its namesake."
+  file: themis_server/metadata/access.py
+  find: " or user.id != principal.user_id"
+  replace: ""
+  cases:
+  - unit/admin/test_users_and_tokens.py::test_the_certificate_of_a_removed_user_has_no_rights_of_its_namesake
+
+- name: session-outlives-password
+  about: "A session outlives its password."
+  file: themis_server/metadata/access.py
+  find: "if token.is_session and ("
+  replace: "if False and ("
+  cases:
+  - integration/test_access.py::test_sessions_end_with_a_logout_or_a_new_password
+
+- name: rights-cached-for-ever
+  about: "A revocation does not reach cached rights."
+  file: themis_server/metadata/access.py
+  find: "        self._rights.clear()\n        changed,"
+  replace: "        changed,"
+  cases:
+  - integration/access/test_revocation.py::test_an_import_is_checked_again_at_each_request
+
+- name: grants-outlive-namespace
+  about: "Grants outlive their namespace."
+  file: themis_server/metadata/catalog.py
+  find: "*self.access.revocations(name), "
+  replace: ""
+  cases:
+  - integration/access/test_isolation.py::test_a_new_tenant_does_not_inherit_the_grants_of_a_dropped_namespace
+
+- name: foreign-namespace-forbidden
+  about: "A foreign namespace is forbidden instead of absent."
+  file: themis_server/gateway/access.py
+  find: "if namespace not in (\"\", ALL) and not rights.has(\"reader\", namespace):"
+  replace: "if False:"
+  cases:
+  - integration/test_access.py::test_another_tenants_namespace_looks_absent
+
+- name: rows-without-any-right
+  about: "A caller who reads nothing keeps its queries."
+  file: themis_server/gateway/access.py
+  find: "bool(now) and "
+  replace: ""
+  cases:
+  - integration/access/test_revocation.py::test_a_query_that_reads_no_collection_ends_with_its_token
+
+- name: cached-name-unchecked
+  about: "A name in the catalog is resolved for anybody."
+  file: themis_server/gateway/resolve.py
+  find: " or not self._access.admits(context.principal, _ROLES[action], collection.namespace)"
+  replace: ""
+  cases:
+  - integration/access/test_table.py::test_row[getEntity]
+
+- name: looked-up-name-unchecked
+  about: "A name that is looked up is resolved for anybody."
+  file: themis_server/gateway/resolve.py
+  find: "await self._access.require(context.principal, _ROLES[action], parsed.namespace)"
+  replace: "pass"
+  cases:
+  - integration/access/test_table.py::test_row[batchPut]
+
+- name: write-creates-namespace
+  about: "A write creates its namespace for anybody."
+  file: themis_server/gateway/resolve.py
+  find: "await self.require_namespace(context.principal, parsed.namespace)"
+  replace: "pass"
+  cases:
+  - integration/access/test_isolation.py::test_a_namespace_is_created_only_by_an_admin_of_all
+
+- name: anybody-creates-namespaces
+  about: "Creating a namespace on the way needs no role."
+  file: themis_server/gateway/resolve.py
+  find: "not self._access.admits(principal, \"admin\", ALL)"
+  replace: "False"
+  cases:
+  - integration/access/test_isolation.py::test_a_namespace_is_created_only_by_an_admin_of_all
+
+- name: all-names-unchecked
+  about: "The collections of a namespace are listed for anybody."
+  file: themis_server/gateway/resolve.py
+  find: "self._access.check(context.principal, _ROLES[action], namespace)"
+  replace: "pass"
+  cases:
+  - integration/access/test_isolation.py::test_an_empty_foreign_namespace_looks_absent
+
+- name: foreigner-spends-rate
+  about: "A foreigner's requests count against a quota."
+  file: themis_server/gateway/quotas/requests.py
+  find: " or not self._access.allows(principal, \"reader\", name)"
+  replace: ""
+  cases:
+  - integration/access/test_isolation.py::test_a_foreigner_neither_sees_nor_spends_a_quota
+
+- name: foreigner-spends-queries
+  about: "A foreigner's queries count against a quota."
+  file: themis_server/gateway/quotas/requests.py
+  find: "self._access.readable(principal)"
+  replace: "frozenset([ALL])"
+  cases:
+  - integration/access/test_isolation.py::test_a_foreigner_neither_sees_nor_spends_a_quota
+
+- name: all-namespaces-listed
+  about: "Foreign namespaces are listed."
+  file: themis_server/api/handlers/catalog.py
+  find: " if allows(call.principal, \"reader\", name)"
+  replace: ""
+  cases:
+  - integration/access/test_table.py::test_row[listNamespaces]
+
+- name: collection-creates-namespace
+  about: "A new collection creates its namespace for anybody."
+  file: themis_server/api/handlers/catalog.py
+  find: "await self._gateway.resolver.require_namespace(call.principal, namespace)"
+  replace: "pass"
+  cases:
+  - integration/access/test_isolation.py::test_a_namespace_is_created_only_by_an_admin_of_all
+
+- name: writer-creates-any-collection
+  about: "A writer creates a collection with options."
+  file: themis_server/api/handlers/catalog.py
+  find: "await self._gateway.access.require(call.principal, \"admin\", namespace)"
+  replace: "pass"
+  cases:
+  - integration/access/test_table.py::test_row[createCollection]
+
+- name: graph-creates-namespace
+  about: "A new graph creates its namespace for anybody."
+  file: themis_server/api/handlers/graph.py
+  find: "await self._gateway.resolver.require_namespace(call.principal, namespace)"
+  replace: "pass"
+  cases:
+  - integration/access/test_isolation.py::test_a_namespace_is_created_only_by_an_admin_of_all
+
+- name: all-databases-shown
+  about: "SHOW DATABASES has foreign namespaces."
+  file: themis_server/api/handlers/influxql.py
+  find: "self._access.allows(call.principal, \"reader\", name)"
+  replace: "True"
+  cases:
+  - integration/access/test_table.py::test_row[showInfluxdbDatabases]
+
+- name: all-grants-listed
+  about: "Foreign grants are listed."
+  file: themis_server/api/handlers/access.py
+  find: "self._access.allows(call.principal, \"admin\", grant.namespace)"
+  replace: "True"
+  cases:
+  - integration/access/test_table.py::test_row[listGrants]
+
+- name: named-audit-unchecked
+  about: "The audit log of any namespace can be named."
+  file: themis_server/api/handlers/audit.py
+  find: "await self._access.require(call.principal, \"admin\", str(named))"
+  replace: "pass"
+  cases:
+  - integration/access/test_table.py::test_row[listAuditEvents]
+
+- name: whole-audit-log
+  about: "Any admin sees the whole audit log."
+  file: themis_server/api/handlers/audit.py
+  find: "self._access.allows(call.principal, \"admin\", ALL)"
+  replace: "True"
+  cases:
+  - integration/access/test_isolation.py::test_the_audit_log_shows_an_admin_only_its_namespaces
+
+- name: all-quotas-listed
+  about: "Foreign quotas are listed."
+  file: themis_server/api/handlers/quotas.py
+  find: "self._access.allows(call.principal, \"reader\", name)"
+  replace: "True"
+  cases:
+  - integration/access/test_table.py::test_row[listQuotas]
+
+- name: foreign-quota-shown
+  about: "A foreign quota is shown."
+  file: themis_server/api/handlers/quotas.py
+  find: "self._access.check(call.principal, \"reader\", name)"
+  replace: "pass"
+  cases:
+  - integration/access/test_table.py::test_row[getQuota]
+
+- name: anybody-operates-quotas
+  about: "Anybody sees quotas as an operator."
+  file: themis_server/api/handlers/quotas.py
+  find: "self._access.allows(call.principal, \"operator\", ALL)"
+  replace: "True"
+  cases:
+  - integration/access/test_table.py::test_row[getQuota]
+
+- name: backup-outlives-right
+  about: "A backup goes on after a revocation."
+  file: themis_server/api/handlers/backups.py
+  find: "await call.recheck()"
+  replace: "pass"
+  cases:
+  - integration/access/test_revocation.py::test_a_revocation_cuts_off_a_download_and_a_backup
+
+- name: feed-outlives-right
+  about: "A change feed goes on after a revocation."
+  file: themis_server/api/handlers/changes.py
+  find: "await call.recheck()  # may identify a caller who arrived in the mode open\n        return await call.while_permitted("
+  replace: "return await ("
+  cases:
+  - integration/test_access.py::test_an_expiry_ends_a_long_poll
+
+- name: import-poll-outlives-right
+  about: "The long poll of an import goes on after a revocation."
+  file: themis_server/api/handlers/imports.py
+  find: "call.while_permitted("
+  replace: "("
+  cases:
+  - integration/access/test_revocation.py::test_a_revocation_ends_the_long_poll_of_an_import
+
+- name: topology-poll-outlives-right
+  about: "The long poll of the topology goes on after a revocation."
+  file: themis_server/api/handlers/system.py
+  find: "call.while_permitted("
+  replace: "("
+  cases:
+  - integration/access/test_revocation.py::test_a_revocation_ends_the_long_poll_of_the_topology
+
+- name: reader-locks
+  about: "A query writes or locks without the role writer."
+  file: themis_server/coordinator/data_service.py
+  find: "await self._services.gateway.access.require(self.reads.context.principal, \"writer\", self._namespace)"
+  replace: "pass"
+  cases:
+  - integration/access/test_isolation.py::test_only_a_writer_writes_or_locks_by_query
+
+- name: foreign-graph-found
+  about: "A query finds a foreign graph."
+  file: themis_server/coordinator/data_service.py
+  find: "await self._services.gateway.access.require(self.reads.context.principal, \"reader\", request.namespace)"
+  replace: "pass"
+  cases:
+  - integration/access/test_isolation.py::test_a_repeated_query_is_not_answered_in_a_foreign_namespace
+
+- name: reader-records-key
+  about: "A reader records an idempotency key."
+  file: themis_server/coordinator/data_service.py
+  find: "await access.require(principal, \"writer\", self._namespace)"
+  replace: "pass"
+  cases:
+  - integration/access/test_isolation.py::test_a_read_only_token_cannot_use_up_the_idempotency_key_of_its_user
+
+- name: reader-replays-write
+  about: "A reader gets the rows of an earlier write."
+  file: themis_server/coordinator/data_service.py
+  find: "not access.allows(principal, \"writer\", self._namespace)"
+  replace: "False"
+  cases:
+  - integration/access/test_isolation.py::test_an_idempotency_key_replays_only_for_its_user_while_it_may_write
+
+- name: read-namespace-forgotten
+  about: "A query forgets which namespaces it has read."
+  file: themis_server/coordinator/data_service.py
+  find: "self.namespaces.add(found.namespace)"
+  replace: "pass"
+  cases:
+  - integration/access/test_revocation.py::test_losing_a_namespace_ends_only_the_work_that_has_read_it
+
+- name: all-queries-shown
+  about: "Everybody sees all queries."
+  file: themis_server/coordinator/query_access.py
+  find: "or access.allows(principal, \"admin\", query.namespace):"
+  replace: "or True:"
+  cases:
+  - integration/access/test_table.py::test_row[querySlow]
+
+- name: anybody-lists-as-operator
+  about: "Everybody sees all queries without their texts."
+  file: themis_server/coordinator/query_access.py
+  find: "access.allows(principal, \"operator\", ALL)"
+  replace: "True"
+  cases:
+  - integration/access/test_table.py::test_row[queryRunning]
+
+- name: operator-sees-texts
+  about: "An operator sees the texts of queries."
+  file: themis_server/coordinator/query_access.py
+  find: "msgspec.structs.replace(query, query=\"\")"
+  replace: "query"
+  cases:
+  - integration/access/test_table.py::test_row[queryRunning]
+
+- name: any-admin-stops
+  about: "An admin of any namespace stops a query."
+  file: themis_server/coordinator/query_access.py
+  find: "return access.allows(principal, \"admin\", query.namespace) or"
+  replace: "return True or"
+  cases:
+  - integration/access/test_table.py::test_row[queryStop]
+
+- name: all-queries-own
+  about: "Another user's query counts as one's own."
+  file: themis_server/coordinator/query_access.py
+  find: "access.owns(principal, query.principal) and "
+  replace: ""
+  cases:
+  - integration/test_access.py::test_queries_belong_to_their_user
+
+- name: own-query-out-of-scope
+  about: "A narrowed token sees its user's other queries."
+  file: themis_server/coordinator/query_access.py
+  find: " and access.allows(principal, \"reader\", query.namespace)"
+  replace: ""
+  cases:
+  - integration/access/test_table.py::test_row[queryRunning]
+
+- name: foreign-cursor-read
+  about: "Another user's cursor is read."
+  file: themis_server/coordinator/query_manager.py
+  find: " or not self.access.owns(principal, query.request.principal):\n            raise"
+  replace: ":\n            raise"
+  cases:
+  - integration/access/test_table.py::test_row[queryNext]
+
+- name: foreign-cursor-closed
+  about: "Another user's cursor is closed."
+  file: themis_server/coordinator/query_manager.py
+  find: " or not self.access.owns(principal, query.request.principal):\n            return"
+  replace: ":\n            return"
+  cases:
+  - integration/access/test_table.py::test_row[queryClose]
+
+- name: cursor-out-of-scope
+  about: "A cursor is read without the right to its rows."
+  file: themis_server/coordinator/query_manager.py
+  find: "if not self.access.still_reads(principal, query.data.namespaces):\n            await self.access.catch_up()\n            if not self.access.still_reads(principal, query.data.namespaces):"
+  replace: "if False:\n            if False:"
+  cases:
+  - integration/test_access.py::test_queries_belong_to_their_user
+
+- name: query-outlives-right
+  about: "A query runs on after a revocation."
+  file: themis_server/coordinator/query_manager.py
+  find: "not self.access.still_reads(query.request.principal, query.data.namespaces)"
+  replace: "False"
+  cases:
+  - integration/access/test_revocation.py::test_a_query_that_reads_no_collection_ends_with_its_token
+
+- name: cache-read-by-anybody
+  about: "A result is looked up with an admin's rights."
+  file: themis_server/coordinator/result_cache.py
+  find: "key = _cache_key(request, self._access.readable(request.principal))\n        entry = self._entries.get"
+  replace: "key = _cache_key(request, frozenset([\"shop\"]))\n        entry = self._entries.get"
+  cases:
+  - integration/access/test_isolation.py::test_a_cached_result_is_not_served_to_a_foreigner
+
+- name: cache-filled-for-anybody
+  about: "A result is stored for another tenant."
+  file: themis_server/coordinator/result_cache.py
+  find: "key = _cache_key(request, self._access.readable(request.principal))\n        self._candidates.put"
+  replace: "key = _cache_key(request, frozenset([\"rival\"]))\n        self._candidates.put"
+  cases:
+  - integration/access/test_isolation.py::test_a_cached_result_is_not_served_to_a_foreigner
+
+- name: cache-shared
+  about: "Tenants share cached results."
+  file: themis_server/coordinator/result_cache.py
+  find: "        readable,\n"
+  replace: ""
+  cases:
+  - integration/access/test_isolation.py::test_a_cached_result_is_not_served_to_a_foreigner
+
+- name: inline-download-unchecked
+  about: "A download that no worker computed needs no namespace."
+  file: themis_server/files/exports.py
+  find: "self._access.readable(request.principal)"
+  replace: "frozenset[str]()"
+  cases:
+  - integration/access/test_revocation.py::test_losing_a_namespace_ends_only_the_work_that_has_read_it
+
+- name: download-outlives-token
+  about: "A download outlives its token."
+  file: themis_server/files/exports.py
+  find: "access.is_enforced and not access.is_valid(export.creator)"
+  replace: "False"
+  cases:
+  - integration/access/test_revocation.py::test_an_expired_token_ends_its_downloads
+
+- name: download-outlives-grant
+  about: "A download outlives its grant."
+  file: themis_server/files/exports.py
+  find: " and access.still_reads(export.creator, export.namespaces)"
+  replace: ""
+  cases:
+  - integration/access/test_revocation.py::test_losing_a_namespace_ends_only_the_work_that_has_read_it
+
+- name: begun-download-unchecked
+  about: "A download that has begun is not checked again."
+  file: themis_server/files/exports.py
+  find: "            if not self._is_permitted(export):"
+  replace: "            if False:"
+  cases:
+  - integration/access/test_revocation.py::test_a_revocation_cuts_off_a_download_and_a_backup
+
+- name: foreign-import
+  about: "Another user's import is found."
+  file: themis_server/files/imports.py
+  find: " or not self._access.owns(principal, job.creator)"
+  replace: ""
+  cases:
+  - integration/access/test_table.py::test_row[getImport]
+
+- name: import-into-foreign-namespace
+  about: "An import starts in a foreign namespace."
+  file: themis_server/files/imports.py
+  find: "await self._access.require(principal, \"writer\", command.namespace)"
+  replace: "pass"
+  cases:
+  - integration/test_access.py::test_imports_and_exports_run_with_the_rights_of_their_creator
+
+- name: import-outlives-grant
+  about: "An import outlives its grant."
+  file: themis_server/files/imports.py
+  find: "job.namespace is not None and not self._access.allows(principal, \"writer\", job.namespace):\n            await self._access.catch_up()\n            if not self._access.allows(principal, \"writer\", job.namespace):"
+  replace: "False:\n            if False:"
+  cases:
+  - integration/access/test_revocation.py::test_an_import_is_checked_again_at_each_request
+
+- name: token-prolongs-itself
+  about: "A token creates one that outlives it."
+  file: themis_server/admin/credentials.py
+  find: "wanted_ms <= own.expires_ms or self._access.allows(caller, \"admin\", ALL)"
+  replace: "True"
+  cases:
+  - integration/test_access.py::test_nobody_can_widen_its_own_rights
+
+- name: all-tokens-listed
+  about: "Everybody lists all tokens."
+  file: themis_server/admin/credentials.py
+  find: "name is None and not self._access.allows(caller, \"admin\", ALL)"
+  replace: "False"
+  cases:
+  - integration/access/test_table.py::test_row[listTokens]
+
+- name: narrowed-token-revokes
+  about: "A narrowed token revokes its user's others."
+  file: themis_server/admin/credentials.py
+  find: "self._users.is_self(caller, token.user)"
+  replace: "caller.user == token.user"
+  cases:
+  - unit/admin/test_users_and_tokens.py::test_a_narrowed_token_revokes_no_other_token_of_its_user
+
+- name: anybody-revokes
+  about: "Everybody revokes any token."
+  file: themis_server/admin/credentials.py
+  find: "self._access.admits(caller, \"admin\", ALL)"
+  replace: "True"
+  cases:
+  - integration/access/test_table.py::test_row[revokeToken]
+
+- name: tokens-for-anybody
+  about: "Everybody creates tokens for any user."
+  file: themis_server/admin/credentials.py
+  find: "if not self._users.is_self(caller, name):\n            self._access.check(caller, \"admin\", ALL)"
+  replace: "pass"
+  cases:
+  - integration/access/test_table.py::test_row[createToken]
+
+- name: namesake-is-self
+  about: "A removed user manages its namesake."
+  file: themis_server/admin/users.py
+  find: "self._access.is_valid(caller) and "
+  replace: ""
+  cases:
+  - unit/admin/test_users_and_tokens.py::test_a_removed_user_creates_no_token_for_its_namesake
+
+- name: narrowed-token-is-self
+  about: "A narrowed token manages its user."
+  file: themis_server/admin/users.py
+  find: " and self._records.rights(caller).scope == UNSCOPED"
+  replace: ""
+  cases:
+  - integration/test_access.py::test_nobody_can_widen_its_own_rights
+
+- name: creation-unchecked
+  about: "A user is created after a revocation."
+  file: themis_server/admin/users.py
+  find: "self._access.check(caller, \"admin\", ALL)\n            if name in"
+  replace: "if name in"
+  cases:
+  - unit/admin/test_users_and_tokens.py::test_each_change_checks_its_caller_again
+
+- name: removal-unchecked
+  about: "A user is removed after a revocation."
+  file: themis_server/admin/users.py
+  find: "self._access.check(caller, \"admin\", ALL)\n            if CLUSTER_ADMIN"
+  replace: "if CLUSTER_ADMIN"
+  cases:
+  - unit/admin/test_users_and_tokens.py::test_each_change_checks_its_caller_again
+
+- name: mode-unchecked
+  about: "The mode is set after a revocation."
+  file: themis_server/admin/users.py
+  find: "self._access.check(caller, \"admin\", ALL)\n            if mode"
+  replace: "if mode"
+  cases:
+  - unit/admin/test_users_and_tokens.py::test_each_change_checks_its_caller_again
+
+- name: any-password-is-own
+  about: "Another user's password can be tried."
+  file: themis_server/admin/users.py
+  find: "current is not None and self.is_self(caller, name)"
+  replace: "current is not None"
+  cases:
+  - unit/admin/test_users_and_tokens.py::test_nobody_can_try_the_password_of_another_user
+
+- name: current-password-not-asked
+  about: "A user is not told to give the current password."
+  file: themis_server/admin/users.py
+  find: "self.is_self(caller, name) and not self._access.allows(caller, \"admin\", ALL)"
+  replace: "False"
+  cases:
+  - unit/admin/test_users_and_tokens.py::test_nobody_can_try_the_password_of_another_user
+
+- name: password-tried-by-anybody
+  about: "A password is verified before the role."
+  file: themis_server/admin/users.py
+  find: "await self._access.require(caller, \"admin\", ALL)"
+  replace: "pass"
+  cases:
+  - unit/admin/test_users_and_tokens.py::test_nobody_can_try_the_password_of_another_user
+
+- name: password-set-unchecked
+  about: "A password is set after a revocation."
+  file: themis_server/admin/users.py
+  find: "if not (is_own and self.is_self(caller, name) and self.get(name).password == before):\n                self._access.check(caller, \"admin\", ALL)"
+  replace: "pass"
+  cases:
+  - unit/admin/test_users_and_tokens.py::test_a_password_is_not_set_for_a_caller_who_was_removed_during_the_hashing
+
+- name: grant-anywhere
+  about: "An admin grants in a foreign namespace."
+  file: themis_server/admin/users.py
+  find: "self._access.check(caller, \"admin\", grant.namespace)\n            grants = {*"
+  replace: "grants = {*"
+  cases:
+  - integration/access/test_table.py::test_row[grantRole]
+
+- name: revoke-anywhere
+  about: "An admin revokes in a foreign namespace."
+  file: themis_server/admin/users.py
+  find: "self._access.check(caller, \"admin\", grant.namespace)\n            grants = set"
+  replace: "grants = set"
+  cases:
+  - integration/access/test_table.py::test_row[revokeRole]
