@@ -25,6 +25,7 @@ const ARROWS: Record<string, [number, number] | undefined> = {
     ArrowDown: [0, 1],
 };
 const BEND = 22;
+const LABEL_DISTANCE = 70;
 const HALO = { stroke: INK.ground, strokeWidth: 4, paintOrder: "stroke", textAnchor: "middle" } as const;
 
 /** The nearest vertex in a direction; sideways distance counts more. */
@@ -39,7 +40,7 @@ function toward(vertices: Vertex[], from: Vertex, [right, down]: [number, number
 }
 
 /** The path of a link and the place of its label. The `rank`th link between two vertices bends around the others. */
-function course({ source, target }: Link, rank: number) {
+function course({ source, target }: Link, rank: number, selected?: Vertex) {
     if (source === target) {
         const size = 40 + BEND * rank;
         const d = `M${source.x} ${source.y}c${-size} ${-size} ${size} ${-size} 0 0`;
@@ -47,12 +48,17 @@ function course({ source, target }: Link, rank: number) {
     }
     const [dx, dy] = [target.x - source.x, target.y - source.y];
     const side = (rank % 2 === 0 ? 1 : -1) * (source.id < target.id ? 1 : -1);
-    const bend = (side * Math.ceil(rank / 2) * BEND) / (Math.hypot(dx, dy) || 1);
-    const at = (times: number) => `${source.x + dx / 2 - dy * bend * times} ${source.y + dy / 2 + dx * bend * times}`;
+    const length = Math.hypot(dx, dy) || 1;
+    const bend = (side * Math.ceil(rank / 2) * BEND) / length;
+    // A long link of the selected vertex is labeled near it, not amid other vertices.
+    const near = Math.min(0.5, LABEL_DISTANCE / length);
+    const share = source === selected ? near : target === selected ? 1 - near : 0.5;
+    const at = (along: number, bent: number) =>
+        `${source.x + dx * along - dy * bend * bent} ${source.y + dy * along + dx * bend * bent}`;
     const degrees = (Math.atan(dy / (dx || 1e-9)) * 180) / Math.PI;
     return {
-        d: `M${source.x} ${source.y}Q${at(2)} ${target.x} ${target.y}`,
-        place: `translate(${at(1)}) rotate(${degrees})`,
+        d: `M${source.x} ${source.y}Q${at(0.5, 2)} ${target.x} ${target.y}`,
+        place: `translate(${at(share, 4 * share * (1 - share))}) rotate(${degrees})`,
     };
 }
 
@@ -69,7 +75,12 @@ function Links({
         const rank = ranks.get(pair) ?? 0;
         ranks.set(pair, rank + 1);
         const isOwn = link.source === selected || link.target === selected;
-        return { ...course(link, rank), isOwn, label: linkLabel(link), width: 0.7 + Math.log10(link.count) / 2 };
+        return {
+            ...course(link, rank, selected),
+            isOwn,
+            label: linkLabel(link),
+            width: 0.7 + Math.log10(link.count) / 2,
+        };
     });
     return (
         <>

@@ -10,6 +10,7 @@ import { ErrorAlert } from "@/ui/ErrorAlert";
 import { Hint, Row } from "@/ui/layout";
 import { notify } from "@/ui/notices";
 import { RemoteData } from "@/ui/RemoteData";
+import { INK } from "@/ui/theme";
 import { compact } from "@/values/json";
 import { members, withMember } from "@/values/merge";
 import { type Input as Typed, inputOf, jsonOf, type Kind, KINDS } from "@/values/typed";
@@ -103,7 +104,7 @@ export function CellEditor({ cell, onClose }: Closable & { cell: Cell }) {
             anchorReference="anchorPosition"
             anchorPosition={{ left: left - 12, top: top - 20 }}
             transitionDuration={0}
-            slotProps={{ paper }}
+            slotProps={{ paper: { ...paper, sx: { border: `1px solid ${INK.faint}` } } }}
             onClose={onClose}
         >
             <Stack spacing={1.5} sx={{ p: 1.5, pt: 2, width: 320, maxWidth: "100%", minHeight: 120 }}>
