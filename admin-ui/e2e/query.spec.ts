@@ -185,7 +185,9 @@ test("after opening or closing a tab, typing goes into the editor", async ({ use
 test("on a phone, a saved query scrolls to its result", async ({ user, page }) => {
   await page.setViewportSize({ width: 390, height: 700 });
   await SCENES.table(user);
-  await expect(user.rows("Rows").first()).toBeInViewport();
+  await page.evaluate(() => scrollTo(0, document.body.scrollHeight));
   await user.openSaved("Routes from JFK");
+  await user.sees("67 vertices");
+  await expect(user.the("tab", "Graph")).toBeInViewport();
   await expect(user.the("listbox", /^Graph of/)).toBeInViewport({ ratio: 0.8 });
 });

@@ -52,8 +52,12 @@ interface Layout {
 /** One series for each value and group of rows, up to `SERIES_MAX` of the `total`. */
 export function seriesOf(rows: readonly unknown[], { along, axis, values, split }: Layout) {
   const groupOf = (row: unknown) => stringify(split.map(({ value }) => value(row) ?? null));
-  const groups = [...Map.groupBy(rows.keys(), (at) => groupOf(rows[at])).values()];
-  const lines = groups.flatMap((places) => values.map((attribute) => ({ places, attribute })));
+  const groups = new Map<string, number[]>();
+  rows.map(groupOf).forEach((group, at) => {
+    if (!groups.has(group)) groups.set(group, []);
+    groups.get(group)?.push(at);
+  });
+  const lines = [...groups.values()].flatMap((places) => values.map((attribute) => ({ places, attribute })));
   const drawn = lines.slice(0, SERIES_MAX);
   const names = drawn.map(({ places: [first = 0], attribute }) => {
     const tags = split.map(({ name, value }) => `${name}=${abbreviate(value(rows[first]) ?? null, 40)}`).join(", ");
