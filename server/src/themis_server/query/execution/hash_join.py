@@ -8,9 +8,9 @@ subquery can probe once for each outer row.
 from __future__ import annotations
 
 from array import array
-from bisect import bisect_left
+from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from itertools import islice
+from itertools import chain, islice
 from typing import Any, Final
 
 from themis_server.query.execution.row_buffer import RowBuffer
@@ -23,8 +23,10 @@ from themis_server.query.store import Collection, Predicate
 Table = dict[Any, list[Any]]
 Fill = Callable[[Table, Iterable[Any]], None]
 """Inserts entities into a table under their join keys."""
+_Entry = tuple[int, Any, list[Any]]
+"""The hash of a key, the key, and entities that have it."""
 
-_PARTITION_BYTES: Final = 1024
+_PARTITION_BYTES: Final = 512
 """A probe decodes a whole partition; each partition takes 16 bytes of memory."""
 _BUCKET_MAX: Final = 32
 """The entities of a frequent key are written in slices of this many, and may span partitions."""
@@ -35,20 +37,43 @@ _SPILL_KEYS: Final = 32_768
 class SpilledTable:
     """A hash table on disk."""
 
-    def __init__(self, space: SpillSpace, entries: Iterable[tuple[int, Any, list[Any]]]) -> None:
-        """Write (hash, key, entities) entries, which are ordered by hash."""
+    def __init__(self, space: SpillSpace, entries: Iterable[_Entry]) -> None:
+        """Write entries, which are ordered by hash."""
         self._file = RowFile(space, _PARTITION_BYTES)
-        self._last_hashes = array("q", (block[-1][0] for block in self._file.write_blocks(entries)))
+        self._last_hashes = array("q", (block[-1][0] for block in self._file.write_blocks(_coalesced(entries))))
 
-    def get(self, key: Any, default: tuple[()]) -> Iterator[Any]:
-        """Yield the entities with a key, in scan order. The signature is that of `dict.get`."""
+    def get(self, key: Any, default: tuple[()]) -> Iterable[Any]:
+        """Return the entities with a key, in scan order, like `dict.get`."""
         code, last_hashes = hash(key), self._last_hashes
-        for number in range(bisect_left(last_hashes, code), len(last_hashes)):
-            for other_code, other, entities in self._file.read(number):
-                if other_code == code and other == key:
-                    yield from entities
-            if last_hashes[number] != code:
-                return
+        first = bisect_left(last_hashes, code)
+        if first == len(last_hashes):
+            return default
+        found = self._read(first, key)
+        if last_hashes[first] != code:
+            return found
+        following = range(first + 1, min(bisect_right(last_hashes, code, first) + 1, len(last_hashes)))
+        return chain(found, chain.from_iterable(self._read(number, key) for number in following))
+
+    def _read(self, number: int, key: Any) -> list[Any]:
+        found = []
+        for _, other, entities in self._file.read(number):
+            if other == key:
+                found += entities
+        return found
+
+
+def _coalesced(entries: Iterable[_Entry]) -> Iterator[_Entry]:
+    """Join the small buckets that one key has in several runs."""
+    last: _Entry | None = None
+    for entry in entries:
+        if last is not None and last[1] == entry[1] and len(last[2]) < _BUCKET_MAX:
+            last[2].extend(entry[2])
+            continue
+        if last is not None:
+            yield last
+        last = entry
+    if last is not None:
+        yield last
 
 
 class HashTable:
@@ -105,7 +130,7 @@ def _spill(table: Table, spilled: RowBuffer) -> None:
     table.clear()
 
 
-def _entries(table: Table, keys: list[Any]) -> Iterator[tuple[int, Any, list[Any]]]:
+def _entries(table: Table, keys: list[Any]) -> Iterator[_Entry]:
     for key in keys:
         code, bucket = hash(key), table[key]
         if len(bucket) <= _BUCKET_MAX:

@@ -76,11 +76,11 @@ class PendingWrite(msgspec.Struct):
     failed: bool = False
     """Whether it failed under `ignoreErrors`; it then yields no row."""
     postponed: bool = False
+    uuid: bytes = b""
+    """The document's uuid, which is derived from `key`."""
 
-    @property
-    def uuid(self) -> bytes:
-        """The document's uuid."""
-        return uuid_to_bytes(self.key.uuid)
+    def __post_init__(self) -> None:
+        self.uuid = uuid_to_bytes(self.key.uuid)
 
     def output_row(self) -> Row:
         """Return (old, new, ...rest)."""
