@@ -101,7 +101,7 @@ def test_rows_are_those_of_the_model(name: str, checks: int, tmp_path: Path) -> 
 
 
 def test_distinct_keeps_the_first_of_equal_values_in_order(tmp_path: Path) -> None:
-    values = [one["a"] for one in documents()]
+    values = [*range(100, 130), *[one["a"] for one in documents()]]
 
     found = spilled("FOR v IN @values RETURN DISTINCT v", MemoryStore(), tmp_path, params={"values": values})
 
@@ -276,12 +276,12 @@ def test_into_gives_whole_documents() -> None:
 
 def test_a_batch_does_not_fail_for_a_row_beyond_the_limit() -> None:
     text = """
-        FOR n IN 0..400 LET key = n < 100 ? CONCAT("k", n) : FAIL("too far")
+        FOR n IN 0..400 LET key = n < 90 ? CONCAT("k", n) : FAIL("too far")
           FOR d IN things FILTER d._key == key LIMIT @count RETURN d.n"""
 
-    assert run_query(text, filled(), {"count": 100}).rows == list(range(100))
+    assert run_query(text, filled(), {"count": 90}).rows == list(range(90))
     with pytest.raises(QueryError, match="too far"):
-        run_query(text, filled(), {"count": 101})
+        run_query(text, filled(), {"count": 91})
 
 
 def test_a_full_disk_is_a_clear_error(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
