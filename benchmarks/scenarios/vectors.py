@@ -73,7 +73,7 @@ def run_million(bench: Bench) -> list[Figure]:
 
 
 def _data(count: int, dimension: int) -> Embeddings:
-    return Embeddings(count, dimension, min(count // 50, _WRITES_MAX))
+    return Embeddings(count, dimension, min(count // 25, _WRITES_MAX))
 
 
 def _grid(**costs: Costs) -> Grid:
