@@ -222,3 +222,4 @@ nav:
       - 0043 Backups are logical, and restored through staging collections: adr/0043-logical-backups-through-staging-collections.md
       - 0044 A move copies rows into a live shard: adr/0044-moves-copy-into-live-shards.md
       - 0045 The entity cache protects its hot set: adr/0045-the-second-cache-level-holds-keys.md
+      - 0046 Vector indexes keep our own IVF: adr/0046-our-own-vector-segments.md

@@ -120,6 +120,13 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("vertices that `graph_traverse` returns", "GraphTraversal/limit/maximum"),
         Limit("paths that `graph_paths` returns", "GraphPathSearch/k/maximum"),
         Limit("dimensions of a vector search", "VectorSearch/embedding/maxItems"),
+        Limit(
+            "undeclared vector indexes of a node, and full-text ones; one more evicts another",
+            "derived.search_indexes:IMPLICIT_MAX",
+        ),
+        Limit(
+            "writes that a vector or full-text index may lag before it is rebuilt", "derived.search_index:LOG_KEYS_MAX"
+        ),
         Limit("results of a vector search", "VectorSearch/k/maximum"),
         Limit("comparisons in its filter", "coordinator.document_filters:COMPARISONS_MAX"),
         Limit("nesting of its filter", "coordinator.document_filters:DEPTH_MAX", "levels"),

@@ -13,7 +13,7 @@ from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference
 def with_normalized_ends(write: Write) -> Write:
     """Return a put or a patch with normalized `_from` and `_to`."""
     document = write.document
-    if (document.isascii() and b"\\u" not in document) or (b'"_from"' not in document and b'"_to"' not in document):
+    if (document.isascii() and b"\\" not in document) or (b'"_from"' not in document and b'"_to"' not in document):
         return write
     members = orjson.loads(document)
     changed = {}

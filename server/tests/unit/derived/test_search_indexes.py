@@ -182,6 +182,20 @@ async def test_every_search_sees_exactly_its_snapshot(node: _Node, seed: int) ->
     assert len(node.files()) < 9
 
 
+async def test_a_flush_deletes_rows_from_a_merge_that_ends_after_it(node: _Node) -> None:
+    await node.check()
+    index = node.indexes._indexes[KEY]
+    node.held.add("MergeSegments")
+    node.write(*range(60))
+    await _until(lambda: "MergeSegments" in node.jobs)
+    node.write(*range(55, 65))
+    await _until(lambda: len(index.segments) == 3)
+    await node.check()
+    node.held.clear()
+    await _until(lambda: len(index.segments) == 2)
+    await node.check()
+
+
 async def test_a_changed_document_is_read_once(node: _Node) -> None:
     await node.check()
     node.held.add("FlushKeys")
