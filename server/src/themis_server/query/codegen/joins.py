@@ -28,7 +28,7 @@ def emit_key_lookup(blocks: BlockWriter, step: Scan, *, is_nested: bool) -> str:
     if not write.function.has_looped or any(map(has_writing_subquery, blocks.steps)):
         return f"{write.once(f'KeyLookup({arguments})')}({key})"
     may_end_early = is_nested or any(isinstance(other, Limit) for other in blocks.later_steps())
-    equalities = [one for one in following_conditions([step, *blocks.later_steps()], 0) if _is_key_equality(one, step)]
+    equalities = [one for one in following_conditions((step, *blocks.later_steps()), 0) if _is_key_equality(one, step)]
     blocks.applied_filters += equalities
     options = f"may_end_early={may_end_early}, is_equality={bool(equalities)}"
     return blocks.pipe(key, write.once(f"KeyJoin({arguments}, {options})"))

@@ -79,7 +79,7 @@ class KeyJoin:
         new: dict[str, tuple[Any, ...]] = dict.fromkeys(missing, ())
         for key, uuid in zip(missing, uuids, strict=True):
             # A named document is also found by its uuid, which is not its `_key`.
-            if uuid in found and (not self._is_equality or DocumentReader.key(uuid, found[uuid]) == key):
+            if uuid and uuid in found and (not self._is_equality or DocumentReader.key(uuid, found[uuid]) == key):
                 new[key] = (entities[uuid],)
         if self._cache_watch is not None:
             cache.update(new)
@@ -93,7 +93,7 @@ class KeyJoin:
             elif not self._is_equality:
                 yield self._lookup(key), row
 
-    def _fetch(self, uuids: list[bytes], rows: int) -> dict[Any, bytes]:
+    def _fetch(self, uuids: list[bytes], rows: int) -> dict[bytes, bytes]:
         """Read the documents of a batch, and size the next batch by them."""
         found = dict(self._lookup.pairs(uuids, len(uuids))) if uuids else {}
         self._joined += rows
