@@ -103,6 +103,7 @@ def test_a_node_with_other_shards_gets_everything_back_and_enforces_it(
     with _client(target) as client:
         users = f"{SHOP}/collections/users"
         states = {index["name"]: index["state"] for index in send(client, "GET", f"{users}/indexes")["items"]}
+        assert states.pop("bio") in ("building", "ready")  # a restore does not wait for search indexes
         assert states == {"email": "ready", "fails": "failed", "place": "ready", "until": "ready"}
         assert dump(client) == source.states[1]
         assert client.get(f"{users}/entities/Jürgen").content == ODD
