@@ -119,15 +119,16 @@ class InlineExecutor:
         if history.skip() and not request.prefer_inline:
             return None
         prefetched: Prefetched = {}
-        commits = 0
+        commits, deadline_s = 0, self._clock.monotonic_s() + request.runtime_s
         for _ in range(_ATTEMPTS_MAX):
             try:
-                attempt = self._attempt(request, reads, prefetched)
+                attempt = self._attempt(request, reads, prefetched, history)
             except NeedsFetch as missing:
                 if await _prefetch(missing, reads, prefetched):
                     continue
                 break
             except BarrierRequired:
+                history.needs_barrier = True
                 if await self._barrier(reads, request):
                     continue
                 return None
@@ -151,12 +152,16 @@ class InlineExecutor:
             reads.refresh()
             prefetched.clear()
             commits += 1
-            if status is not CommitStatus.CONFLICT or commits == _COMMITS_MAX:
+            left_s = deadline_s - self._clock.monotonic_s()
+            if status is not CommitStatus.CONFLICT or commits == _COMMITS_MAX or left_s <= 0:
                 return None
+            request = msgspec.structs.replace(request, runtime_s=left_s)
         history.record_failure()
         return None
 
-    def _attempt(self, request: QueryRequest, reads: ReadSession, prefetched: Prefetched) -> _Attempt:
+    def _attempt(
+        self, request: QueryRequest, reads: ReadSession, prefetched: Prefetched, history: InlineHistory
+    ) -> _Attempt:
         statement = Statement(
             request.text,
             _decode_params(request.params),
@@ -166,7 +171,9 @@ class InlineExecutor:
             is_inline=True,
         )
         clock, time_slice = self._clock, self._time_slice
-        store = InlineStore(self._sources, request, reads, prefetched, ReadBudget(time_slice))
+        store = InlineStore(
+            self._sources, request, reads, prefetched, ReadBudget(time_slice), prefers_barrier=history.needs_barrier
+        )
         run = Run(
             store,
             now_ms=clock.unix_ms(),

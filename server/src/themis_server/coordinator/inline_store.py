@@ -109,6 +109,8 @@ class InlineStore:
         reads: ReadSession,
         prefetched: Prefetched,
         budget: ReadBudget,
+        *,
+        prefers_barrier: bool,
     ) -> None:
         self.namespace = request.namespace
         self._sources = sources
@@ -118,6 +120,7 @@ class InlineStore:
         self._budget = budget
         self._view: _View | None = None
         self._single_reads = 0
+        self._prefers_barrier = prefers_barrier
 
     def close(self) -> None:
         """Release the view."""
@@ -189,7 +192,7 @@ class InlineStore:
         try:
             self._open_view()
         except BarrierRequired:
-            if self._prefetched or len(uuids) > _SINGLE_READS_MAX:
+            if self._prefers_barrier or self._prefetched or len(uuids) > _SINGLE_READS_MAX:
                 raise
             raise NeedsFetch(collection, uuids) from None
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import secrets
 from collections.abc import Awaitable, Callable, Coroutine, Set
+from contextlib import nullcontext
 from typing import Any, Final, NamedTuple
 
 import msgspec
@@ -26,7 +27,7 @@ from themis_server.coordinator.response import ResultBatch, encode_response
 from themis_server.coordinator.result_cache import RUNTIME_MIN_S, CacheLookup, ResultCache
 from themis_server.coordinator.running_query import QueryServices, RunningQuery
 from themis_server.coordinator.slow_log import SlowQueryLog
-from themis_server.coordinator.statements import StatementCache
+from themis_server.coordinator.statements import InlineHistory, StatementCache
 from themis_server.coordinator.time_slice import TimeSlice
 from themis_server.errors import ThemisServerError, not_ready, shutting_down
 from themis_server.gateway import session
@@ -141,24 +142,34 @@ class QueryManager:
         if self._closing:
             raise shutting_down()
         reads, history, cached = self._reads(request), self._inline.history(request), None
+        started_s = self._clock.monotonic_s()
         if history is not None:
             if history.execution_s >= RUNTIME_MIN_S:
                 cached = await self._results.look_up(request, reads.provenance)
             if cached is None or cached.rows is None:
-                rows = await self._inline.execute(request, reads, history)
+                rows = await self._run_inline(request, reads, history)
                 if rows is not None:
                     self._metrics.count_inline()
                     if cached is not None:
                         self._results.store(request, cached, rows, history.execution_s)
                     return self._complete_response(request, self._ids.next(), rows, reads)
-        work = self._run_on_worker(request, reads, cached)
+        work = self._run_on_worker(request, reads, cached, self._clock.monotonic_s() - started_s)
         return await (work if await_worker is None else await_worker(work))
+
+    async def _run_inline(self, request: QueryRequest, reads: ReadSession, history: InlineHistory) -> Rows | None:
+        quotas = self._data.gateway.request_quotas
+        with (
+            quotas.query(request.principal, request.namespace)
+            if quotas.limits and not request.fragment_shards
+            else nullcontext()
+        ):
+            return await self._inline.execute(request, reads, history)
 
     def _reads(self, request: QueryRequest) -> ReadSession:
         return self._data.gateway.read_session(request.consistency, request.table_epoch, request.principal)
 
     async def _run_on_worker(
-        self, request: QueryRequest, reads: ReadSession, cached: CacheLookup | None
+        self, request: QueryRequest, reads: ReadSession, cached: CacheLookup | None, spent_s: float
     ) -> FirstResponse:
         if self._closing:
             raise shutting_down()
@@ -174,7 +185,7 @@ class QueryManager:
             self._metrics.count_cached()
             return self._complete_response(request, token, cached.rows, reads)
         query = self._start(request, token, reads)
-        batch = await query.first()
+        batch = await query.first(spent_s)
         self._inline.register(request, query.complete_result)
         self._results.store(request, cached, query.complete_result, query.execution_s)
         return FirstResponse(batch.body, session.render(reads.provenance.session), namespaces=query.data.namespaces)

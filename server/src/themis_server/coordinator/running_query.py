@@ -108,12 +108,15 @@ class RunningQuery:
 
     # Fetching batches
 
-    async def first(self) -> ResultBatch:
+    async def first(self, spent_s: float = 0.0) -> ResultBatch:
         """Start the query and return its first batch. Cancellation stops the query, since no cursor exists yet.
+
+        `spent_s` is the part of its time limit that an inline attempt has used.
 
         Raises:
             ThemisServerError: the query failed or was stopped.
         """
+        self._executed_s = spent_s
         self._compute(lambda worker: worker.run_query(self._run_command(), self.data.serve))
         try:
             return await self._wait()

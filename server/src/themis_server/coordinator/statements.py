@@ -26,6 +26,8 @@ class InlineHistory:
     """Whether a worker has run it, and reported that it can be interrupted."""
     execution_s: float = 0.0
     """How long the last successful attempt took."""
+    needs_barrier: bool = False
+    """Whether an attempt has had to wait for all shards. If so, later ones do not first wait for single keys."""
     _skips: int = 0
     _next_skips: int = 0
 

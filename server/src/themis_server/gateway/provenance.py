@@ -37,11 +37,12 @@ class Provenance:
     def add(self, served: ServedBy) -> None:
         """Record a response; the session keeps each shard's highest version."""
         self._nodes.add(served.node_id)
-        self._role = max(self._role, ROLES.index(served.role) if served.role in ROLES else 1)
+        if served.role != "leader":
+            self._role = max(self._role, ROLES.index(served.role) if served.role in ROLES else 1)
         if served.lag_ms is None or self._lag_ms is None:
             self._lag_ms = None
-        else:
-            self._lag_ms = max(self._lag_ms, served.lag_ms)
+        elif served.lag_ms > self._lag_ms:
+            self._lag_ms = served.lag_ms
         if served.version > self.session.get(served.shard_id, 0):
             self.session[served.shard_id] = served.version
         for other in served.others:

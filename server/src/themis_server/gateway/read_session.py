@@ -9,7 +9,7 @@ Its scans keep the shard map that it began with, so each key is in exactly one o
 from __future__ import annotations
 
 from collections.abc import Container, Sequence
-from functools import lru_cache, partial
+from functools import lru_cache
 from operator import attrgetter
 from typing import Final, NamedTuple
 
@@ -30,13 +30,13 @@ from themis_server.metadata import catalog
 from themis_server.metadata.shard_map import ShardMap
 from themis_server.metadata.topology import shard_id as shard_name
 from themis_server.query.store import Collection
-from themis_server.shard.errors import Rejected
 from themis_server.shard.read_guard import (
     STRONG,
     Consistency,
     Level,
     ReadRequirement,
     ReadStart,
+    Verdict,
     blocking_intents,
     is_strong,
     requirement_for,
@@ -137,15 +137,15 @@ class ReadSession:
             blocking = b"" if shard_id in self._awaited_intents else collection.id.to_bytes(4) + uuid
             since = routing.topology.shard_map.ranges_since[replica.group]
             need = ReadRequirement(level, max_lag_ms, version, (), blocking, since)
-            try:
-                done = replica.read_now(partial(replica.get, collection.id, uuid), need)
-            except Rejected:
+            before = replica.begin_read(need)
+            if before is None:
                 return None
-            if done is None or (done[0] is None and self._resolver.may_be_stale and replica.is_dropped(collection.id)):
+            stored = replica.get(collection.id, uuid)
+            if stored is None and self._resolver.may_be_stale and replica.is_dropped(collection.id):
                 return None
-            stored, grant = done
+            if self._check_local(replica, need, before) is not None:
+                return None
             found.append(stored)
-            self.observe(ServedBy(routing.me, shard_id, grant.role, grant.lag_ms, grant.version))
         return found
 
     @property
@@ -192,18 +192,22 @@ class ReadSession:
 
     def end_local_read(self, read: LocalRead) -> bool:
         """Return whether the view passes the read guard, apart from write intents. Raises `BarrierRequired`."""
-        me, seen = self.provenance.local_node_id, []
-        try:
-            for replica, need, before in read.begun:
-                grant = replica.end_read(need, before)
-                if grant is None:
-                    raise BarrierRequired
-                seen.append(ServedBy(me, replica.shard_id, grant.role, grant.lag_ms, grant.version))
-        except Rejected:
-            return False
-        for served in seen:
-            self.observe(served)
+        for begun in read.begun:
+            if (verdict := self._check_local(*begun)) is Verdict.NEEDS_BARRIER:
+                raise BarrierRequired
+            if verdict is not None:
+                return False
         return True
+
+    def _check_local(self, replica: Replica, need: ReadRequirement, before: ReadStart) -> Verdict | None:
+        """Record a read that passes the guard; otherwise return why it does not."""
+        grant = replica.check_read(need, before)
+        if not self._is_strong:  # a strong query has had its own barrier, and gains nothing from periodic ones
+            replica.keep_fresh()
+        if isinstance(grant, Verdict):
+            return grant
+        self.observe(ServedBy(self.provenance.local_node_id, replica.shard_id, grant.role, grant.lag_ms, grant.version))
+        return None
 
     def may_read_local(self, read: LocalRead, collection: Collection) -> bool:
         """Whether a collection may be read in the view; raises `BarrierRequired` if it has write intents."""

@@ -178,8 +178,8 @@ async def wait_for_barriers(barriers: Sequence[asyncio.Future[float]], timeout_s
             for barrier in barriers:  # they usually end together, so only the first await suspends
                 with suppress(Exception):
                     await barrier
-        elif barriers:
-            await asyncio.wait(barriers, timeout=timeout_s)
+        elif pending := [barrier for barrier in barriers if not barrier.done()]:
+            await asyncio.wait(pending, timeout=timeout_s)
     finally:
         for barrier in barriers:
             if not barrier.cancel() and not barrier.cancelled():

@@ -246,13 +246,18 @@ class Replica:
     def end_read(self, need: ReadRequirement, before: ReadStart) -> ReadGrant | None:
         """Validate a read after storage was read; None if it needs a barrier. Raises `Rejected`."""
         verdict = self.check_read(need, before)
-        if need.level != Level.STRONG and self.view.lease_until_s <= self._now_s():
-            self._pending.refresher.on_read()
+        if need.level != Level.STRONG:
+            self.keep_fresh()
         if isinstance(verdict, ReadGrant):
             return verdict
         if verdict is Verdict.NEEDS_BARRIER:
             return None
         raise self._rejection(verdict, need, before)
+
+    def keep_fresh(self) -> None:
+        """Have periodic barriers run for a while, because a read relied on the replica's freshness."""
+        if self.view.lease_until_s <= self._now_s():
+            self._pending.refresher.on_read()
 
     async def _read_with_barrier(
         self, read_storage: Callable[[], T], need: ReadRequirement, timeout_s: float | None

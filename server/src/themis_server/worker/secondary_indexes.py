@@ -176,4 +176,8 @@ class IndexReader:
 
     def fetch(self, wanted: Sequence[bytes]) -> Iterator[Pairs]:
         """Read documents by their keys."""
-        return paged(entities_at(self._state, list(wanted)))
+        if len(wanted) > STEP:
+            return paged(entities_at(self._state, list(wanted)))
+        found = zip(wanted, self._state.multi_get(list(wanted)), strict=True) if wanted else ()
+        page = [(key[-_UUID_BYTES:], stored) for key, stored in found if stored is not None]
+        return iter([page] if page else ())

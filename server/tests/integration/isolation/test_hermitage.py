@@ -54,6 +54,7 @@ async def endpoint(tmp_path_factory):
             defaults,
             node=replace(defaults.node, data_dir=str(tmp_path_factory.mktemp("node"))),
             http=replace(defaults.http, port=0),
+            query=replace(defaults.query, inline_max_s=60),  # its timer signal is also that of pytest-timeout
         )
     )
     await node.start()

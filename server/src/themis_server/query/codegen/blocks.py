@@ -389,7 +389,8 @@ class BlockWriter:
         index = write.constant(index_range.index)
         found = write.once(f"IndexScanner(run, {collection}, {read}, {index}, is_joined={bool(step.build_keys)})")
         if index_range.limit is not None:
-            self._sort_buffer = write.once("[]")
+            self._sort_buffer = write.name("r")
+            self._wrapper.prologue(f"{self._sort_buffer} = []")
             arguments = f"{self._sort_buffer}, {index_range.limit}, {self._index_arguments(index_range)}"
             return f"{found}.scan_ordered({arguments}, {index_range.sorted_fields}, descends={index_range.descending})"
         candidates = [

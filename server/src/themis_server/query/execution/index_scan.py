@@ -68,7 +68,7 @@ class IndexScanner:
         There may be false positives. Returns None if no candidate is usable and selective. A later one is used only if
         it is far more selective.
         """
-        if self._probes_max is not None and self._is_over_budget():
+        if self._is_over_budget():
             return None
         usable = [(union, ranges) for union in candidates if (ranges := _ranges(union)) is not None]
         for fraction in _SELECTIVITY_STEPS if len(usable) > 1 else (SELECTIVITY_MAX,):
@@ -96,7 +96,7 @@ class IndexScanner:
         assert isinstance(self._read, FieldReader)
         index, self.is_counting = self._index, False
         ranges = exact_spans(index, _condition(equal, low, high), is_open=is_open)
-        if ranges is None or (self._probes_max is not None and self._is_over_budget()):
+        if ranges is None or self._is_over_budget():
             return None
         # Only their documents tell whether these entries match, or deserve a warning.
         doubtful = [OVERFLOW_SPAN] if any(parse_field(field).each for field in index.fields) else []
@@ -147,7 +147,7 @@ class IndexScanner:
     ) -> Iterator[Any] | None:
         """Return documents in the order of `fields` index fields until `rows` has `count` entries; None: scan."""
         ranges = _spans(self._index, equal, low, high)
-        if ranges is None:
+        if ranges is None or self._is_over_budget():
             return None
         run, collection = self._run, self._collection
         fixed_bytes = sum([len(encode_sortable(value)) for (value,) in equal])
@@ -163,7 +163,8 @@ class IndexScanner:
 
     def _is_over_budget(self) -> bool:
         """Count a probe, and return whether building a hash table has become cheaper."""
-        assert self._probes_max is not None
+        if self._probes_max is None:
+            return False
         self._probes += 1
         if self._probes == self._probes_min:
             self._probes_max = max(self._run.store.count(self._collection) // self._probe_cost, self._probes_min)

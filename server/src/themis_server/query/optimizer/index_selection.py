@@ -10,22 +10,25 @@ from typing import Final, NamedTuple
 import msgspec
 
 from themis_server.indexes.secondary.entries import Field, Index, parse_field
+from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.query.optimizer.scans import following_conditions, rewrite_scans
-from themis_server.query.planner.analysis import conjuncts, is_pure, used_variables
+from themis_server.query.planner.analysis import conjuncts, is_infallible, is_pure, used_variables
 from themis_server.query.planner.steps import (
+    Block,
     Compute,
     Filter,
     GeoRange,
     IndexRange,
     Limit,
+    Result,
     Scan,
     Sort,
     Step,
     Subplan,
     Variable,
 )
-from themis_server.query.tree import Attribute, Binary, Call, Element, Expansion, Node
-from themis_server.query.walk import nodes
+from themis_server.query.tree import Attribute, Binary, Call, Element, Expansion, Literal, Node
+from themis_server.query.walk import map_children, nodes
 from themis_server.storage.references import EDGE_ENDPOINTS
 
 Steps = tuple[Step, ...]
@@ -101,16 +104,18 @@ def select_ordered_index(steps: Steps, is_nested: bool) -> Steps:
           LIMIT 3       about 3 rows
           RETURN i      about 3 rows
 
-    Does not apply in subqueries, to sparse or array indexes, or if another index matches more equalities. The first
-    sort keys must be the index fields that follow an equality prefix. If not all are, it applies only where no other
-    index serves the filters.
+    Does not apply to sparse or array indexes, if another index matches more equalities, or in a subquery without any.
+    The first sort keys must be the index fields that follow an equality prefix. If not all are, it applies only where
+    no other index serves the filters.
     """  # noqa: E501
     scan = steps[0]
-    if is_nested or not isinstance(scan, Scan) or scan.key is not None or not scan.collection.indexes:
+    if not isinstance(scan, Scan) or scan.key is not None or not scan.collection.indexes:
         return steps
     sort = next((step for step in steps[1:] if not isinstance(step, Filter | Compute)), None)
     chosen = scan.index_range
     if not isinstance(sort, Sort) or sort.limit is None or isinstance(chosen, GeoRange):
+        return steps
+    if is_nested and (chosen is None or not chosen.equal):
         return steps
     descending = sort.keys[0].descending
     sorted_by = [_field(key.value, scan.variable) if key.descending == descending else None for key in sort.keys]
@@ -172,7 +177,20 @@ def select_index_count(steps: Steps, is_nested: bool) -> Steps:
         counted = _open_bounds(within, [part for one in used for part in conjuncts(one)], scan.variable)
         return msgspec.structs.replace(scan, index_range=msgspec.structs.replace(within, counted=counted))
 
-    return rewrite_scans(steps, rewrite)
+    return rewrite_scans(tuple([map_children(step, _count_subqueries) for step in steps]), rewrite)
+
+
+def _count_subqueries(node: Node) -> Node:
+    """In `LENGTH(FOR d ... RETURN d)`, return null instead if the documents can then be counted in an index."""
+    match node:
+        case Call(name, (Subplan(Block((*before, Result(value, False) as result)) as block) as rows,)) if FUNCTIONS[
+            name
+        ].name == "LENGTH" and is_infallible(value):
+            blank = (*before, msgspec.structs.replace(result, value=Literal(value=None, at=value.at)))
+            if (counted := select_index_count(blank, True)) != blank:
+                rows = msgspec.structs.replace(rows, block=msgspec.structs.replace(block, steps=counted))
+                return msgspec.structs.replace(node, arguments=(rows,))
+    return node if isinstance(node, Block) else map_children(node, _count_subqueries)
 
 
 def _open_bounds(within: IndexRange, conditions: Sequence[Node], document: Variable) -> tuple[bool, bool] | None:

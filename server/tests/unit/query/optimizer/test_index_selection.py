@@ -122,6 +122,10 @@ def test_a_top_k_sort_uses_an_ordered_index_scan() -> None:
         ("FILTER p.city == 'Bonn' && p.age > 30 RETURN 1", ["count 1 of people"] * 2),
         ("FILTER 'tea' IN p.likes RETURN 1", ["count 2 of people"] * 2),
         ("FILTER p.city == 'Bonn' && p.name != 'Bob' RETURN 1", ["index 1 of people"]),
+        (
+            "FILTER 'tea' IN p.likes LIMIT 1 RETURN LENGTH(FOR o IN people FILTER o.city == p.city RETURN o)",
+            ["index 2 of people", "count 1 of people"],
+        ),
     ],
 )
 def test_indexes_serve_disjunctions_prefixes_of_an_order_and_counts(text: str, asked: list[str]) -> None:
@@ -129,6 +133,15 @@ def test_indexes_serve_disjunctions_prefixes_of_an_order_and_counts(text: str, a
     found = run_query(f"FOR p IN people {text}", store).rows
     assert store.asked == asked
     assert found == run_query(f"FOR p IN people {text}", store, rules=["-all"]).rows != []
+
+
+def test_a_subquery_reads_only_its_top_k_each_time() -> None:
+    store = people(has_indexes=True)
+    newest = "FOR p IN people FILTER p.city == city SORT p.age DESC LIMIT 1 RETURN p.name"
+    text = f"FOR city IN ['Bonn', 'Ulm', 'nowhere', 'Bonn'] RETURN ({newest})"
+    found = run_query(text, store).rows
+    assert store.asked == ["order 1 of people"] * 4
+    assert found == run_query(text, store, rules=["-all"]).rows
 
 
 _EDGY = st.sampled_from([None, True, 0, 1, 1.0, 1.5, 2**53, 2**53 + 1, "", "1", "a", "a" * 1021, "a" * 1030, [1], {}])
