@@ -717,3 +717,19 @@
   replace: "grants = set"
   cases:
   - integration/access/test_table.py::test_row[revokeRole]
+
+- name: foreign-graph-found-inline
+  about: "An inline query finds a foreign graph."
+  file: themis_server/coordinator/inline_store.py
+  find: "not gateway.access.allows(self._request.principal, \"reader\", self.namespace)"
+  replace: "False"
+  cases:
+  - integration/access/test_isolation.py::test_a_graph_without_collections_is_not_found_inline_by_a_foreigner
+
+- name: reader-writes-inline
+  about: "An inline query writes without the role writer."
+  file: themis_server/coordinator/inline_store.py
+  find: "not gateway.access.allows(request.principal, \"writer\", self.namespace)"
+  replace: "False"
+  cases:
+  - integration/access/test_isolation.py::test_a_write_that_runs_inline_needs_a_writer_too

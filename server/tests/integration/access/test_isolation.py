@@ -329,3 +329,30 @@ def test_an_assistant_has_the_rights_of_its_token_even_if_it_may_write(tenants: 
     with tools("foreigner") as foreign:
         assert foreign.collections(None) == {"namespace": "shop", "collections": [], "other_namespaces": ["rival"]}
         assert MARKER not in str(foreign.query(f"RETURN DOCUMENT('{urn('shop')}')", None, "rival"))
+
+
+def test_a_graph_without_collections_is_not_found_inline_by_a_foreigner(tenants: Tenants) -> None:
+    tenants["admin"].ok("POST", "/namespaces/shop/graphs", {"name": "bare", "edge_definitions": []})
+    text = f"FOR v IN OUTBOUND '{urn('rival')}' GRAPH 'bare' RETURN v"
+    for _ in range(4):
+        tenants["neighbor"].ok("POST", "/query/aql", _query(text, "shop"))
+    foreign, absent = [_seen(tenants["foreigner"], "POST", "/query/aql", _query(text, one)) for one in ("shop", "void")]
+    assert foreign == absent
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "INSERT {} INTO docs",
+        "UPDATE 'named' WITH {n: 1} IN docs RETURN OLD",
+        "UPSERT {_key: 'named'} INSERT {} UPDATE {} IN docs RETURN OLD",
+    ],
+)
+def test_a_write_that_runs_inline_needs_a_writer_too(tenants: Tenants, text: str) -> None:
+    for name in ("neighbor", "read_only", "foreigner"):
+        for _ in range(20):  # a refusal may send the next ones to a worker
+            tenants["writer"].ok("POST", "/query/aql", _query(text, "shop"))
+        before = tenants.state()
+        response = tenants[name].query(text)
+        assert (response.is_error, MARKER in response.text) == (True, False), name
+        assert tenants.state() == before
