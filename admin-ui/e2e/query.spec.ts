@@ -183,11 +183,11 @@ test("after opening or closing a tab, typing goes into the editor", async ({ use
 });
 
 test("on a phone, a saved query scrolls to its result", async ({ user, page }) => {
-  await page.setViewportSize({ width: 390, height: 700 });
+  await page.setViewportSize({ width: 390, height: 500 });
   await SCENES.table(user);
-  await page.evaluate(() => scrollTo(0, document.body.scrollHeight));
   await user.openSaved("Routes from JFK");
   await user.sees("67 vertices");
   await expect(user.the("tab", "Graph")).toBeInViewport();
-  await expect(user.the("listbox", /^Graph of/)).toBeInViewport({ ratio: 0.8 });
+  await expect(user.the("listbox", /^Graph of/)).toBeInViewport();
+  await expect(user.the("region", "Results")).toBeFocused();
 });

@@ -1,6 +1,7 @@
 import { Paper, Stack, Typography } from "@mui/material";
 import type { ReactNode } from "react";
 import { Row } from "./layout";
+import { theme } from "./theme";
 
 interface Props {
     title: string;
@@ -37,13 +38,14 @@ export function Panel({ title, head, actions, children }: Props) {
 
 const SEEN_PX = 200;
 
-/** Scrolls to a panel and focuses it, unless its start is in view or the user is typing. */
+/** Scrolls to a panel and focuses it, unless the user is typing or a wide screen shows its start. */
 export function reveal(title: string): void {
     requestAnimationFrame(() => {
         const panel = [...document.querySelectorAll("section")].find(({ ariaLabel }) => ariaLabel === title);
         if (!panel || document.activeElement?.matches("input, textarea")) return;
         const { top } = panel.getBoundingClientRect();
-        if (top >= 0 && top < innerHeight - SEEN_PX) return;
+        const isPhone = innerWidth < theme.breakpoints.values.sm;
+        if (!isPhone && top >= 0 && top < innerHeight - SEEN_PX) return;
         panel.scrollIntoView();
         panel.focus({ preventScroll: true });
     });
