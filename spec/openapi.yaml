@@ -6721,6 +6721,12 @@ components:
         text_attribute: {type: string, minLength: 1, maxLength: 1024, description: 'The attribute for the full-text search. Default: `text`.'}
         analyzer: {type: string, maxLength: 100, description: 'The full-text analyzer, such as `text_de`. Default: `text_en`.'}
         namespace: {description: "The collection's namespace. Default: `default`.", $ref: '#/components/schemas/Name'}
+        text_attributes:
+          type: array
+          description: Several attributes for the full-text search, instead of `text_attribute`. Their BM25 scores are added.
+          minItems: 1
+          maxItems: 16
+          items: {type: string, minLength: 1, maxLength: 1024, description: A top-level attribute.}
     VectorMetric:
       type: string
       description: |

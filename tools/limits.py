@@ -131,6 +131,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("comparisons in its filter", "coordinator.document_filters:COMPARISONS_MAX"),
         Limit("nesting of its filter", "coordinator.document_filters:DEPTH_MAX", "levels"),
         Limit("text of a hybrid search", "VectorSearch/text/maxLength", "characters"),
+        Limit("text attributes of a hybrid search", "VectorSearch/text_attributes/maxItems"),
     ),
     "Access control": (
         Limit("users", "admin.users:USERS_MAX"),

@@ -83,6 +83,10 @@ _RELEASED: Final = {
     "QueryStep": ("id", "depth", "operation", "text", "note", "rows_estimated", "rows", "time_s"),
     "Topology": ("epoch", "nodes", "shards", "tokens"),
     "VectorMatch": ("uuid", "score", "urn", "doc"),
+    "VectorSearch": (
+        *("embedding", "k", "filter", "collection", "attribute", "metric", "recall"),
+        *("text", "text_attribute", "analyzer", "namespace"),
+    ),
 }
 # Members that a later release added to those, where there are still more by now.
 _RELEASED_LATER: Final = {

@@ -497,6 +497,12 @@ export interface VectorSearchOptions extends CallOptions, NamespaceOption {
 
   /** The full-text analyzer, such as `text_de`. Default: `text_en`. */
   readonly analyzer?: string;
+
+  /**
+   * Several attributes for the full-text search, instead of `text_attribute`.
+   * Their BM25 scores are added.
+   */
+  readonly textAttributes?: readonly string[];
 }
 
 /** Options of `downsamplePoints`. */
@@ -1712,6 +1718,7 @@ export abstract class OperationMethods {
         text: options.text,
         text_attribute: options.textAttribute,
         analyzer: options.analyzer,
+        text_attributes: options.textAttributes,
         namespace: namespaceOf(this.#core, options.namespace),
       },
     });

@@ -1742,6 +1742,12 @@ export interface VectorSearch {
 
   /** The collection's namespace. Default: `default`. */
   readonly namespace?: string;
+
+  /**
+   * Several attributes for the full-text search, instead of `text_attribute`.
+   * Their BM25 scores are added.
+   */
+  readonly text_attributes?: readonly string[];
 }
 
 /** A match of a vector search. */

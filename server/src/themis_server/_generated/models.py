@@ -1665,6 +1665,12 @@ class VectorSearch(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fie
     ) = msgspec.UNSET
     """The collection's namespace. Default: `default`."""
 
+    text_attributes: (
+        Annotated[list[Annotated[str, msgspec.Meta(min_length=1, max_length=1024)]], msgspec.Meta(min_length=1)]
+        | msgspec.UnsetType
+    ) = msgspec.UNSET
+    """Several attributes for the full-text search, instead of `text_attribute`. Their BM25 scores are added."""
+
 
 class VectorMatch(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """A match of a vector search."""

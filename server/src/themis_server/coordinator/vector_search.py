@@ -12,7 +12,7 @@ from themis_server.coordinator.generated_queries import GeneratedQueries
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolve import Action, QualifiedName
-from themis_server.indexes.fulltext.analyzers import ANALYZERS
+from themis_server.indexes.fulltext.analyzers import ANALYZERS, strings_in
 from themis_server.metadata.catalog import Collection
 from themis_server.query.errors import Number
 from themis_server.query.execution.vector_search import DEFAULT_RECALL
@@ -40,7 +40,7 @@ FOR d IN @@where{filters}
   RETURN {{urn: URN(d), score: {score}, doc: UNSET(d, @by)}}"""
 _TEXT_QUERY: Final = """\
 FOR d IN @@where
-  SEARCH ANALYZER(d.@within IN TOKENS(@text, "{analyzer}"), "{analyzer}"){filters}
+  SEARCH ANALYZER({matches}, "{analyzer}"){filters}
   SORT BM25(d) DESC
   LIMIT @k
   RETURN {{urn: URN(d), score: BM25(d), doc: UNSET(d, @by)}}"""
@@ -56,7 +56,8 @@ class TextQuery(NamedTuple):
     """The full-text part of a hybrid search."""
 
     text: str
-    attribute: str
+    attributes: Mapping[str, str]
+    """Each with the JSON pointer to where the request names it."""
     analyzer: str
 
 
@@ -119,8 +120,9 @@ class VectorSearch:
         text_matches = _top(
             [await self._search_text(principal, item, near, conditions, words) for item in collections], near.limit
         )
-        if not text_matches and words.text.strip():
-            await self._require_texts(principal, collections, words.attribute)
+        for name, pointer in words.attributes.items():
+            if words.text.strip() and not any(any(strings_in(row["doc"].get(name))) for row in text_matches):
+                await self._require_texts(principal, collections, name, pointer)
         return _fuse(nearest, text_matches)[:k]
 
     async def _require_vectors(
@@ -145,13 +147,15 @@ class VectorSearch:
             )
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/attribute")
 
-    async def _require_texts(self, principal: Principal, collections: Sequence[Collection], attribute: str) -> None:
+    async def _require_texts(
+        self, principal: Principal, collections: Sequence[Collection], attribute: str, pointer: str
+    ) -> None:
         """Raise invalid_body if there are documents, but none with a text in an attribute."""
         if not await self._first(principal, collections, _HAS_TEXT, by=attribute) and await self._first(
             principal, collections, "true"
         ):
-            detail = f"no document of {_names(collections)} has a text in {attribute!r}: name another text_attribute"
-            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/text_attribute")
+            detail = f"no document of {_names(collections)} has a text in {attribute!r}: name another attribute"
+            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=pointer)
 
     async def _first(
         self,
@@ -191,8 +195,10 @@ class VectorSearch:
         words: TextQuery,
     ) -> list[Any]:
         filters, params = as_aql(conditions)
-        text = _TEXT_QUERY.format(filters=filters, analyzer=words.analyzer)
-        params |= _common_params(collection, near) | {"within": words.attribute, "text": words.text}
+        within = {f"within{at}": name for at, name in enumerate(words.attributes)}
+        matches = " OR ".join([f'd.@{name} IN TOKENS(@text, "{words.analyzer}")' for name in within])
+        text = _TEXT_QUERY.format(matches=matches, filters=filters, analyzer=words.analyzer)
+        params |= _common_params(collection, near) | within | {"text": words.text}
         return await self._queries.rows(principal, text, params, collection.namespace)
 
     async def _collections(self, principal: Principal, namespace: str, name: str | None) -> list[Collection]:

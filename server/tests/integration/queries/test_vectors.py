@@ -117,6 +117,31 @@ def test_a_wrong_dimension_or_attribute_is_an_error(shop: Asking) -> None:
     assert search(shop, embedding=[1], collection="unused", text="de") == []
 
 
+def test_a_hybrid_search_takes_several_text_attributes(shop: Asking) -> None:
+    shop.client.call("createCollection", {"name": "notes", "model": "document"}, namespace=NAMESPACE, expect=201)
+    notes = [
+        {"_key": "near", "embedding": [1, 0], "title": "Bread", "the body": "Flour"},
+        {"_key": "title", "title": "Taxes", "the body": "Forms"},
+        {"_key": "body", "title": "Money", "the body": ["Forms", "Forms for a tax"]},
+        {"_key": "both", "title": "Tax", "the body": "Taxes"},
+    ]
+    shop.ask("FOR d IN @notes INSERT d INTO notes", params={"notes": notes})
+    body = {"namespace": NAMESPACE, "collection": "notes", "embedding": [1, 0], "text": "tax"}
+
+    def found(*names: str) -> list[str]:
+        answer = shop.client.call("vectorSearch", {**body, "text_attributes": names}).json()
+        return [match["key"] for match in answer["results"]]
+
+    def pointer(wrong: dict[str, Any]) -> str:
+        return str(shop.client.call("vectorSearch", wrong, expect="invalid_body").json()["pointer"])
+
+    assert found("title", "the body") == ["near", "both", "title", "body"]
+    assert found("the body", "the body") == ["near", "both", "body"]
+    assert pointer({**body, "text_attributes": ["title", "bdy"]}) == "/text_attributes/1"
+    assert pointer({**body, "text_attributes": ["title"], "text_attribute": "title"}) == "/text_attributes"
+    assert pointer({"embedding": [1, 0], "text_attributes": ["title"]}) == "/text_attributes"
+
+
 def test_filters_are_joined(shop: Asking, articles: dict[str, dict[str, Any]]) -> None:
     wanted = vector()
     where = {"$or": [{"lang": {"$nin": "de"}, "meta.year": 2001}, {"$not": {"meta.year": {"$lt": 2024}}}]}

@@ -461,6 +461,7 @@ class AsyncHandleOperations(AsyncHandleMethods):
         text: str | None = None,
         text_attribute: str | None = None,
         analyzer: str | None = None,
+        text_attributes: list[str] | Array | None = None,
         timeout: float | None = None,
     ) -> list[VectorMatch]:
         """Find the nearest neighbors of a vector.
@@ -485,6 +486,8 @@ class AsyncHandleOperations(AsyncHandleMethods):
                 score is the sum of 1 / (60 + rank) over both lists.
             text_attribute: The attribute for the full-text search. Default: `text`.
             analyzer: The full-text analyzer, such as `text_de`. Default: `text_en`.
+            text_attributes: Several attributes for the full-text search, instead of `text_attribute`. Their BM25 scores
+                are added.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -501,6 +504,7 @@ class AsyncHandleOperations(AsyncHandleMethods):
             text=text,
             text_attribute=text_attribute,
             analyzer=analyzer,
+            text_attributes=text_attributes,
             collection=self.name,
             namespace=self.namespace,
             timeout=timeout,

@@ -457,6 +457,7 @@ class HandleOperations(HandleMethods):
         text: str | None = None,
         text_attribute: str | None = None,
         analyzer: str | None = None,
+        text_attributes: list[str] | Array | None = None,
         timeout: float | None = None,
     ) -> list[VectorMatch]:
         """Find the nearest neighbors of a vector.
@@ -481,6 +482,8 @@ class HandleOperations(HandleMethods):
                 score is the sum of 1 / (60 + rank) over both lists.
             text_attribute: The attribute for the full-text search. Default: `text`.
             analyzer: The full-text analyzer, such as `text_de`. Default: `text_en`.
+            text_attributes: Several attributes for the full-text search, instead of `text_attribute`. Their BM25 scores
+                are added.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -497,6 +500,7 @@ class HandleOperations(HandleMethods):
             text=text,
             text_attribute=text_attribute,
             analyzer=analyzer,
+            text_attributes=text_attributes,
             collection=self.name,
             namespace=self.namespace,
             timeout=timeout,

@@ -1165,6 +1165,7 @@ class OperationMethods(Methods):
         text: str | None = None,
         text_attribute: str | None = None,
         analyzer: str | None = None,
+        text_attributes: list[str] | Array | None = None,
         namespace: str | None = None,
         timeout: float | None = None,
     ) -> list[VectorMatch]:
@@ -1191,6 +1192,8 @@ class OperationMethods(Methods):
                 score is the sum of 1 / (60 + rank) over both lists.
             text_attribute: The attribute for the full-text search. Default: `text`.
             analyzer: The full-text analyzer, such as `text_de`. Default: `text_en`.
+            text_attributes: Several attributes for the full-text search, instead of `text_attribute`. Their BM25 scores
+                are added.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -1216,6 +1219,7 @@ class OperationMethods(Methods):
                     text=text,
                     text_attribute=text_attribute,
                     analyzer=analyzer,
+                    text_attributes=None if text_attributes is None else as_builtin(text_attributes),
                     namespace=namespace_of(self._core, namespace),
                 ),
             )

@@ -1616,6 +1616,9 @@ class VectorSearch(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fie
     namespace: str | None = None
     """The collection's namespace. Default: `default`."""
 
+    text_attributes: list[str] | None = None
+    """Several attributes for the full-text search, instead of `text_attribute`. Their BM25 scores are added."""
+
 
 class VectorMatch(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """A match of a vector search."""

@@ -14,11 +14,13 @@ from themis_server.api.codec import check_count, check_integers, decode_body
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.coordinator.vector_search import DEFAULT_RECALL, TextQuery, VectorSearch
+from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.vector.vector_segment import DIMENSIONS_MAX
 
 _NAMESPACE: Final = "default"
 _ATTRIBUTE: Final = "embedding"
 _TEXT_ATTRIBUTE: Final = "text"
+_TEXT_ATTRIBUTES_MAX: Final = 16
 _ANALYZER: Final = "text_en"
 _NEAREST: Final = 10
 
@@ -81,9 +83,18 @@ class VectorHandlers:
 
 def _text_query(body: models.VectorSearch) -> TextQuery | None:
     if body.text is msgspec.UNSET:
+        if body.text_attributes is not msgspec.UNSET:
+            detail = "text_attributes is given without a text: add the text to search for"
+            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/text_attributes")
         return None
-    return TextQuery(
-        body.text,
-        _TEXT_ATTRIBUTE if body.text_attribute is msgspec.UNSET else body.text_attribute,
-        _ANALYZER if body.analyzer is msgspec.UNSET else body.analyzer,
-    )
+    if body.text_attributes is msgspec.UNSET:
+        attributes = {
+            _TEXT_ATTRIBUTE if body.text_attribute is msgspec.UNSET else body.text_attribute: "/text_attribute"
+        }
+    elif body.text_attribute is msgspec.UNSET:
+        check_count(body.text_attributes, "/text_attributes", _TEXT_ATTRIBUTES_MAX)
+        attributes = {name: f"/text_attributes/{at}" for at, name in enumerate(body.text_attributes)}
+    else:
+        detail = "both text_attribute and text_attributes are given: list all attributes in text_attributes"
+        raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/text_attributes")
+    return TextQuery(body.text, attributes, _ANALYZER if body.analyzer is msgspec.UNSET else body.analyzer)

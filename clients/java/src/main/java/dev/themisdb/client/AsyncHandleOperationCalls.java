@@ -212,6 +212,7 @@ abstract class AsyncHandleOperationCalls extends AsyncHandleSeriesCalls {
     ask.member("text", more.text(), null);
     ask.member("text_attribute", more.textAttribute(), null);
     ask.member("analyzer", more.analyzer(), null);
+    ask.member("text_attributes", more.textAttributes(), null);
     ask.namespace();
     return run(() -> ask.answer(core(), VectorMatches.class, VectorMatches::results));
   }

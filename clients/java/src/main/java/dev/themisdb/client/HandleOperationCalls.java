@@ -206,6 +206,7 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
     ask.member("text", more.text(), null);
     ask.member("text_attribute", more.textAttribute(), null);
     ask.member("analyzer", more.analyzer(), null);
+    ask.member("text_attributes", more.textAttributes(), null);
     ask.namespace();
     return run(() -> ask.answer(core(), VectorMatches.class, VectorMatches::results));
   }

@@ -4,6 +4,7 @@ package dev.themisdb.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.generated.VectorMetric;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ public final class VectorSearchOptions {
   private final @Nullable String text;
   private final @Nullable String textAttribute;
   private final @Nullable String analyzer;
+  private final @Nullable List<String> textAttributes;
 
   private VectorSearchOptions(Builder builder) {
     k = builder.k;
@@ -37,6 +39,7 @@ public final class VectorSearchOptions {
     text = builder.text;
     textAttribute = builder.textAttribute;
     analyzer = builder.analyzer;
+    textAttributes = builder.textAttributes;
   }
 
   /**
@@ -135,6 +138,16 @@ public final class VectorSearchOptions {
     return analyzer;
   }
 
+  /**
+   * Several attributes for the full-text search, instead of {@code text_attribute}. Their BM25
+   * scores are added.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable List<String> textAttributes() {
+    return textAttributes;
+  }
+
   /** Makes {@link VectorSearchOptions}. */
   public static final class Builder {
 
@@ -147,6 +160,7 @@ public final class VectorSearchOptions {
     private @Nullable String text;
     private @Nullable String textAttribute;
     private @Nullable String analyzer;
+    private @Nullable List<String> textAttributes;
 
     private Builder() {}
 
@@ -252,6 +266,18 @@ public final class VectorSearchOptions {
      */
     public Builder analyzer(String analyzer) {
       this.analyzer = analyzer;
+      return this;
+    }
+
+    /**
+     * Several attributes for the full-text search, instead of {@code text_attribute}. Their BM25
+     * scores are added.
+     *
+     * @param textAttributes what to take
+     * @return this
+     */
+    public Builder textAttributes(List<String> textAttributes) {
+      this.textAttributes = List.copyOf(textAttributes);
       return this;
     }
 

@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * @param analyzer the full-text analyzer, such as {@code text_de}. Default: {@code text_en}; null
  *     if absent
  * @param namespace the collection's namespace. Default: {@code default}; null if absent
+ * @param textAttributes several attributes for the full-text search, instead of {@code
+ *     text_attribute}. Their BM25 scores are added; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record VectorSearch(
@@ -44,7 +46,8 @@ public record VectorSearch(
     @Nullable String text,
     @JsonProperty("text_attribute") @Nullable String textAttribute,
     @Nullable String analyzer,
-    @Nullable String namespace) {
+    @Nullable String namespace,
+    @JsonProperty("text_attributes") @Nullable List<String> textAttributes) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -69,8 +72,63 @@ public record VectorSearch(
    * @param analyzer the full-text analyzer, such as {@code text_de}. Default: {@code text_en}; null
    *     if absent
    * @param namespace the collection's namespace. Default: {@code default}; null if absent
+   * @param textAttributes several attributes for the full-text search, instead of {@code
+   *     text_attribute}. Their BM25 scores are added; null if absent
    */
   public VectorSearch {
     embedding = List.copyOf(embedding);
+    textAttributes = textAttributes == null ? null : List.copyOf(textAttributes);
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param embedding the vector
+   * @param k the maximum number of results. Default: 10; null if absent
+   * @param filter a metadata filter: values by name or path ({@code address.city}), or comparisons
+   *     such as {@code {"year": {"$gte": 2020}}} with {@code $eq}, {@code $ne}, {@code $gt}, {@code
+   *     $gte}, {@code $lt}, {@code $lte}, {@code $in} and {@code $nin}. Ranges match only values of
+   *     the bound's type. {@code $and} and {@code $or} combine arrays of filters; {@code $not}
+   *     negates a filter or comparisons. At most 256 comparisons, nested 16 deep; null if absent
+   * @param collection the collection to search. Default: all collections of model vector; null if
+   *     absent
+   * @param attribute the attribute that has the vectors. Default: {@code embedding}; null if absent
+   * @param metric the similarity metric. Default: cosine; null if absent
+   * @param recall the target mean recall; 1 is exact. Default: 0.95. Up to some tens of thousands
+   *     of vectors, the search is always exact; null if absent
+   * @param text a full-text query for hybrid search. Vector and BM25 results are merged by
+   *     reciprocal rank fusion: the score is the sum of 1 / (60 + rank) over both lists; null if
+   *     absent
+   * @param textAttribute the attribute for the full-text search. Default: {@code text}; null if
+   *     absent
+   * @param analyzer the full-text analyzer, such as {@code text_de}. Default: {@code text_en}; null
+   *     if absent
+   * @param namespace the collection's namespace. Default: {@code default}; null if absent
+   */
+  public VectorSearch(
+      List<Double> embedding,
+      @Nullable Integer k,
+      @Nullable ObjectNode filter,
+      @Nullable String collection,
+      @Nullable String attribute,
+      @Nullable VectorMetric metric,
+      @Nullable Double recall,
+      @Nullable String text,
+      @Nullable String textAttribute,
+      @Nullable String analyzer,
+      @Nullable String namespace) {
+    this(
+        embedding,
+        k,
+        filter,
+        collection,
+        attribute,
+        metric,
+        recall,
+        text,
+        textAttribute,
+        analyzer,
+        namespace,
+        null);
   }
 }
