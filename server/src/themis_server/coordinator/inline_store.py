@@ -48,8 +48,8 @@ _SINGLE_READS_MAX: Final = 3
 """For more keys, guarding all shards once is cheaper than guarding each read."""
 _CACHED_MATCHES_MAX: Final = 64
 _SEARCH_PAGE_MAX: Final = 256
-_TEXT_ROWS_MAX: Final = 500_000
-"""Each step of a text search goes over all rows of the index."""
+_POSTINGS_MAX: Final = 50_000
+"""A text search takes about two milliseconds for these, in steps that cannot be interrupted."""
 
 Prefetched = dict[tuple[int, bytes], bytes | None]
 """Documents fetched between attempts, by collection id and uuid; None if the document does not exist."""
@@ -310,9 +310,9 @@ class InlineStore:
             raise NeedsWorker from None
         if not view.reader.is_current:
             raise ViewOutdated
-        if parts is None or sum([len(part.segment) for part in parts]) > _TEXT_ROWS_MAX:
+        if parts is None:
             raise NeedsWorker
-        index = view.text_indexes[collection.id, names] = MergedTextIndex(parts, view.rows)
+        index = view.text_indexes[collection.id, names] = MergedTextIndex(parts, view.rows, _POSTINGS_MAX)
         return index
 
     # Writing

@@ -7,6 +7,7 @@ older segments. An update is a deletion and a new row. A `SegmentFormat` decides
     keys        the storage keys of the rows, sorted
     rows        4 bytes each: the row of each key
     positions   4 bytes each: the position of each row's key
+    digests     16 bytes each: a hash of the indexed attributes of each row, to recognize writes that change none
     deleted     storage keys, sorted
     footer      the offset and size of each section as MessagePack, then the size of that in 8 bytes
 """
@@ -15,6 +16,7 @@ from __future__ import annotations
 
 import mmap
 from collections.abc import Iterable, Iterator, Sequence
+from hashlib import sha256
 from pathlib import Path
 from tempfile import TemporaryFile
 from typing import Any, BinaryIO, Final, Generic, NamedTuple, Protocol, TypeVar
@@ -24,6 +26,7 @@ import numpy as np
 import numpy.typing as npt
 
 from themis_server.storage import keys as layout
+from themis_server.storage.attributes import text_reader
 from themis_server.storage.pages import Pair
 
 T = TypeVar("T")
@@ -35,6 +38,9 @@ Buffer = bytes | memoryview
 KEY_BYTES: Final = len(layout.entity_prefix(0, 0)) + 16
 _KEY: Final = np.dtype(f"S{KEY_BYTES}")
 NO_KEYS: Final[Keys] = np.empty(0, _KEY)
+_DIGEST_BYTES: Final = 16
+_DIGEST: Final = np.dtype(f"S{_DIGEST_BYTES}")
+_CHUNK_ROWS: Final = 1 << 16
 _ALIGNMENT: Final = 64
 _LENGTH_BYTES: Final = 8
 _MERGE_RATIO: Final = 2
@@ -61,6 +67,11 @@ class SegmentFormat(Protocol[T]):
     `build` and `merge` may reorder the rows. They then return the input position of each row, and otherwise None.
     """
 
+    @property
+    def attributes(self) -> Sequence[str]:
+        """The distinct attributes on which a row depends."""
+        ...
+
     def build(self, pages: Iterable[Sequence[bytes]], out: SectionWriter) -> Rows | None:
         """Write one row for each stored entity; there may be none."""
         ...
@@ -78,12 +89,13 @@ class Segment(Generic[T]):
     """An open segment."""
 
     def __init__(self, form: SegmentFormat[T], sections: Sequence[Buffer]) -> None:
-        *own, keys, rows, positions, deleted = sections
+        *own, keys, rows, positions, digests, deleted = sections
         self.content = form.open(own)
         self.keys: Keys = np.frombuffer(keys, _KEY)
         self.rows: Rows = np.frombuffer(rows, np.uint32)
         """The row of each of `keys`."""
         self._positions = np.frombuffer(positions, np.uint32)
+        self.digests: Keys = np.frombuffer(digests, _DIGEST)
         self.deleted: Keys = np.frombuffer(deleted, _KEY)
 
     def __len__(self) -> int:
@@ -95,15 +107,23 @@ class Segment(Generic[T]):
 
     def rows_of(self, wanted: Keys) -> Rows:
         """Return the rows of those keys that it has."""
-        if not len(self.keys):
-            return self.rows
-        at = self.keys[:-1].searchsorted(wanted)
-        found: Rows = self.rows[at[self.keys[at] == wanted]]
-        return found
+        return self.locate(wanted)[1]
+
+    def locate(self, wanted: Keys) -> tuple[Rows, Rows]:
+        """Return the positions in `wanted` of the keys that it has, and their rows."""
+        found, at = _locate(self.keys, wanted)
+        return found, self.rows[at]
 
     def span_of(self, shard: int, collection: int) -> slice:
         """Return where the entities of a shard are in `keys`."""
         return slice(*self.keys.searchsorted(np.array(layout.entity_range(shard, collection), _KEY)).tolist())
+
+
+def _locate(keys: Keys, wanted: Keys) -> tuple[Rows, Rows]:
+    """Return the positions in `wanted` and in the sorted `keys` of those that both have."""
+    at = keys[:-1].searchsorted(wanted)
+    found = (keys[at] == wanted).nonzero()[0] if len(keys) else at[:0]
+    return found, at[found]
 
 
 class Part(NamedTuple, Generic[T]):
@@ -142,12 +162,33 @@ def delete(parts: Iterable[Part[T]], keys: Keys) -> list[Part[T]]:
     return [part.without(part.segment.rows_of(keys)) for part in parts] if len(keys) else list(parts)
 
 
-def stack(segments: Iterable[Segment[T]]) -> list[Part[T]]:
-    """Return consecutive segments, each without the rows that a later one deletes."""
+def stack(segments: Iterable[Segment[T]], among: Keys | None = None) -> list[Part[T]]:
+    """Return consecutive segments, each without the rows that a later one deletes; or only those `among` some keys."""
     parts: list[Part[T]] = []
     for segment in segments:
-        parts = [*delete(parts, segment.deleted), Part(segment)]
+        deleted = segment.deleted if among is None else among[_locate(segment.deleted, among)[0]]
+        parts = [*delete(parts, deleted), Part(segment)]
     return parts
+
+
+def outdated(form: SegmentFormat[T], parts: Sequence[Part[T]], keys: Keys, pages: Iterable[Sequence[Pair]]) -> Keys:
+    """Return those of some sorted keys that have no live row for what is stored now, which `pages` has."""
+    is_outdated = np.ones(len(keys), np.bool_)
+    for page in pages:
+        stored = key_array(b"".join([key for key, _ in page]))
+        digests = np.frombuffer(_digests(form, [entity for _, entity in page]), _DIGEST)
+        for segment, live in parts:
+            found, rows = segment.locate(stored)
+            if len(found):
+                is_same = segment.digests[rows] == digests[found]
+                current = found[is_same if live is None else is_same & live[rows]]
+                is_outdated[keys.searchsorted(stored[current])] = False
+    return keys[is_outdated]
+
+
+def _digests(form: SegmentFormat[T], entities: Sequence[bytes]) -> bytes:
+    columns = text_reader(form.attributes).scan([]).columns(entities)
+    return b"".join([sha256(b"\0".join(texts)).digest()[:_DIGEST_BYTES] for texts in zip(*columns, strict=True)])
 
 
 def present_in(segments: Iterable[Segment[T]], keys: Keys) -> Keys:
@@ -169,30 +210,34 @@ def merge_start(sizes: Sequence[tuple[int, int]]) -> int | None:
 
 def build(form: SegmentFormat[T], pages: Iterable[Sequence[Pair]], deleted: Keys, out: SectionWriter) -> None:
     """Write a segment from pages of (storage key, stored entity)."""
-    keys = bytearray()
+    keys, digests = bytearray(), bytearray()
 
     def entities() -> Iterator[list[bytes]]:
         for page in pages:
             keys.extend(b"".join([key for key, _ in page]))
-            yield [stored for _, stored in page]
+            stored = [entity for _, entity in page]
+            digests.extend(_digests(form, stored))
+            yield stored
 
     order = form.build(entities(), out)
-    _add_keys(key_array(memoryview(keys)), order, deleted, out)
+    _add_keys(key_array(memoryview(keys)), np.frombuffer(digests, _DIGEST), order, deleted, out)
 
 
 def merge(form: SegmentFormat[T], parts: Sequence[Part[T]], deleted: Keys, out: SectionWriter) -> None:
     """Write a segment from the live rows of others."""
     kept = [(part.segment, part.live_rows()) for part in parts]
     order = form.merge([(segment.content, rows) for segment, rows in kept], out)
-    _add_keys(np.concatenate([segment.keys_at(rows) for segment, rows in kept]), order, deleted, out)
+    keys = np.concatenate([segment.keys_at(rows) for segment, rows in kept])
+    _add_keys(keys, np.concatenate([segment.digests[rows] for segment, rows in kept]), order, deleted, out)
 
 
-def _add_keys(keys: Keys, order: Rows | None, deleted: Keys, out: SectionWriter) -> None:
+def _add_keys(keys: Keys, digests: Keys, order: Rows | None, deleted: Keys, out: SectionWriter) -> None:
     by_row = keys if order is None else keys[order]
     rows = by_row.argsort(kind="stable").astype(np.uint32)
     positions = np.empty_like(rows)
     positions[rows] = np.arange(len(rows))
-    for section in (by_row[rows], rows, positions, deleted):
+    out.add(by_row[rows[at : at + _CHUNK_ROWS]].tobytes() for at in range(0, len(rows), _CHUNK_ROWS))
+    for section in (rows, positions, digests if order is None else digests[order], deleted):
         out.add([section.tobytes()])
 
 

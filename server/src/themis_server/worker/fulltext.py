@@ -1,116 +1,150 @@
-"""Full-text search in the segments of an inverted index."""
+"""Full-text search in the segments of an inverted index. Its cost follows the postings of the query's terms.
+
+Rows are numbered through all segments, and statistics count only live rows, so no score depends on the segments.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from typing import Any, Final
+from itertools import accumulate, pairwise
+from math import inf
+from typing import Final, NamedTuple
 
 import numpy as np
 
-from themis_server.indexes.fulltext.inverted_index import Field, TextSegment
-from themis_server.indexes.segments import Part, RowMask, key_list
+from themis_server.indexes.fulltext.inverted_index import Field, IntArray, TextSegment, count_distinct, term_range
+from themis_server.indexes.segments import Part, key_list
 from themis_server.indexes.vector.ranking import Ranking, pages
-from themis_server.query.store import AllOf, AnyOf, TermMatch, TermWeight, TextQuery
+from themis_server.query.execution.size_checks import NeedsWorker
+from themis_server.query.store import AllOf, TermMatch, TermWeight, TextQuery
 from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.storage.pages import KeyReader, Pair, entities_at, paged
 
 _MATCHED_FRACTION_MAX: Final = 0.1
 """If a larger fraction of the collection matches, a full scan is faster."""
-_FIRST_BATCH: Final = 64
-"""The size of the first batch of best matches; later batches grow."""
+_FIRST_BATCH: Final = 10
+"""The size of the first batch of best matches; later batches double."""
 _SCORE_TOLERANCE: Final = 1e-9
 """The rounding error that summation order can cause, relative to the highest score."""
-Pairs = list[tuple[bytes, bytes]]
+
+
+class Postings(NamedTuple):
+    """The live rows that contain a term, in ascending order; its frequency in each; and their lengths."""
+
+    rows: IntArray
+    counts: IntArray
+    lengths: IntArray
+
+
+_NONE: Final = np.empty(0, np.int64)
 
 
 class MergedTextIndex:
     """The inverted index of a collection as of a query's snapshot."""
 
-    def __init__(self, parts: Sequence[Part[TextSegment]], snapshot: KeyReader) -> None:
+    def __init__(self, parts: Sequence[Part[TextSegment]], snapshot: KeyReader, postings_max: float = inf) -> None:
+        """A search that reads more than `postings_max` postings raises `NeedsWorker`."""
+        self.parts = parts
         self._view = snapshot
-        self._segments = [part.segment for part in parts]
-        self.parts = [(one.content, np.ones(len(one), np.bool_) if live is None else live) for one, live in parts]
-        """The segments, each with a mask of its live rows."""
-
-    def _read(self, storage_keys: Sequence[bytes]) -> Iterator[Pairs]:
-        return paged(entities_at(self._view, list(storage_keys)))
+        self._firsts = list(accumulate([len(part.segment) for part in parts], initial=0))
+        self._postings_left = postings_max
+        self._postings: dict[tuple[Field, str], Postings] = {}
 
     def counts(self, field: Field) -> FieldStatistics:
         """Return the term statistics of a field."""
-        return FieldStatistics(self.parts, field)
+        return FieldStatistics(self, field)
+
+    def postings(self, field: Field, term: str) -> Postings:
+        """Return the postings of a term in all segments."""
+        if (known := self._postings.get((field, term))) is not None:
+            return known
+        bounds, pieces = term_range(term), []
+        for (segment, live), first in zip(self.parts, self._firsts, strict=False):
+            words = segment.content[field]
+            if not len(found := words.find(bounds)):
+                continue
+            self._postings_left -= len(found)
+            if self._postings_left < 0:
+                raise NeedsWorker
+            if live is not None:
+                found = found.compress(live.take(found[:, 0]), axis=0)
+            rows = found[:, 0].astype(np.int64)
+            pieces.append((rows + first, found[:, 1], words.lengths.take(rows)))
+        columns = map(np.concatenate, zip(*pieces, strict=True)) if pieces else [_NONE] * 3
+        known = self._postings[field, term] = Postings(*columns)
+        return known
 
     def pages(
         self, wanted: TextQuery, formula: RelevanceFormula | None, weights: Sequence[TermWeight]
     ) -> Iterator[Iterable[Pair]] | None:
         """Implement `query.store.Store.fulltext_search`."""
-        found = [np.flatnonzero(_matching_rows(segment, wanted) & live) for segment, live in self.parts]
-        if formula is None:
-            if sum(map(len, found)) > _MATCHED_FRACTION_MAX * sum([int(live.sum()) for _, live in self.parts]):
-                return None
-            return self._read(sorted([key for at, rows in enumerate(found) for key in self._keys(at, rows)]))
-        return self._ranked(found, formula, weights)
+        found = self._matching(wanted)
+        if formula is not None:
+            return self._ranked(found, formula, weights)
+        if len(found) > _MATCHED_FRACTION_MAX * self._firsts[-1]:
+            return None
+        return paged(entities_at(self._view, self._keys(found)))
+
+    def _matching(self, wanted: TextQuery) -> IntArray:
+        """Return the rows that may match a text query, in ascending order."""
+        if isinstance(wanted, TermMatch):
+            attribute, analyzer, terms, least = wanted
+            found = [self.postings(Field(attribute, analyzer), term).rows for term in terms]
+        else:
+            found = list(map(self._matching, wanted.of))
+            least = len(found) if isinstance(wanted, AllOf) else 1
+        if len(found) == least == 1:
+            return found[0]
+        rows, counts = count_distinct(np.concatenate(found), has_runs=True)
+        return rows[counts >= least]
 
     def _ranked(
-        self, found: Sequence[Any], formula: RelevanceFormula, weights: Sequence[TermWeight]
+        self, found: IntArray, formula: RelevanceFormula, weights: Sequence[TermWeight]
     ) -> Iterator[Iterable[Pair]]:
-        scores = [np.zeros(segment.rows) for segment, _ in self.parts]
-        for attribute, analyzer, word, boost in weights:
+        if not len(found):
+            return
+        scores = np.zeros(len(found))
+        for attribute, analyzer, term, boost in weights:
             field = Field(attribute, analyzer)
-            counts = self.counts(field)
-            if not counts.document_count:
+            rows, counts, lengths = self.postings(field, term)
+            if not len(rows):
                 continue
-            weight, average = (
-                boost * formula.weight(counts.document_count, counts.document_frequency(word)),
-                counts.token_count / counts.document_count,
-            )
-            for (segment, _), added in zip(self.parts, scores, strict=True):
-                words = segment.fields[field]
-                postings = words.find(word)
-                lengths = words.lengths[postings.rows].astype(np.float64)
-                added[postings.rows] += formula.score(weight, postings.counts.astype(np.float64), lengths, average)
-        of_found = np.concatenate([added[rows] for added, rows in zip(scores, found, strict=True)])
-        segment_of = np.repeat(np.arange(len(found)), [len(rows) for rows in found])
-        rows = np.concatenate(found)
+            totals = self.counts(field)
+            weight = boost * formula.weight(totals.document_count, len(rows))
+            average = totals.token_count / totals.document_count
+            added = formula.score(weight, counts.astype(np.float64), lengths.astype(np.float64), average)
+            if rows is found:
+                scores += added
+            else:
+                at = found[:-1].searchsorted(rows)
+                scores += np.bincount(at, added * (found[at] == rows), len(found))
         ranking = Ranking(_FIRST_BATCH)
-        ranking.add(of_found, _SCORE_TOLERANCE * float(np.abs(of_found).max(initial=0)))
+        ranking.add(scores, _SCORE_TOLERANCE * float(np.abs(scores).max()))
         for positions in pages(ranking):
-            page_keys = [
-                key for at in range(len(found)) for key in self._keys(at, rows[positions[segment_of[positions] == at]])
-            ]
-            yield entities_at(self._view, sorted(page_keys))
+            yield entities_at(self._view, self._keys(np.sort(found[positions])))
 
-    def _keys(self, part: int, rows: Any) -> list[bytes]:
-        """Return the keys of rows of a segment."""
-        return key_list(self._segments[part].keys_at(rows))
+    def _keys(self, rows: IntArray) -> list[bytes]:
+        """Return the sorted keys of ascending rows."""
+        spans, keys = pairwise(rows.searchsorted(self._firsts).tolist()), []
+        for part, first, (start, end) in zip(self.parts, self._firsts, spans, strict=False):
+            if start < end:
+                keys += key_list(part.segment.keys_at(rows[start:end] - first))
+        return sorted(keys)
 
 
 class FieldStatistics:
     """A `query.store.TermStatistics`."""
 
-    def __init__(self, parts: Sequence[tuple[TextSegment, RowMask]], field: Field) -> None:
-        self._parts = [(segment.fields[field], live) for segment, live in parts]
-        lengths = [words.lengths[live] for words, live in self._parts]
-        self.document_count = sum([int(np.count_nonzero(values)) for values in lengths])
-        self.token_count = sum([int(values.sum(dtype=np.int64)) for values in lengths])
+    def __init__(self, index: MergedTextIndex, field: Field) -> None:
+        self._index = index
+        self._field = field
+        totals = [segment.content[field].totals(live) for segment, live in index.parts]
+        self.document_count = sum([documents for documents, _ in totals])
+        self.token_count = sum([tokens for _, tokens in totals])
 
     def document_frequency(self, term: str) -> int:
         """Return the number of documents that contain a term."""
-        return sum([int(np.count_nonzero(live[words.find(term).rows])) for words, live in self._parts])
-
-
-def _matching_rows(segment: TextSegment, wanted: TextQuery) -> RowMask:
-    """Return a mask of the rows that may match a text query."""
-    match wanted:
-        case TermMatch(attribute, analyzer, values, least):
-            words = segment.fields[Field(attribute, analyzer)]
-            found = np.zeros(segment.rows, np.uint32)
-            for word in values:
-                found[words.find(word).rows] += 1
-            return found >= least
-        case AllOf(parts) | AnyOf(parts):
-            joined = np.logical_and if isinstance(wanted, AllOf) else np.logical_or
-            met: RowMask = joined.reduce([_matching_rows(segment, part) for part in parts])
-            return met
+        return len(self._index.postings(self._field, term).rows)
 
 
 def fields_of(wanted: TextQuery) -> Iterator[Field]:

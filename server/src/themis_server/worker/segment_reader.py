@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 from pathlib import Path
-from typing import Generic, TypeVar
+from typing import Final, Generic, TypeVar
 
 import numpy as np
 
@@ -19,6 +19,8 @@ from themis_server.storage.pages import KeyReader, Pair, paged, values_at
 from themis_server.worker.messages import IndexState, LogCursor
 
 T = TypeVar("T")
+_BATCH_KEYS: Final = 256
+"""This many written entities are in memory at a time."""
 
 
 class SegmentReader(Generic[T]):
@@ -42,9 +44,8 @@ class SegmentReader(Generic[T]):
             files = self._open(state.paths)
             parts = list(files.values())
         changed = sorted({key for key in state.keys if key.startswith(self._prefixes)})
-        if changed:
-            parts = segments.delete(parts, segments.key_array(b"".join(changed)))
-            parts = parts[: len(files)] + self._absorb(parts[len(files) :], changed, view)
+        for start in range(0, len(changed), _BATCH_KEYS):
+            parts = self._follow(parts, len(files), changed[start : start + _BATCH_KEYS], view)
         self._files, self._parts, self.cursor = files, parts, state.cursor
         return parts
 
@@ -69,9 +70,17 @@ class SegmentReader(Generic[T]):
             live[rows] = True
         return Part(segment, live)
 
-    def _absorb(self, recent: list[Part[T]], changed: list[bytes], view: KeyReader) -> list[Part[T]]:
+    def _follow(self, parts: list[Part[T]], files: int, written: list[bytes], view: KeyReader) -> list[Part[T]]:
+        """Replace the rows of the written entities, unless their indexed attributes are the same."""
+        pages = list(pages_at(view, written))
+        outdated = segments.outdated(self._form, parts, segments.key_array(b"".join(written)), pages)
+        parts, wanted = segments.delete(parts, outdated), set(segments.key_list(outdated))
+        pairs = [pair for page in pages for pair in page if pair[0] in wanted]
+        return parts[:files] + self._absorb(parts[files:], pairs) if pairs else parts
+
+    def _absorb(self, recent: list[Part[T]], pairs: list[Pair]) -> list[Part[T]]:
         out = MemoryWriter()
-        segments.build(self._form, pages_at(view, changed), NO_KEYS, out)
+        segments.build(self._form, [pairs], NO_KEYS, out)
         recent = [*recent, Part(Segment(self._form, out.sections))]
         start = segments.merge_start([(len(part.segment), 0) for part in recent])
         if start is None:

@@ -39,7 +39,9 @@ def write_segment(
         elif isinstance(job, BuildSegment):
             segments.build(form, _scan(snapshot, command.collection, channel), segments.NO_KEYS, out)
         else:
-            changed = np.unique(segments.key_array(job.keys))
+            logged = np.unique(segments.key_array(job.keys))
+            stored = pages_at(snapshot, segments.key_list(logged))
+            changed = segments.outdated(form, segments.stack(older, logged), logged, stored)
             segments.build(
                 form, pages_at(snapshot, segments.key_list(changed)), segments.present_in(older, changed), out
             )

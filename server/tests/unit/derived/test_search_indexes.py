@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import shutil
 from collections.abc import AsyncIterator, Callable, Iterator, Mapping
+from itertools import pairwise
 from pathlib import Path
 from random import Random
 from typing import Any, cast
@@ -19,7 +20,7 @@ from themis_server.derived.search_index import IndexKey, Schedule
 from themis_server.derived.search_indexes import IndexMarks, KindSettings, SearchIndexes
 from themis_server.derived.segment_jobs import JobError
 from themis_server.indexes import segments
-from themis_server.indexes.fulltext.inverted_index import Field, TextFormat, TextSegment
+from themis_server.indexes.fulltext.inverted_index import Field, TextFormat, TextSegment, term_digest
 from themis_server.indexes.segments import Part
 from themis_server.statemachine.command import DropCollection
 from themis_server.storage import keys, values
@@ -47,16 +48,16 @@ class _Snapshot:
     def scan(self, collection: int, shard: int) -> Iterator[list[tuple[bytes, bytes]]]:
         yield [(key[-16:], stored) for key, stored in self.stored.items()]
 
-    def words(self) -> list[tuple[bytes, str]]:
-        return [(key, values.document_of(stored)[6:-2].decode()) for key, stored in self.stored.items()]
+    def words(self) -> list[tuple[bytes, bytes]]:
+        return [(key, term_digest(values.document_of(one)[6:-2].decode())) for key, one in self.stored.items()]
 
 
-def words_in(parts: list[Part[TextSegment]]) -> list[tuple[bytes, str]]:
+def words_in(parts: list[Part[TextSegment]]) -> list[tuple[bytes, bytes]]:
     found = []
     for part in parts:
-        field, live = part.segment.content.fields[Field("a", "text_en")], set(part.live_rows().tolist())
-        for word in field.term_ids:
-            rows = [row for row in field.find(word).rows.tolist() if row in live]
+        field, live = part.segment.content[Field("a", "text_en")], set(part.live_rows().tolist())
+        for word, (start, end) in zip(field.terms.tolist(), pairwise(field.starts), strict=True):
+            rows = [row for row in field.postings[start:end, 0].tolist() if row in live]
             found += [(key, word) for key in segments.key_list(part.segment.keys_at(cast(Any, rows)))]
     return sorted(found)
 
@@ -204,6 +205,29 @@ async def test_a_changed_document_is_read_once(node: _Node) -> None:
         assert (await node.check()).reads == 1
     assert (await node.check()).reads == 0
     assert len(await node.search(*await node.begin()) or ()) < 10
+
+
+async def test_a_write_to_another_attribute_changes_no_row(node: _Node) -> None:
+    await node.check()
+    node.held.add("FlushKeys")
+    node.fed.mutate(*[put(number, b'{"b":1,"a":"w%d"}' % number) for number in range(50)])
+    (absorbed,) = await node.search(*await node.begin()) or ()
+    node.held.clear()
+    await node.settle()
+    assert absorbed.live is None
+    assert [(file.rows, file.deleted) for file in node.indexes._indexes[KEY].segments] == [(200, 0), (0, 0)]
+
+
+async def test_a_document_that_returns_to_an_earlier_text_is_indexed_again(node: _Node) -> None:
+    await node.check()
+    for is_flushed in (False, True):
+        node.held = set() if is_flushed else {"FlushKeys"}
+        for text in (None, b"w0", b"w1", b"w0"):
+            node.fed.mutate(delete(0) if text is None else put(0, b'{"a":"%b"}' % text))
+            if is_flushed:
+                node.write(*range(500, 510))
+                await node.settle()
+            await node.check()
 
 
 async def test_a_search_waits_for_the_flush_of_a_large_backlog(node: _Node, monkeypatch: pytest.MonkeyPatch) -> None:

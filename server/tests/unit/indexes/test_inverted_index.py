@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from unittest.mock import patch
+
 import msgspec
 import numpy as np
 from hypothesis import given
@@ -9,7 +11,8 @@ from hypothesis import strategies as st
 
 from server.tests.unit.indexes.in_memory import segment_of
 from themis_server.indexes import segments
-from themis_server.indexes.fulltext.inverted_index import Field, TextFormat, TextSegment, field_names
+from themis_server.indexes.fulltext import inverted_index
+from themis_server.indexes.fulltext.inverted_index import Field, TextFormat, TextSegment, field_names, term_range
 from themis_server.indexes.segments import KEY_BYTES, NO_KEYS, MemoryWriter, Part, Segment
 from themis_server.storage import values
 
@@ -25,10 +28,10 @@ def segment(texts: list[str], first: int = 0) -> Segment[TextSegment]:
 
 def content(of: Segment[TextSegment]) -> dict[int, dict[str, int]]:
     """For each entity its words, and how often it has them."""
-    words, found = of.content.fields[BODY], {}
+    words, found = of.content[BODY], {}
     for row, key in enumerate(segments.key_list(of.keys_at(np.arange(len(of))))):
-        having = {word: words.find(word) for word in words.term_ids}
-        counts = {word: int(one.counts[one.rows == row].sum()) for word, one in having.items()}
+        having = {word: words.find(term_range(word)) for word in ("a", "and", "dog", "fox", "ran")}
+        counts = {word: int(one[one[:, 0] == row, 1].sum()) for word, one in having.items()}
         found[int.from_bytes(key)] = {word: count for word, count in counts.items() if count}
         assert sum(counts.values()) == words.lengths[row]
     return found
@@ -37,7 +40,7 @@ def content(of: Segment[TextSegment]) -> dict[int, dict[str, int]]:
 def test_words_are_counted_by_their_stems() -> None:
     of = segment(["A dog and dogs", "", "dog"])
     assert list(content(of).values()) == [{"a": 1, "dog": 2, "and": 1}, {}, {"dog": 1}]
-    assert len(of.content.fields[BODY].find("fox").rows) == 0
+    assert len(of.content[BODY].find(term_range("fox"))) == 0
 
 
 @given(old=_TEXTS, new=_TEXTS, data=st.data())
@@ -48,4 +51,17 @@ def test_a_merge_keeps_the_live_rows(old: list[str], new: list[str], data: st.Da
     segments.merge(FORMAT, [Part(first, live), Part(second)], NO_KEYS, out)
 
     kept = {key: words for key, words in content(first).items() if live[key - 100]}
-    assert content(Segment(FORMAT, out.sections)) == kept | content(second)
+    merged = Segment(FORMAT, out.sections)
+    assert content(merged) == kept | content(second)
+    assert len(merged.content[BODY].terms) == len({word for words in content(merged).values() for word in words})
+
+
+@given(texts=_TEXTS, postings_max=st.integers(1, 6))
+def test_a_build_in_runs_gives_the_same_bytes(texts: list[str], postings_max: int) -> None:
+    form = TextFormat(field_names([BODY, Field("body", "text_de")]))
+    pages = [[values.pack(1, msgspec.json.encode({"body": text}))] for text in texts]
+    at_once, in_runs = MemoryWriter(), MemoryWriter()
+    form.build(pages, at_once)
+    with patch.object(inverted_index, "_POSTINGS_MAX", postings_max):
+        form.build(pages, in_runs)
+    assert in_runs.sections == at_once.sections

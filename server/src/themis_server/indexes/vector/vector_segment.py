@@ -73,7 +73,8 @@ class VectorFormat:
         (name,) = names
         dimension, _, attribute = name.partition(":")
         self._dimension = int(dimension)
-        self._texts = text_reader([attribute]).scan([]).columns
+        self.attributes = [attribute]
+        self._texts = text_reader(self.attributes).scan([]).columns
         numbers = [(field, kind, (self._dimension,)) for field, kind in _FIELDS[2:]]
         self._record = np.dtype([*_FIELDS[:2], *numbers])
         self._batch_rows = _BATCH_BYTES // self._record.itemsize + 1
