@@ -732,4 +732,4 @@
   find: "not gateway.access.allows(request.principal, \"writer\", self.namespace)"
   replace: "False"
   cases:
-  - integration/access/test_isolation.py::test_a_write_that_runs_inline_needs_a_writer_too
+  - unit/coordinator/test_inline_access.py::test_the_write_of_a_reader_is_left_to_a_worker

@@ -287,6 +287,8 @@ def test_an_open_cursor_takes_the_place_of_a_query(tenants: Tenants, root: Calle
         if operation_id == "queryAql":
             body = {"namespace": "shop", "query": "RETURN SLEEP(0)", "options": {"consistency": "snapshot"}}
             request = replace(request, body=body)
+        elif operation_id == "graphPaths":  # a text that has run before runs inline, and takes no place
+            request = replace(request, body={"start": urn("shop"), "target": urn("shop", 2), "direction": "inbound"})
         problem = send(tenants.port, root, operation_id, request).json()
         assert (problem["code"], problem["quota"], problem["usage"]) == ("rate_limited", "concurrent_queries", 1)
         assert outcome(tenants["foreigner"].query("RETURN SLEEP(0)")) == 200
