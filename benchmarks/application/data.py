@@ -78,7 +78,7 @@ def _product(number: int, sizes: Sizes, chance: Random) -> dict[str, Any]:
 
 def order(number: int, sizes: Sizes, chance: Random) -> dict[str, Any]:
     """Make an order; its number is its time of creation."""
-    lines = [
+    lines: list[dict[str, Any]] = [
         {"product": sizes.key("products", chance), "quantity": chance.randint(1, 4), "price": chance.randrange(9000)}
         for _ in range(chance.randint(1, 4))
     ]

@@ -35,7 +35,6 @@ from themis_server.query.store import (
     VectorQuery,
 )
 from themis_server.query.values.relevance import RelevanceFormula
-from themis_server.shard.replica import owned_rows
 from themis_server.storage import keys
 from themis_server.storage.ownership import OwnedPages, RowFilter
 from themis_server.storage.pages import PagedReader, Pair, values_at
@@ -268,7 +267,7 @@ class InlineStore:
         """Return the present state, from which a search index reads the changes that it has yet to absorb."""
         if self._request.fragment_shards:
             raise NeedsWorker
-        return LocalView(owned_rows(self._sources.cache, view.read.moving), view.read.shards)
+        return LocalView(view.read.owned_rows(self._sources.cache), view.read.shards)
 
     def vector_search(self, collection: Collection, query: VectorQuery) -> Iterator[Sequence[Pair]]:
         """Read entities in order of vector similarity."""

@@ -41,8 +41,9 @@ from themis_server.shard.read_guard import (
     is_strong,
     requirement_for,
 )
-from themis_server.shard.replica import Replica
+from themis_server.shard.replica import Replica, owned_rows
 from themis_server.shard.wire import LookupPart
+from themis_server.storage.engine import BatchReader
 from themis_server.storage.ownership import ShardOwnership
 
 UUID_BYTES: Final = 16
@@ -65,6 +66,10 @@ class LocalRead(NamedTuple):
     """The group of each, and the `generation` of its state."""
     moving: list[tuple[int, ShardOwnership]]
     """Those that store rows which they do not own."""
+
+    def owned_rows(self, state: BatchReader) -> BatchReader:
+        """Return a reader that hides those rows."""
+        return owned_rows(state, self.moving)
 
 
 class ReadSession:

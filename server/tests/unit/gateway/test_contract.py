@@ -42,7 +42,6 @@ from themis_server.observability import definitions
 from themis_server.observability.metrics import Counter
 from themis_server.query.store import Mutation
 from themis_server.shard.read_guard import STRONG
-from themis_server.shard.replica import owned_rows
 from themis_server.statemachine.command import SetOwnership, WriteOp, encode_command
 from themis_server.storage import keys, values
 from themis_server.storage.ownership import Ownership
@@ -146,7 +145,7 @@ async def query_read_local(node):
         await session.await_local_barriers(LocalState(node.me.node_id, node.state), GROUPS, 1.0)
         read = session.begin_local_read()
         if read is not None and session.end_local_read(read) and session.may_read_local(read, collection):
-            rows = owned_rows(node.state, read.moving)
+            rows = read.owned_rows(node.state)
             return sum(len(list(rows.scan(*keys.entity_range(group, collection.id)))) for group, _ in read.shards)
     return DECLINED
 
