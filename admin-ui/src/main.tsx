@@ -3,17 +3,21 @@ import { QueryClientProvider } from "@tanstack/react-query";
 import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
 import { cache } from "@/api/cache";
+import { start } from "@/api/login";
+import { finishSignOn } from "@/api/oidc";
 import { App } from "@/app/App";
+import { Gate } from "@/app/login/Gate";
 import { prefetch } from "@/app/prefetch";
 import { cyclePanes } from "@/app/panes";
 import { reloadIfUpgraded } from "@/app/upgrade";
-import { href } from "@/ui/route";
 import { theme } from "@/ui/theme";
 
-// The first page has an address like all others, without a step of its own for the Back button.
-if (!location.hash) location.replace(href("query"));
-prefetch();
+void prefetch(finishSignOn().then(start));
 addEventListener("vite:preloadError", () => void reloadIfUpgraded());
+// Back from the provider's login page, the browser may restore this one as it was left.
+addEventListener("pageshow", ({ persisted }) => {
+    if (persisted) location.reload();
+});
 addEventListener("keydown", cyclePanes, { capture: true });
 
 createRoot(document.body.appendChild(document.createElement("div"))).render(
@@ -21,7 +25,9 @@ createRoot(document.body.appendChild(document.createElement("div"))).render(
         <ThemeProvider theme={theme} noSsr>
             <CssBaseline enableColorScheme />
             <QueryClientProvider client={cache}>
-                <App />
+                <Gate>
+                    <App />
+                </Gate>
             </QueryClientProvider>
         </ThemeProvider>
     </StrictMode>,

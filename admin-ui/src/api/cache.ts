@@ -1,12 +1,13 @@
 /** The client-side cache of API responses. */
 
-import { MutationCache, QueryClient } from "@tanstack/react-query";
+import { MutationCache, QueryCache, QueryClient } from "@tanstack/react-query";
 import { problemOf } from "./errors";
 
 export const POLL_MS = 5000;
 
-export const cache = new QueryClient({
-  mutationCache: new MutationCache({ onSuccess: () => refresh() }),
+export const cache: QueryClient = new QueryClient({
+  queryCache: new QueryCache({ onError: checkRights }),
+  mutationCache: new MutationCache({ onSuccess: () => refresh(), onError: checkRights }),
   defaultOptions: {
     queries: {
       // A browser that calls itself offline still reaches a node on its own machine.
@@ -21,6 +22,11 @@ export const cache = new QueryClient({
     mutations: { networkMode: "always" },
   },
 });
+
+/** A refusal may mean that a grant was revoked. The parts that needed it then go, and stop polling. */
+function checkRights(error: Error): void {
+  if (problemOf(error)?.code === "forbidden") void cache.invalidateQueries({ queryKey: ["caller"] });
+}
 
 /** Refetches everything on screen after a write. */
 export function refresh(): void {

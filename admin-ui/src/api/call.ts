@@ -1,7 +1,8 @@
 /** Typed requests to the node that served the page. No other host is contacted. */
 
 import { parse, stringify } from "@/values/json";
-import { problemOf, ApiError, NoResponseError, OutcomeUnknownError } from "./errors";
+import { problemOf, ApiError, NoResponseError, NoSessionError, OutcomeUnknownError } from "./errors";
+import { lock, useSession } from "./session";
 import type { components, paths } from "./spec";
 
 export type Api = components["schemas"];
@@ -24,6 +25,8 @@ interface RequestOptions {
   once?: boolean;
   /** The request outlives the page. */
   keepalive?: boolean;
+  /** Sent in place of the session's, also while there is none; null for no token. */
+  token?: string | null;
 }
 
 interface AnyRequest extends RequestOptions {
@@ -32,6 +35,8 @@ interface AnyRequest extends RequestOptions {
   header?: Record<string, string>;
   body?: object;
 }
+
+type Init = RequestInit & { headers: Headers };
 
 interface Reply {
   text: string;
@@ -101,11 +106,26 @@ function segment(value: string): string {
   return encodeURIComponent(value);
 }
 
-async function exchange(
+/** Sends a request with the session's token. Once that is refused, nothing is sent until the next login. */
+async function exchange(url: URL, init: Init, options: RequestOptions): Promise<Reply> {
+  if (options.token !== undefined) return transmit(url, init, options);
+  const { token, phase } = useSession.getState();
+  if (phase !== "active") throw new NoSessionError();
+  try {
+    return await transmit(url, init, { ...options, token });
+  } catch (error) {
+    if (problemOf(error)?.code !== "unauthenticated") throw error;
+    lock(token);
+    throw new NoSessionError();
+  }
+}
+
+async function transmit(
   url: URL,
-  init: RequestInit,
-  { signal, keepalive, deadlineMs = DEADLINE_MS }: RequestOptions,
+  init: Init,
+  { signal, keepalive, token, deadlineMs = DEADLINE_MS }: RequestOptions,
 ): Promise<Reply> {
+  if (token) init.headers.set("Authorization", `Bearer ${token}`);
   const deadline = deadlineMs === null ? undefined : AbortSignal.timeout(deadlineMs);
   const either = AbortSignal.any([signal, deadline].filter((one) => one !== undefined));
   let response: Response, text: string;

@@ -3,6 +3,8 @@
 import { queryOptions } from "@tanstack/react-query";
 import { call } from "./call";
 import { orNull } from "./errors";
+import { ALL, currentRights } from "./rights";
+import { useSession } from "./session";
 
 export type Place = Record<"namespace" | "collection", string>;
 
@@ -15,27 +17,40 @@ async function all<T>(page: Page<T>, cursor?: string): Promise<T[]> {
   return found.cursor ? [...found.items, ...(await all(page, found.cursor))] : found.items;
 }
 
+/** A tab may be left in a namespace that its user has lost, and the node would record every request as a refusal. */
+async function allIn<T>(namespace: string, page: Page<T>): Promise<T[]> {
+  return currentRights().read(namespace) ? all(page) : [];
+}
+
+/** Those that the user may read. A grant can name one that does not exist yet. */
 export const namespacesQuery = queryOptions({
   queryKey: ["namespaces"],
-  queryFn: async () => (await all((query) => call("get", "/namespaces", { query }))).map(({ name }) => name),
+  queryFn: async () => {
+    const listed = (await all((query) => call("get", "/namespaces", { query }))).map(({ name }) => name);
+    const granted = useSession.getState().caller?.grants.map(({ namespace }) => namespace) ?? [];
+    return [...new Set([...listed, ...granted])].filter((name) => name !== ALL && currentRights().read(name));
+  },
 });
 
 export const collectionsQuery = (namespace: string) =>
   queryOptions({
     queryKey: ["collections", namespace],
-    queryFn: () => all((query) => call("get", "/namespaces/{namespace}/collections", { path: { namespace }, query })),
+    queryFn: () =>
+      allIn(namespace, (query) => call("get", "/namespaces/{namespace}/collections", { path: { namespace }, query })),
   });
 
 export const graphsQuery = (namespace: string) =>
   queryOptions({
     queryKey: ["graphs", namespace],
-    queryFn: () => all((query) => call("get", "/namespaces/{namespace}/graphs", { path: { namespace }, query })),
+    queryFn: () =>
+      allIn(namespace, (query) => call("get", "/namespaces/{namespace}/graphs", { path: { namespace }, query })),
   });
 
 export const savedQuery = (namespace: string) =>
   queryOptions({
     queryKey: ["saved", namespace],
-    queryFn: () => all((query) => call("get", "/namespaces/{namespace}/queries", { path: { namespace }, query })),
+    queryFn: () =>
+      allIn(namespace, (query) => call("get", "/namespaces/{namespace}/queries", { path: { namespace }, query })),
   });
 
 export const fieldsQuery = (path: Place) =>

@@ -4,6 +4,8 @@ import { queryOptions, useQuery } from "@tanstack/react-query";
 import { POLL_MS } from "./cache";
 import { call } from "./call";
 import { NoResponseError } from "./errors";
+import { callerQuery } from "./login";
+import { useRights } from "./rights";
 
 export const statusQuery = queryOptions({
   queryKey: ["status"],
@@ -17,10 +19,19 @@ export const nodesQuery = queryOptions({
   refetchInterval: POLL_MS,
 });
 
+/** The status, if the user may see it. */
+export function useStatus() {
+  const { monitor } = useRights();
+  const { data, error } = useQuery({ ...statusQuery, enabled: monitor });
+  return monitor ? { status: data, error } : {};
+}
+
 /** Why nothing can be written through this node; undefined if it can. */
 export function useOutage(): string | undefined {
-  const { data: status, error } = useQuery(statusQuery);
-  if (error instanceof NoResponseError)
+  const { monitor } = useRights();
+  const { status, error } = useStatus();
+  const { error: silence } = useQuery({ ...callerQuery, enabled: false });
+  if ((monitor ? error : silence) instanceof NoResponseError)
     return `${status?.node_id ?? location.host}, which serves this page, does not answer.`;
   if (!status || status.metadata.available) return undefined;
   const silent = status.unreachable?.map((node) => node.node_id) ?? [];

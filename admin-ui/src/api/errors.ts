@@ -12,6 +12,13 @@ export class ApiError extends Error {
 /** The node did not respond in time. */
 export class NoResponseError extends Error {}
 
+/** The request was refused or not sent, because it needs a login. */
+export class NoSessionError extends Error {
+  constructor() {
+    super("This was not done, because you had to log in first. Try again.");
+  }
+}
+
 /** A write has an unknown outcome. Retrying it unchanged applies it at most once. */
 export class OutcomeUnknownError extends Error {}
 

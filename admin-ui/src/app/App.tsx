@@ -1,19 +1,26 @@
 import { Box, Typography } from "@mui/material";
 import { useEffect } from "react";
 import { ErrorBoundary } from "@/ui/ErrorBoundary";
+import { NotAllowed } from "@/ui/NotAllowed";
 import { Notices } from "@/ui/notices";
-import { useRoute } from "@/ui/route";
+import { href, useRoute } from "@/ui/route";
 import { useHomeNamespace } from "@/workspace/namespace";
 import { Banner } from "./Banner";
 import { Header } from "./Header";
-import { PAGES } from "./pages";
+import { PAGES, usePages } from "./pages";
 
 const PRELOAD_AFTER_MS = 2000;
 
 export function App() {
-    const [path = "query"] = useRoute();
+    const allowed = usePages();
+    const [named] = useRoute();
+    const path = named ?? allowed[0]?.path ?? "";
     const page = PAGES.find((one) => one.path === path);
     const namespace = useHomeNamespace();
+    useEffect(() => {
+        // The first page has an address like all others, without a step of its own for the Back button.
+        if (!named) location.replace(href(path));
+    }, [named, path]);
     useEffect(() => {
         document.title = `${page?.title ?? "No such page"} · ThemisDB`;
     }, [page]);
@@ -28,7 +35,8 @@ export function App() {
             <Box component="main" sx={{ p: { xs: 1, sm: 2 } }}>
                 <Banner />
                 <ErrorBoundary key={path}>
-                    {page ? <page.Page /> : <Typography variant="h1">There is no such page.</Typography>}
+                    {!page && <Typography variant="h1">There is no such page.</Typography>}
+                    {page && (allowed.includes(page) ? <page.Page /> : <NotAllowed needs={page.need?.role ?? ""} />)}
                 </ErrorBoundary>
                 <Notices />
             </Box>

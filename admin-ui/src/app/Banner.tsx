@@ -1,6 +1,7 @@
 import { Alert, Link } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
-import { nodesQuery, statusQuery, useOutage } from "@/api/cluster";
+import { nodesQuery, useOutage, useStatus } from "@/api/cluster";
+import { useRights } from "@/api/rights";
 import { Row } from "@/ui/layout";
 import { href, useRoute } from "@/ui/route";
 
@@ -8,8 +9,8 @@ import { href, useRoute } from "@/ui/route";
 export function Banner() {
     const outage = useOutage();
     const route = useRoute();
-    const { data: status } = useQuery(statusQuery);
-    const { data: nodes = [] } = useQuery({ ...nodesQuery, refetchInterval: 60_000 });
+    const { status } = useStatus();
+    const { data: nodes = [] } = useQuery({ ...nodesQuery, refetchInterval: 60_000, enabled: useRights().monitor });
     if (!outage) {
         const silent = status?.unreachable?.map(({ node_id }) => node_id).join(", ");
         return (

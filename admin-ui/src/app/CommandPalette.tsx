@@ -5,7 +5,7 @@ import type { Closable } from "@/ui/dialogs";
 import { Hint } from "@/ui/layout";
 import { go } from "@/ui/route";
 import { openSaved } from "@/workspace/runs";
-import { PAGES } from "./pages";
+import { usePages } from "./pages";
 
 interface Target {
     label: string;
@@ -20,8 +20,9 @@ export function CommandPalette({ namespace, onClose }: Closable & { namespace: s
     const { data: namespaces = [] } = useQuery(namespacesQuery);
     const { data: collections = [] } = useQuery(collectionsQuery(namespace));
     const { data: saved = [] } = useQuery(savedQuery(namespace));
+    const pages = usePages();
     const targets: Target[] = [
-        ...PAGES.map(({ title, path }) => ({ label: title, kind: "page", open: () => go(path) })),
+        ...pages.map(({ title, path }) => ({ label: title, kind: "page", open: () => go(path) })),
         ...collections.map(({ name }) => ({
             label: name,
             kind: "collection",

@@ -1,25 +1,26 @@
 import { mdiMagnify, mdiThemeLightDark } from "@mdi/js";
 import { Box, Button, Link, useColorScheme } from "@mui/material";
-import { useQuery } from "@tanstack/react-query";
 import { useEffect, useState } from "react";
-import { statusQuery } from "@/api/cluster";
+import { useStatus } from "@/api/cluster";
+import { useCaller } from "@/api/rights";
 import { Icon, IconAction } from "@/ui/controls";
 import { Health } from "@/ui/Health";
 import { Hint, Row } from "@/ui/layout";
 import { href } from "@/ui/route";
 import { counted } from "@/values/format";
 import { CommandPalette } from "./CommandPalette";
+import { Account } from "./login/Account";
 import logo from "./logo.svg";
-import { PAGES } from "./pages";
+import { usePages } from "./pages";
 
 function ClusterHealth() {
-    const { data: status, error } = useQuery(statusQuery);
+    const { status, error } = useStatus();
     if (error) return <Health is="down">No answer</Health>;
     if (!status) return null;
     const { cluster, node_id, findings, shards } = status;
     return (
         <>
-            <Hint sx={{ display: { xs: "none", md: "inline" } }}>
+            <Hint sx={{ display: { xs: "none", lg: "inline" } }}>
                 {cluster}, seen from {node_id}
             </Hint>
             <Link href={href("metrics")} underline="hover" sx={{ p: 0.5 }}>
@@ -42,6 +43,8 @@ function SchemeSwitch() {
 }
 
 export function Header({ path, namespace }: { path: string; namespace: string }) {
+    const pages = usePages();
+    const caller = useCaller();
     const [searching, setSearching] = useState(false);
     useEffect(() => {
         const open = (event: KeyboardEvent) => {
@@ -63,7 +66,9 @@ export function Header({ path, namespace }: { path: string; namespace: string })
         >
             <Row sx={{ fontWeight: 700, fontSize: "1rem", py: 1.25, mr: { sm: 2 } }}>
                 <img src={logo} alt="" width={26} height={26} />
-                ThemisDB
+                <Box component="span" sx={{ display: { xs: "none", sm: "inline" } }}>
+                    ThemisDB
+                </Box>
             </Row>
             <Box
                 component="nav"
@@ -75,7 +80,7 @@ export function Header({ path, namespace }: { path: string; namespace: string })
                     width: { xs: "100%", sm: "auto" },
                 }}
             >
-                {PAGES.map((page) => (
+                {pages.map((page) => (
                     <Button
                         key={page.path}
                         href={href(page.path)}
@@ -83,6 +88,7 @@ export function Header({ path, namespace }: { path: string; namespace: string })
                         startIcon={<Icon path={page.icon} />}
                         sx={{
                             flex: "auto",
+                            minWidth: 0,
                             px: { sm: 2 },
                             py: 1,
                             borderRadius: 0,
@@ -95,10 +101,11 @@ export function Header({ path, namespace }: { path: string; namespace: string })
                     </Button>
                 ))}
             </Box>
-            <Row sx={{ ml: "auto" }}>
+            <Row sx={{ ml: "auto", justifyContent: "end", gap: { xs: 0.25, sm: 1 } }}>
                 <ClusterHealth />
                 <IconAction icon={mdiMagnify} label="Go to (Ctrl+K)" onClick={() => setSearching(true)} />
                 <SchemeSwitch />
+                {caller && <Account caller={caller} />}
             </Row>
             {searching && <CommandPalette namespace={namespace} onClose={() => setSearching(false)} />}
         </Row>

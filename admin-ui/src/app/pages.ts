@@ -1,14 +1,31 @@
-import { mdiChartLine, mdiConsoleLine, mdiDatabaseOutline, mdiLan } from "@mdi/js";
+import { mdiChartLine, mdiConsoleLine, mdiDatabaseOutline, mdiLan, mdiShieldAccountOutline } from "@mdi/js";
 import { type ComponentType, lazy } from "react";
+import { type Rights, useRights } from "@/api/rights";
 
-function page(title: string, icon: string, load: () => Promise<{ default: ComponentType }>) {
-  return { title, path: title.toLowerCase(), icon, load, Page: lazy(load) };
+interface Need {
+  role: string;
+  isMet: (may: Rights) => boolean;
+}
+
+const READER: Need = { role: "reader", isMet: (may) => may.read() };
+const OPERATOR: Need = { role: "operator", isMet: (may) => may.monitor };
+const SUPERVISOR: Need = { role: "operator or admin", isMet: (may) => may.monitor || may.manage() };
+
+function page(title: string, icon: string, load: () => Promise<{ default: ComponentType }>, need?: Need) {
+  return { title, path: title.toLowerCase(), icon, load, need, Page: lazy(load) };
 }
 
 /** A page that is named here is in the navigation, and found by Ctrl+K. */
 export const PAGES = [
-  page("Query", mdiConsoleLine, () => import("@/pages/query/QueryPage")),
-  page("Data", mdiDatabaseOutline, () => import("@/pages/data/DataPage")),
-  page("Topology", mdiLan, () => import("@/pages/topology/TopologyPage")),
-  page("Metrics", mdiChartLine, () => import("@/pages/metrics/MetricsPage")),
+  page("Query", mdiConsoleLine, () => import("@/pages/query/QueryPage"), READER),
+  page("Data", mdiDatabaseOutline, () => import("@/pages/data/DataPage"), READER),
+  page("Topology", mdiLan, () => import("@/pages/topology/TopologyPage"), OPERATOR),
+  page("Metrics", mdiChartLine, () => import("@/pages/metrics/MetricsPage"), SUPERVISOR),
+  page("Access", mdiShieldAccountOutline, () => import("@/pages/access/AccessPage")),
 ];
+
+/** The pages that the user may open. */
+export function usePages(): typeof PAGES {
+  const may = useRights();
+  return PAGES.filter(({ need }) => need?.isMet(may) ?? true);
+}

@@ -37,6 +37,8 @@ export function abbreviate(value: unknown, length = 120): string {
   return text.length > length ? `${text.slice(0, length).toWellFormed()}…` : text;
 }
 
+export const NAME_RULE = "Up to 63 letters, digits, _ . and -";
+
 /** The nearest valid catalog name; empty if nothing of the text is usable. */
 export function toCatalogName(text: string): string {
   const plain = text.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase();

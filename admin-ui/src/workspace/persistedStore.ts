@@ -1,21 +1,38 @@
 import { create } from "zustand";
 import { persist, type PersistStorage, type StorageValue } from "zustand/middleware";
+import { useSession } from "@/api/session";
 import { notify } from "@/ui/notices";
 
 const PAUSE_MS = 1000;
 
-/** A store that survives reloads: per window, or shared and synchronized between windows. */
+/** Nothing is written after that: a query that ends with the page would store the history again. */
+let isErased = false;
+
+/** What ends the storage keys of the user. No name of a store has an @. */
+function suffix(): string {
+  const user = useSession.getState().caller?.user;
+  return user ? `@${user}` : "";
+}
+
+/** Deletes what the browser has stored for the user, also by stores that this page has not loaded. */
+export function eraseStores(): void {
+  isErased = true;
+  for (const place of [localStorage, sessionStorage])
+    for (const key of Object.keys(place)) if (key.replace(/^themis\.\w+/, "") === suffix()) place.removeItem(key);
+}
+
+/** A store of the user that survives reloads: per window, or shared and synchronized between windows. */
 export function persistedStore<T>(name: string, scope: "window" | "browser", initial: T) {
-  const key = `themis.${name}`;
+  const key = () => `themis.${name}${suffix()}`;
   const place = () => (scope === "window" ? sessionStorage : localStorage);
   let unwritten: StorageValue<T> | undefined;
   let timer: number | undefined;
   let warned = false;
 
   function write(): void {
-    if (!unwritten) return;
+    if (!unwritten || isErased) return;
     try {
-      place().setItem(key, JSON.stringify(unwritten));
+      place().setItem(key(), JSON.stringify(unwritten));
       [unwritten, warned] = [undefined, false];
     } catch {
       if (!warned) notify(`Browser storage is full: a reload would lose your latest ${name}.`, "warning");
@@ -24,8 +41,8 @@ export function persistedStore<T>(name: string, scope: "window" | "browser", ini
   }
 
   const storage: PersistStorage<T> = {
-    getItem: () => JSON.parse(place().getItem(key) ?? "null") as StorageValue<T> | null,
-    removeItem: () => place().removeItem(key),
+    getItem: () => JSON.parse(place().getItem(key()) ?? "null") as StorageValue<T> | null,
+    removeItem: () => place().removeItem(key()),
     setItem: (_, value) => {
       unwritten = value;
       clearTimeout(timer);
@@ -34,10 +51,13 @@ export function persistedStore<T>(name: string, scope: "window" | "browser", ini
       else write();
     },
   };
-  const store = create<T>()(persist(() => initial, { name: key, storage }));
+  const store = create<T>()(persist(() => initial, { name, storage, skipHydration: !useSession.getState().caller }));
+  useSession.subscribe(({ caller }, before) => {
+    if (caller && !before.caller) void store.persist.rehydrate();
+  });
   addEventListener("pagehide", write);
   addEventListener("storage", (event) => {
-    if (event.key === key) void store.persist.rehydrate();
+    if (useSession.getState().caller && event.key === key()) void store.persist.rehydrate();
   });
   return store;
 }

@@ -2,6 +2,7 @@ import { Button, Chip, Link, Stack, Tab, Tabs, Typography } from "@mui/material"
 import { useQuery } from "@tanstack/react-query";
 import { lazy } from "react";
 import { collectionsQuery, type Place } from "@/api/catalog";
+import { useRights } from "@/api/rights";
 import { ExportDialog } from "@/results/ExportDialog";
 import { DialogButton } from "@/ui/dialogs";
 import { ErrorBoundary } from "@/ui/ErrorBoundary";
@@ -33,6 +34,7 @@ export function CollectionView({
     documentKey?: string;
 }) {
     const { namespace, collection } = place;
+    const may = useRights();
     const catalog = useQuery(collectionsQuery(namespace));
     const model = catalog.data?.find(({ name }) => name === collection)?.model;
     const sections = model === "timeseries" ? ([CHART, ...SECTIONS] as const) : SECTIONS;
@@ -50,16 +52,23 @@ export function CollectionView({
                 </Hint>
                 <Row>
                     <Button onClick={() => void browse(place)}>Ask in AQL</Button>
-                    <Button href={href("data", namespace, "+import", collection)}>Import</Button>
+                    {may.write(namespace) && (
+                        <Button href={href("data", namespace, "+import", collection)}>Import</Button>
+                    )}
                     <DialogButton
                         reads
                         dialog={(close) => <ExportDialog source={place} name={collection} onClose={close} />}
                     >
                         Export
                     </DialogButton>
-                    <DialogButton color="error" dialog={(close) => <DropCollection place={place} onClose={close} />}>
-                        Drop collection
-                    </DialogButton>
+                    {may.manage(namespace) && (
+                        <DialogButton
+                            color="error"
+                            dialog={(close) => <DropCollection place={place} onClose={close} />}
+                        >
+                            Drop collection
+                        </DialogButton>
+                    )}
                 </Row>
             </Row>
             <Tabs

@@ -1,4 +1,6 @@
 import { useEffect } from "react";
+import { useRights } from "@/api/rights";
+import { NotAllowed } from "@/ui/NotAllowed";
 import { useRoute } from "@/ui/route";
 import { setHomeNamespace, useHomeNamespace } from "@/workspace/namespace";
 import { CollectionView } from "./CollectionView";
@@ -9,10 +11,12 @@ import { NamespaceView } from "./NamespaceView";
 export default function DataPage() {
     const home = useHomeNamespace();
     const [, namespace = home, collection, section, key] = useRoute();
+    const may = useRights();
     useEffect(() => {
         if (namespace) setHomeNamespace(namespace);
     }, [namespace]);
     if (namespace === undefined) return null;
+    if (!may.read(namespace)) return <NotAllowed needs={`reader in ${namespace}`} />;
     if (collection === undefined) return <NamespaceView key={namespace} namespace={namespace} />;
     if (collection === "+import") return <ImportView namespace={namespace} into={section} />;
     return (

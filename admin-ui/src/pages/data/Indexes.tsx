@@ -4,6 +4,7 @@ import { useState } from "react";
 import { POLL_MS } from "@/api/cache";
 import { type Api, call } from "@/api/call";
 import type { Place } from "@/api/catalog";
+import { useRights } from "@/api/rights";
 import { RemoteData, Missing } from "@/ui/RemoteData";
 import { Check, Choice, Input } from "@/ui/controls";
 import { type Column, DataTable, figures } from "@/ui/DataTable";
@@ -134,6 +135,7 @@ function State({ index: { state, progress } }: { index: Api["Index"] }) {
 
 function Actions({ place, index }: { place: Place; index: Api["Index"] }) {
     const path = { ...place, index: index.name };
+    const manages = useRights().manage(place.namespace);
     async function drop() {
         await call("delete", `${INDEXES}/{index}`, { path, once: true });
         return `The index ${path.index} is dropped.`;
@@ -149,31 +151,42 @@ function Actions({ place, index }: { place: Place; index: Api["Index"] }) {
                     Details
                 </DialogButton>
             ) : (
+                manages && (
+                    <DialogButton
+                        reads
+                        aria-label={`Verify ${path.index}`}
+                        dialog={(close) => <Verification path={path} onClose={close} />}
+                    >
+                        Verify
+                    </DialogButton>
+                )
+            )}
+            {manages && (
                 <DialogButton
-                    reads
-                    aria-label={`Verify ${path.index}`}
-                    dialog={(close) => <Verification path={path} onClose={close} />}
+                    color="error"
+                    aria-label={`Drop ${path.index}`}
+                    dialog={(close) => (
+                        <ActionDialog
+                            danger
+                            title={`Drop the index ${path.index}?`}
+                            verb="Drop"
+                            act={drop}
+                            onClose={close}
+                        >
+                            The documents stay. Queries that use the index become slower.
+                            {index.unique && " Its values no longer have to be unique."}
+                        </ActionDialog>
+                    )}
                 >
-                    Verify
+                    Drop
                 </DialogButton>
             )}
-            <DialogButton
-                color="error"
-                aria-label={`Drop ${path.index}`}
-                dialog={(close) => (
-                    <ActionDialog danger title={`Drop the index ${path.index}?`} verb="Drop" act={drop} onClose={close}>
-                        The documents stay. Queries that use the index become slower.
-                        {index.unique && " Its values no longer have to be unique."}
-                    </ActionDialog>
-                )}
-            >
-                Drop
-            </DialogButton>
         </>
     );
 }
 
 export function Indexes({ place }: { place: Place }) {
+    const manages = useRights().manage(place.namespace);
     const query = useQuery({
         queryKey: ["indexes", place],
         queryFn: async () => (await call("get", INDEXES, { path: place })).items,
@@ -191,15 +204,18 @@ export function Indexes({ place }: { place: Place }) {
                     .join(", "),
         },
         { name: "State", cell: (index) => <State index={index} /> },
-        { name: "Actions", cell: (index) => <Actions place={place} index={index} /> },
     ];
+    if (manages || query.data?.some(({ state }) => state === "failed"))
+        columns.push({ name: "Actions", cell: (index) => <Actions place={place} index={index} /> });
     return (
         <Panel
             title="Indexes"
             actions={
-                <DialogButton variant="contained" dialog={(close) => <NewIndex place={place} onClose={close} />}>
-                    New index
-                </DialogButton>
+                manages && (
+                    <DialogButton variant="contained" dialog={(close) => <NewIndex place={place} onClose={close} />}>
+                        New index
+                    </DialogButton>
+                )
             }
         >
             <RemoteData query={query}>

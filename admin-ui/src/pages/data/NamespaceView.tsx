@@ -3,6 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import type { Api } from "@/api/call";
 import { collectionsQuery } from "@/api/catalog";
+import { useRights } from "@/api/rights";
 import { RemoteData } from "@/ui/RemoteData";
 import { Input } from "@/ui/controls";
 import { type Column, DataTable } from "@/ui/DataTable";
@@ -29,17 +30,22 @@ const COLUMNS: Column<Api["Collection"]>[] = [
 ];
 
 export function NamespaceView({ namespace }: { namespace: string }) {
+    const may = useRights();
     const collections = useQuery(collectionsQuery(namespace));
     const [search, setSearch] = useState("");
     const actions = (
         <>
             <Input label="Find a collection" type="search" value={search} onChange={setSearch} />
-            <DialogButton dialog={(close) => <NewCollection namespace={namespace} onClose={close} />}>
-                New collection
-            </DialogButton>
-            <Button variant="contained" href={href("data", namespace, "+import")}>
-                Import a file
-            </Button>
+            {may.write(namespace) && (
+                <DialogButton dialog={(close) => <NewCollection namespace={namespace} onClose={close} />}>
+                    New collection
+                </DialogButton>
+            )}
+            {may.write(namespace) && (
+                <Button variant="contained" href={href("data", namespace, "+import")}>
+                    Import a file
+                </Button>
+            )}
         </>
     );
     return (
@@ -49,8 +55,10 @@ export function NamespaceView({ namespace }: { namespace: string }) {
                     Data
                 </Typography>
                 <NamespaceChoice value={namespace} onChange={(name) => go("data", name)} />
-                <DialogButton dialog={(close) => <NewNamespace onClose={close} />}>New namespace</DialogButton>
-                {collections.data?.length === 0 && (
+                {may.manageCluster && (
+                    <DialogButton dialog={(close) => <NewNamespace onClose={close} />}>New namespace</DialogButton>
+                )}
+                {may.manageCluster && collections.data?.length === 0 && (
                     <DialogButton
                         color="error"
                         dialog={(close) => <DropNamespace namespace={namespace} onClose={close} />}

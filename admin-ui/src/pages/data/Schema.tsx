@@ -4,6 +4,7 @@ import { useState } from "react";
 import { type Api, call } from "@/api/call";
 import { fieldsQuery, type Place } from "@/api/catalog";
 import { orNull } from "@/api/errors";
+import { useRights } from "@/api/rights";
 import { Editor } from "@/editor/Editor";
 import { RemoteData } from "@/ui/RemoteData";
 import { DataTable } from "@/ui/DataTable";
@@ -92,12 +93,13 @@ export function Schema({ place }: { place: Place }) {
         refetchInterval: 3000,
     });
     const { data } = query;
-    const { data: sample } = useQuery({ ...fieldsQuery(place), enabled: data === null });
+    const manages = useRights().manage(place.namespace);
+    const { data: sample } = useQuery({ ...fieldsQuery(place), enabled: manages && data === null });
     async function drop() {
         await call("delete", SCHEMA, { path: place, once: true });
         return "The schema is dropped.";
     }
-    const actions = data !== undefined && (
+    const actions = manages && data !== undefined && (
         <>
             {data && (
                 <DialogButton

@@ -4,8 +4,8 @@ import type { Place } from "@/api/catalog";
 import { Choice, Input } from "@/ui/controls";
 import { ActionDialog, type Closable } from "@/ui/dialogs";
 import { go } from "@/ui/route";
+import { NAME_RULE } from "@/values/format";
 
-const NAME_RULE = "Up to 63 letters, digits, _ . and -";
 const MODELS = ["document", "relational", "graph", "vector", "timeseries"] as const;
 
 export function NewNamespace({ onClose }: Closable) {

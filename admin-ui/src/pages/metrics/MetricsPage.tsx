@@ -2,6 +2,7 @@ import { Alert, Stack, Typography } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { lazy } from "react";
 import { nodesQuery, statusQuery } from "@/api/cluster";
+import { useRights } from "@/api/rights";
 import { RemoteData } from "@/ui/RemoteData";
 import { ErrorBoundary } from "@/ui/ErrorBoundary";
 import { Panel } from "@/ui/Panel";
@@ -48,14 +49,13 @@ function Findings() {
 }
 
 export default function MetricsPage() {
+    const { monitor } = useRights();
     return (
         <Stack>
             <Typography variant="h1">Metrics</Typography>
-            <Findings />
+            {monitor && <Findings />}
             <Queries />
-            <ErrorBoundary>
-                <MetricCharts />
-            </ErrorBoundary>
+            <ErrorBoundary>{monitor && <MetricCharts />}</ErrorBoundary>
         </Stack>
     );
 }

@@ -3,6 +3,8 @@ import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { POLL_MS } from "@/api/cache";
 import { type Api, call } from "@/api/call";
+import { useRights } from "@/api/rights";
+import { Hint } from "@/ui/layout";
 import { RemoteData, Missing } from "@/ui/RemoteData";
 import { WriteButton } from "@/ui/controls";
 import { type Column, DataTable, figures } from "@/ui/DataTable";
@@ -24,6 +26,7 @@ async function end({ query_id }: Info): Promise<string> {
 /** The running and the slow queries of all nodes. */
 export function Queries() {
     const [kind, setKind] = useState<"running" | "slow">("running");
+    const may = useRights();
     const [doomed, doom] = useState<Info>();
     const running = useQuery({
         queryKey: ["running"],
@@ -36,7 +39,11 @@ export function Queries() {
         refetchInterval: POLL_MS,
     });
     const columns: Column<Info>[] = [
-        { name: "Query", wraps: true, cell: ({ query }) => <code>{abbreviate(query, 160)}</code> },
+        {
+            name: "Query",
+            wraps: true,
+            cell: ({ query }) => (query ? <code>{abbreviate(query, 160)}</code> : <Hint>(hidden)</Hint>),
+        },
         { name: "Namespace", value: ({ namespace }) => namespace },
         { name: "Node", value: ({ node_id }) => node_id },
         { name: "Started", value: ({ started_at }) => started_at, cell: ({ started_at }) => moment(started_at) },
@@ -47,13 +54,15 @@ export function Queries() {
             name: "Actions",
             cell: (info) => (
                 <>
-                    <Button
-                        disabled={info.query.length >= WHOLE_BELOW}
-                        onClick={() => openTab({ namespace: info.namespace, query: info.query })}
-                    >
-                        Open
-                    </Button>
-                    {kind === "running" && (
+                    {info.query && (
+                        <Button
+                            disabled={info.query.length >= WHOLE_BELOW}
+                            onClick={() => openTab({ namespace: info.namespace, query: info.query })}
+                        >
+                            Open
+                        </Button>
+                    )}
+                    {kind === "running" && (may.operate || info.query) && (
                         <WriteButton color="error" onClick={() => doom(info)}>
                             End
                         </WriteButton>

@@ -6,6 +6,7 @@ import { useQuery } from "@tanstack/react-query";
 import { lazy } from "react";
 import { collectionsQuery } from "@/api/catalog";
 import { problemOf, NoResponseError } from "@/api/errors";
+import { useRights } from "@/api/rights";
 import { Editor } from "@/editor/Editor";
 import { Since } from "@/ui/RemoteData";
 import { ErrorBoundary } from "@/ui/ErrorBoundary";
@@ -55,6 +56,7 @@ function TabBar({ tabs, tab }: { tabs: Tab[]; tab: Tab }) {
 export function Composer({ tabs, tab }: { tabs: Tab[]; tab: Tab }) {
     const { work, failure } = useRun(tab.id);
     const { data: collections = [] } = useQuery(collectionsQuery(tab.namespace));
+    const writes = useRights().write(tab.namespace);
     const empty = tab.query.trim() === "";
     const submit = () => {
         if (!empty) void run(tab);
@@ -99,9 +101,11 @@ export function Composer({ tabs, tab }: { tabs: Tab[]; tab: Tab }) {
                 <Button disabled={empty} onClick={() => void explain(tab, true)}>
                     Profile
                 </Button>
-                <DialogButton disabled={empty} dialog={(close) => <SaveDialog tab={tab} onClose={close} />}>
-                    Save
-                </DialogButton>
+                {writes && (
+                    <DialogButton disabled={empty} dialog={(close) => <SaveDialog tab={tab} onClose={close} />}>
+                        Save
+                    </DialogButton>
+                )}
                 <DialogButton
                     reads
                     disabled={collections.length === 0}

@@ -6,6 +6,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { type Api, call } from "@/api/call";
 import { savedQuery } from "@/api/catalog";
+import { useRights } from "@/api/rights";
 import { RemoteData } from "@/ui/RemoteData";
 import { IconAction, Input } from "@/ui/controls";
 import { ActionDialog } from "@/ui/dialogs";
@@ -31,6 +32,7 @@ function Saved({ namespace, matches }: { namespace: string; matches: Matches }) 
         PAGE,
         "queries",
     );
+    const writes = useRights().write(namespace);
     const [doomed, doom] = useState<Api["SavedQuery"]>();
     async function drop(name: string) {
         await call("delete", "/namespaces/{namespace}/queries/{name}", { path: { namespace, name }, once: true });
@@ -49,11 +51,13 @@ function Saved({ namespace, matches }: { namespace: string; matches: Matches }) 
                                     <ListItemButton onClick={() => void openSaved(namespace, one)}>
                                         <ListItemText primary={one.title} />
                                     </ListItemButton>
-                                    <IconAction
-                                        icon={mdiDeleteOutline}
-                                        label={`Delete ${one.title}`}
-                                        onClick={() => doom(one)}
-                                    />
+                                    {writes && (
+                                        <IconAction
+                                            icon={mdiDeleteOutline}
+                                            label={`Delete ${one.title}`}
+                                            onClick={() => doom(one)}
+                                        />
+                                    )}
                                 </ListItem>
                             ))}
                         </List>

@@ -1,7 +1,8 @@
 import { mdiChartLine, mdiCodeJson, mdiGraphOutline, mdiMapOutline, mdiTable } from "@mdi/js";
-import { Button, Link } from "@mui/material";
+import { Alert, Button, Link } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { collectionsQuery, savedQuery } from "@/api/catalog";
+import { useRights } from "@/api/rights";
 import { RemoteData } from "@/ui/RemoteData";
 import { Icon } from "@/ui/controls";
 import { Hint, Row, Tiles } from "@/ui/layout";
@@ -15,7 +16,10 @@ const SHOWN = 12;
 /** One-click example queries, shown until there are results. */
 export function Starters({ namespace }: { namespace: string }) {
     const { data: saved = [] } = useQuery(savedQuery(namespace));
+    const may = useRights();
     const collections = useQuery(collectionsQuery(namespace));
+    if (!may.read(namespace))
+        return <Alert severity="info">You have no role in {namespace}. Choose another namespace.</Alert>;
     return (
         <Panel title={`Ask ${namespace}`}>
             <Tiles least={290}>
@@ -37,8 +41,13 @@ export function Starters({ namespace }: { namespace: string }) {
                 {(all) =>
                     all.length === 0 ? (
                         <Hint>
-                            There is no data yet. <Link href={href("data", namespace, "+import")}>Import a file</Link>,
-                            or run <code>{'INSERT {name: "Alice"} INTO users'}</code>.
+                            There is no data yet.{" "}
+                            {may.write(namespace) && (
+                                <>
+                                    <Link href={href("data", namespace, "+import")}>Import a file</Link>, or run{" "}
+                                    <code>{'INSERT {name: "Alice"} INTO users'}</code>.
+                                </>
+                            )}
                         </Hint>
                     ) : (
                         <Row>

@@ -3,6 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
 import { POLL_MS } from "@/api/cache";
 import { type Api, call } from "@/api/call";
+import { useRights } from "@/api/rights";
 import { WriteButton } from "@/ui/controls";
 import { Hint, Row } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
@@ -111,7 +112,8 @@ export function Rebalancing({ shards, unsettled }: { shards: string[]; unsettled
     const { data: job } = query;
     const blocked = !job || isActive(job);
     const opens = (action: Action) => ({ children: action, onClick: () => open(action) });
-    const actions = (
+    const { operate } = useRights();
+    const actions = operate && (
         <>
             <WriteButton aria-haspopup="dialog" disabled={!job} {...opens("Add shards")} />
             <WriteButton aria-haspopup="dialog" disabled={blocked} {...opens("Split")} />
@@ -131,7 +133,7 @@ export function Rebalancing({ shards, unsettled }: { shards: string[]; unsettled
                         <JobView
                             job={last}
                             // Keyed by position, so that the focus stays when Pause becomes Resume.
-                            buttons={STEERING[last.state]?.map((action, at) => (
+                            buttons={(operate ? STEERING[last.state] : undefined)?.map((action, at) => (
                                 <WriteButton key={at} aria-haspopup="dialog" {...opens(action)} />
                             ))}
                         />

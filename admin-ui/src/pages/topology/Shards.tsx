@@ -2,6 +2,7 @@ import { Link } from "@mui/material";
 import { keepPreviousData, useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { useState } from "react";
 import { type Api, call } from "@/api/call";
+import { useRights } from "@/api/rights";
 import { RemoteData, Missing } from "@/ui/RemoteData";
 import { Check, Input, WriteButton } from "@/ui/controls";
 import { type Column, DataTable, figures } from "@/ui/DataTable";
@@ -99,6 +100,7 @@ export function Shards({
             ),
         },
     ];
+    const { operate } = useRights();
     const matches = ({ shard_id, health, replicas }: Shard) =>
         !(troubled && health === "healthy") &&
         [shard_id, ...replicas.map(({ node_id }) => node_id)].some((id) => id.includes(search.trim()));
@@ -116,7 +118,7 @@ export function Shards({
                         <Missing nodes={unreachable.map(({ node_id }) => node_id)} />
                         <DataTable
                             label="Shards"
-                            columns={columns}
+                            columns={operate ? columns : columns.slice(0, -1)}
                             rows={items.filter(matches)}
                             rowKey={({ shard_id }) => shard_id}
                             pageSize={25}

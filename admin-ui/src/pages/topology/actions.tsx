@@ -3,6 +3,7 @@
 import { Alert } from "@mui/material";
 import { useState } from "react";
 import { type Api, call } from "@/api/call";
+import { useRights } from "@/api/rights";
 import { Choice } from "@/ui/controls";
 import { ActionDialog, type Closable, DialogButton } from "@/ui/dialogs";
 
@@ -36,6 +37,7 @@ function DrainDialog({ node: { node_id, state }, onClose }: Closable & { node: N
 
 export function DrainButton({ node }: { node: Node }) {
     const verb = node.state === "leaving" ? "Undrain" : "Drain";
+    if (!useRights().operate) return null;
     return (
         <DialogButton
             aria-label={`${verb} ${node.node_id}`}

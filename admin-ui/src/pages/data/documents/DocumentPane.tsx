@@ -3,6 +3,7 @@ import { Button } from "@mui/material";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { useEffect, useMemo, useRef, useState } from "react";
 import { orNull } from "@/api/errors";
+import { useRights } from "@/api/rights";
 import { Editor } from "@/editor/Editor";
 import { MemberValue } from "@/results/MemberValue";
 import { RemoteData } from "@/ui/RemoteData";
@@ -72,6 +73,7 @@ function Leads({ address: { namespace, collection, key }, text }: { address: Add
 }
 
 function Editing({ address, base, draft, onClose }: Closable & { address: Address; base: Version; draft?: Draft }) {
+    const writes = useRights().write(address.namespace);
     const original = useMemo(() => indented(base.text), [base.text]);
     const size = useMemo(() => new Blob([base.text]).size, [base.text]);
     const [conflict, setConflict] = useState<{ mine: Draft; theirs: Version | null }>();
@@ -87,8 +89,9 @@ function Editing({ address, base, draft, onClose }: Closable & { address: Addres
         },
     });
     const save = () => {
-        if (draft && !isPending) mutate(draft);
+        if (writes && draft && !isPending) mutate(draft);
     };
+    const edit = (text: string) => setDraft(address, text === original && !isPending ? undefined : { base, text });
     const discard = () => {
         setDraft(address, undefined);
         reset();
@@ -100,28 +103,34 @@ function Editing({ address, base, draft, onClose }: Closable & { address: Addres
                 label="Document"
                 height="max(300px, 100vh - 350px)"
                 value={draft?.text ?? original}
-                onChange={(text) => setDraft(address, text === original && !isPending ? undefined : { base, text })}
+                onChange={writes ? edit : undefined}
                 onSubmit={save}
             />
             <Row>
-                <WriteButton variant="contained" disabled={!draft} loading={isPending} onClick={save}>
-                    Save
-                </WriteButton>
-                <Button disabled={!draft} onClick={discard}>
-                    Discard
-                </Button>
+                {writes && (
+                    <WriteButton variant="contained" disabled={!draft} loading={isPending} onClick={save}>
+                        Save
+                    </WriteButton>
+                )}
+                {(writes || draft) && (
+                    <Button disabled={!draft} onClick={discard}>
+                        Discard
+                    </Button>
+                )}
                 <Hint sx={{ mr: "auto" }}>
                     {bytes(size)}
                     {draft && ", not saved"}
                 </Hint>
-                <DialogButton
-                    color="error"
-                    dialog={(close) => (
-                        <DeleteDialog address={address} version={base} onDeleted={onClose} onClose={close} />
-                    )}
-                >
-                    Delete
-                </DialogButton>
+                {writes && (
+                    <DialogButton
+                        color="error"
+                        dialog={(close) => (
+                            <DeleteDialog address={address} version={base} onDeleted={onClose} onClose={close} />
+                        )}
+                    >
+                        Delete
+                    </DialogButton>
+                )}
             </Row>
             <ErrorAlert error={error} />
             {conflict && (

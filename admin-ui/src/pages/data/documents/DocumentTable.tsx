@@ -1,6 +1,7 @@
 import { Link, styled } from "@mui/material";
 import { useState } from "react";
 import type { Place } from "@/api/catalog";
+import { useRights } from "@/api/rights";
 import { Embedding } from "@/results/Embedding";
 import { EndLink } from "@/results/EndLink";
 import { attributes } from "@/results/shapes";
@@ -70,6 +71,7 @@ interface Props {
 export function DocumentTable({ place, items, current, empty, order, selected, onSelect }: Props) {
     const [edited, edit] = useState<Cell>();
     const [anchor, setAnchor] = useState<string>();
+    const writes = useRights().write(place.namespace);
     const keys = items.map(({ key }) => key);
     const chosen = keys.filter((key) => selected.has(key)).length;
 
@@ -119,6 +121,15 @@ export function DocumentTable({ place, items, current, empty, order, selected, o
         if (dimensions) return <Embedding of={address} attribute={name} dimensions={dimensions} />;
         if (isEnd(name) && typeof value === "string")
             return <EndLink reference={value} home={place.namespace} tabIndex={-1} />;
+        const content =
+            typeof size === "number" ? (
+                <>
+                    {abbreviate(value, 40)} <Hint>({bytes(size)})</Hint>
+                </>
+            ) : (
+                shown(value)
+            );
+        if (!writes) return content;
         const usual = () =>
             kindOf(items.map(({ doc }) => member(doc, name)).find((one) => one !== undefined && one !== null));
         return (
@@ -130,13 +141,7 @@ export function DocumentTable({ place, items, current, empty, order, selected, o
                 tabIndex={-1}
                 onClick={({ currentTarget }) => edit({ address, name, usual: usual(), anchor: currentTarget })}
             >
-                {typeof size === "number" ? (
-                    <>
-                        {abbreviate(value, 40)} <Hint>({bytes(size)})</Hint>
-                    </>
-                ) : (
-                    shown(value)
-                )}
+                {content}
             </button>
         );
     }

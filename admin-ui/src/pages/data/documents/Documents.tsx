@@ -2,6 +2,7 @@ import { Box, Button, LinearProgress } from "@mui/material";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import type { Place } from "@/api/catalog";
+import { useRights } from "@/api/rights";
 import { matching, written } from "@/aql/filter";
 import { typedParameters } from "@/aql/text";
 import { ExportDialog } from "@/results/ExportDialog";
@@ -136,20 +137,23 @@ function viewOrError(parameters: URLSearchParams): View | Error {
 export function Documents({ place, documentKey }: { place: Place; documentKey?: string }) {
     const parameters = useParameters();
     const view = viewOrError(parameters);
+    const writes = useRights().write(place.namespace);
     const open = (key = "") =>
         location.assign(withParameters(documentHref(place.namespace, place.collection, key), parameters));
     const actions = (
         <>
             <Hint sx={{ mr: 1, display: { xs: "none", lg: documentKey ? "none" : "inline" } }}>
-                Click a value to edit it · arrow keys move between cells
+                {writes ? "Click a value to edit it · arrow" : "Arrow"} keys move between cells
             </Hint>
             <OpenByKey onOpen={open} />
-            <DialogButton
-                variant="contained"
-                dialog={(close) => <NewDocument place={place} onCreated={open} onClose={close} />}
-            >
-                New document
-            </DialogButton>
+            {writes && (
+                <DialogButton
+                    variant="contained"
+                    dialog={(close) => <NewDocument place={place} onCreated={open} onClose={close} />}
+                >
+                    New document
+                </DialogButton>
+            )}
         </>
     );
     return (

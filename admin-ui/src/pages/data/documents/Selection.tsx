@@ -7,6 +7,7 @@ import { refresh } from "@/api/cache";
 import { call } from "@/api/call";
 import type { Place } from "@/api/catalog";
 import { problemOf } from "@/api/errors";
+import { useRights } from "@/api/rights";
 import { ActionDialog, type Closable, DialogButton } from "@/ui/dialogs";
 import { downloadJson } from "@/ui/download";
 import { ErrorAlert } from "@/ui/ErrorAlert";
@@ -89,6 +90,7 @@ export function Selection(props: Props) {
             }
         },
     });
+    const writes = useRights().write(place.namespace);
     const none = items.length === 0;
     return (
         <Row role="group" aria-label="Selection">
@@ -99,13 +101,15 @@ export function Selection(props: Props) {
             <Button disabled={none} onClick={() => mutate("file")}>
                 Export selected
             </Button>
-            <DialogButton
-                color="error"
-                disabled={none}
-                dialog={(close) => <DeleteSelected {...props} onClose={close} />}
-            >
-                Delete selected
-            </DialogButton>
+            {writes && (
+                <DialogButton
+                    color="error"
+                    disabled={none}
+                    dialog={(close) => <DeleteSelected {...props} onClose={close} />}
+                >
+                    Delete selected
+                </DialogButton>
+            )}
             <ErrorAlert error={error} />
         </Row>
     );

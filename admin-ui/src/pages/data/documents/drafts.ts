@@ -1,5 +1,6 @@
 /** Unsaved edits, which survive navigation and reloads. */
 
+import { useSession } from "@/api/session";
 import { persistedStore } from "@/workspace/persistedStore";
 import type { Address, Version } from "./stored";
 
@@ -25,5 +26,7 @@ export function settle(address: Address, saved: Draft, base: Version): void {
 }
 
 addEventListener("beforeunload", (event) => {
+  // A change of user must not be held up; the drafts wait in the storage.
+  if (useSession.getState().phase === "leaving") return;
   if (Object.values(useDrafts.getState()).some(Boolean)) event.preventDefault();
 });

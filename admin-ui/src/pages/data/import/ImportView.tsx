@@ -1,9 +1,11 @@
 import { Box, Button, LinearProgress, Link, Stack, Typography } from "@mui/material";
 import { useMutation } from "@tanstack/react-query";
 import { useRef, useState } from "react";
+import { useRights } from "@/api/rights";
 import { WriteButton } from "@/ui/controls";
 import { ErrorAlert } from "@/ui/ErrorAlert";
 import { Hint } from "@/ui/layout";
+import { NotAllowed } from "@/ui/NotAllowed";
 import { Panel } from "@/ui/Panel";
 import { href } from "@/ui/route";
 import { toCatalogName } from "@/values/format";
@@ -94,8 +96,10 @@ function Upload({ namespace, into }: Props) {
 }
 
 export function ImportView(props: Props) {
-    const { job } = useJob();
+    const may = useRights();
+    const job = useJob(({ job }) => (job && may.write(job.namespace) ? job : undefined));
     const { namespace } = job ?? props;
+    if (!may.write(namespace)) return <NotAllowed needs={`writer in ${namespace}`} />;
     return (
         <Stack>
             <Typography variant="h1">

@@ -1,0 +1,76 @@
+/** Single sign-on: the authorization code flow with PKCE. The node exchanges the code, so the page contacts no other host. */
+
+import { type Api, call } from "./call";
+import { logInWithToken } from "./login";
+import { useSession } from "./session";
+
+interface Attempt {
+  state: string;
+  verifier: string;
+  issuer: string;
+  hash: string;
+}
+
+const ATTEMPT = "themis.sign-on";
+const ASK_AGAIN = "themis.signed-off";
+
+const redirectUri = () => new URL("./", location.href).href;
+const random = () => base64url(crypto.getRandomValues(new Uint8Array(32)));
+
+function base64url(bytes: Uint8Array): string {
+  return btoa(String.fromCharCode(...bytes))
+    .replaceAll("+", "-")
+    .replaceAll("/", "_")
+    .replaceAll("=", "");
+}
+
+/** After a logout the provider must ask who it is, or its own session would let the next person in. */
+export function signOff(): void {
+  localStorage.setItem(ASK_AGAIN, "true");
+}
+
+/** Leaves for the provider's login page. */
+export async function signOn({ issuer, client_id, scope, authorization_endpoint = "" }: Api["OidcClient"]) {
+  if (!/^https?:\/\//.test(authorization_endpoint)) throw new Error(`${issuer} names no login page.`);
+  const attempt: Attempt = { state: random(), verifier: random(), issuer, hash: location.hash };
+  const digest = await crypto.subtle.digest("SHA-256", new TextEncoder().encode(attempt.verifier));
+  const url = new URL(authorization_endpoint);
+  const parameters = {
+    response_type: "code",
+    client_id,
+    scope,
+    redirect_uri: redirectUri(),
+    state: attempt.state,
+    code_challenge: base64url(new Uint8Array(digest)),
+    code_challenge_method: "S256",
+    ...(localStorage.getItem(ASK_AGAIN) && { prompt: "login" }),
+  };
+  for (const [name, value] of Object.entries(parameters)) url.searchParams.set(name, value);
+  sessionStorage.setItem(ATTEMPT, JSON.stringify(attempt));
+  useSession.setState({ phase: "leaving" });
+  location.assign(url);
+}
+
+async function redeem(answer: URLSearchParams, attempt: Attempt | null): Promise<void> {
+  if (attempt?.state !== answer.get("state") || (answer.get("iss") ?? attempt.issuer) !== attempt.issuer)
+    throw new Error("This sign-on was not started in this window. Try again.");
+  const code = answer.get("code");
+  if (!code) throw new Error(`The provider refused: ${answer.get("error_description") ?? answer.get("error") ?? ""}`);
+  const body = { code, code_verifier: attempt.verifier, redirect_uri: redirectUri() };
+  await logInWithToken((await call("post", "/access/login/oidc", { body, token: null })).token);
+  localStorage.removeItem(ASK_AGAIN);
+}
+
+/** Completes a sign-on, if the provider has sent the browser here. The login page shows a failure. */
+export async function finishSignOn(): Promise<void> {
+  const answer = new URLSearchParams(location.search);
+  if (!answer.has("code") && !answer.has("error")) return;
+  const attempt = JSON.parse(sessionStorage.getItem(ATTEMPT) ?? "null") as Attempt | null;
+  sessionStorage.removeItem(ATTEMPT);
+  history.replaceState(null, "", location.pathname + (attempt?.hash ?? ""));
+  try {
+    await redeem(answer, attempt);
+  } catch (error) {
+    if (!useSession.getState().token) useSession.setState({ failure: error as Error });
+  }
+}

@@ -1,0 +1,67 @@
+/** What several sections of the Access page use. */
+
+import { Autocomplete, TextField } from "@mui/material";
+import { queryOptions } from "@tanstack/react-query";
+import type { ReactNode } from "react";
+import { call } from "@/api/call";
+import type { Column } from "@/ui/DataTable";
+import { ActionDialog, DialogButton } from "@/ui/dialogs";
+import { moment } from "@/values/format";
+
+export const usersQuery = queryOptions({
+    queryKey: ["users"],
+    queryFn: async () => (await call("get", "/access/users", {})).items,
+});
+
+export function times<T>(name: string, value: (row: T) => string): Column<T> {
+    return { name, value, cell: (row) => moment(value(row)) };
+}
+
+interface RemovalProps {
+    verb: string;
+    /** Completes the verb: "Remove" "the user ann". */
+    what: string;
+    act: () => Promise<string>;
+    children: ReactNode;
+}
+
+/** A button in a row, which asks before it acts. */
+export function Removal({ verb, what, act, children }: RemovalProps) {
+    return (
+        <DialogButton
+            color="error"
+            aria-label={`${verb} ${what}`}
+            dialog={(close) => (
+                <ActionDialog danger title={`${verb} ${what}?`} verb={verb} act={act} onClose={close}>
+                    {children}
+                </ActionDialog>
+            )}
+        >
+            {verb}
+        </DialogButton>
+    );
+}
+
+interface NameProps {
+    label: string;
+    hint?: string;
+    autoFocus?: boolean;
+    known: readonly string[];
+    value: string;
+    onChange: (value: string) => void;
+}
+
+/** A name with suggestions. Any can be typed, because not everybody may list users and namespaces. */
+export function NameInput({ label, hint, autoFocus, known, value, onChange }: NameProps) {
+    return (
+        <Autocomplete
+            freeSolo
+            disableClearable
+            size="small"
+            options={known}
+            inputValue={value}
+            onInputChange={(_, typed) => onChange(typed.trim())}
+            renderInput={(input) => <TextField {...input} autoFocus={autoFocus} label={label} helperText={hint} />}
+        />
+    );
+}
