@@ -14,6 +14,14 @@ for (const [name, scene] of Object.entries(SCENES).filter((_, at) => at % ONE_OF
   });
 }
 
+test("an open cluster needs no login, and says that it is open", async ({ user, page }) => {
+  await page.goto(LINK);
+  await user.press("Open cluster", "link");
+  await user.sees("This cluster is open.");
+  await user.press("Switch to enforced");
+  await user.sees("First create a user, and make it an admin of all namespaces.");
+});
+
 test("the checks find what is planted: a barrier, an inline script, a request to another node", async ({
   user,
   page,

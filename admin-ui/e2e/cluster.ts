@@ -8,11 +8,14 @@ import { promisify } from "node:util";
 export const ROOT = resolve(import.meta.dirname, "../..");
 export const PYTHON = join(ROOT, ".venv/bin/python");
 
-async function python(...words: string[]): Promise<string> {
+export async function python(...words: string[]): Promise<string> {
   return (await promisify(execFile)(PYTHON, words, { cwd: ROOT })).stdout;
 }
 
 export class Cluster {
+  /** For `ask`. */
+  token?: string;
+
   constructor(
     readonly data: string,
     readonly port: number,
@@ -45,7 +48,11 @@ export class Cluster {
     const answer = await fetch(this.endpoint() + path, {
       method,
       body: text,
-      headers: { "Content-Type": "application/json", Connection: "close" },
+      headers: {
+        "Content-Type": "application/json",
+        Connection: "close",
+        ...(this.token && { Authorization: `Bearer ${this.token}` }),
+      },
     });
     if (!answer.ok) throw new Error(`${method} ${path}: ${await answer.text()}`);
     return answer.text();

@@ -9,6 +9,8 @@ interface Fixtures {
   user: User;
   /** A new namespace. */
   namespace: string;
+  /** Where the browser may send requests. */
+  origins: string[];
   /** What no test may leave behind: a request to another host, a report of the policy, an uncaught error. */
   offences: string[];
 }
@@ -21,11 +23,12 @@ export const test = base.extend<Fixtures>({
     await cluster.ask("POST", "/namespaces", { name });
     await use(name);
   },
+  origins: ({ cluster }, use) => use([cluster.endpoint()]),
   offences: [
-    async ({ context, cluster }, use) => {
+    async ({ context, origins }, use) => {
       const offences: string[] = [];
       context.on("request", (request) => {
-        if (new URL(request.url()).origin !== cluster.endpoint()) offences.push(`request: ${request.url()}`);
+        if (!origins.includes(new URL(request.url()).origin)) offences.push(`request: ${request.url()}`);
       });
       context.on("weberror", (error) => offences.push(`error: ${error.error().stack ?? ""}`));
       context.on("console", (message) => {

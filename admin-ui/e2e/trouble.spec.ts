@@ -29,6 +29,9 @@ test("nodes die while the page is open: one, then the majority", async ({ user, 
   await user.sees(/As of \d+ s ago/);
   await expect(user.rows("Documents")).toHaveCount(16);
   await expect(user.the("button", "New document")).toBeDisabled();
+  // The page asks who its user is before it shows anything, which must not need a majority.
+  await user.page.reload();
+  await user.sees("node-1 is cut off from node-2, node-3.");
 });
 
 test("the page's own node hangs, dies and comes back", async ({ user, cluster }) => {
