@@ -65,3 +65,11 @@ def test_a_build_in_runs_gives_the_same_bytes(texts: list[str], postings_max: in
     with patch.object(inverted_index, "_POSTINGS_MAX", postings_max):
         form.build(pages, in_runs)
     assert in_runs.sections == at_once.sections
+
+
+@given(texts=_TEXTS, data=st.data())
+def test_totals_count_the_live_rows_whatever_was_asked_before(texts: list[str], data: st.DataObject) -> None:
+    words = segment(texts).content[BODY]
+    for live in data.draw(st.lists(st.lists(st.booleans(), min_size=len(texts), max_size=len(texts)), max_size=4)):
+        lengths = [len(text.split()) for text, is_live in zip(texts, live, strict=True) if is_live and text]
+        assert words.totals(np.array(live, np.bool_)) == (len(lengths), sum(lengths))

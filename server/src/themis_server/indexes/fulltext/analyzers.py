@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from functools import cache
+from itertools import chain
 from typing import Any, Final, NamedTuple
 from unicodedata import normalize, unidata_version
 
@@ -103,7 +104,7 @@ class TermCache(dict[str, tuple[str, ...]]):
     def __init__(self, analyzer: str) -> None:
         super().__init__()
         language = _LANGUAGES[analyzer]
-        self._stem = Stemmer.Stemmer(language.stemmer).stemWord
+        self._stem = Stemmer.Stemmer(language.stemmer, 0).stemWord  # without a cache of its own
         self._elisions = frozenset(language.elisions.split())
         self._foreign = re.compile(f"[^{language.letters}']+")
 
@@ -112,13 +113,18 @@ class TermCache(dict[str, tuple[str, ...]]):
             self.clear()
         head, _, rest = word.partition("'")
         own = rest if rest and head in self._elisions else word
-        if not own.isascii():
+        found: tuple[str, ...]
+        if own.isascii():
+            found = (self._term(own),)
+        else:
             own = self._foreign.sub(_fold_accents, own)
-        spellings = dict.fromkeys((own, _without_accents(own)))
-        # A stemmer without a possessive rule strips the s of McDonald's and leaves the apostrophe.
-        stems = [_without_accents(self._stem(spelling)).rstrip("'") for spelling in spellings]
-        found = self[word] = tuple(dict.fromkeys(stems))
+            found = tuple(dict.fromkeys(map(self._term, (own, _without_accents(own)))))
+        self[word] = found
         return found
+
+    def _term(self, spelling: str) -> str:
+        # A stemmer without a possessive rule strips the s of McDonald's and leaves the apostrophe.
+        return _without_accents(self._stem(spelling)).rstrip("'")
 
 
 def _fold_accents(letters: re.Match[str]) -> str:
@@ -136,7 +142,7 @@ def query_terms(text: str, analyzer: str) -> list[str]:
 
 def index_terms(text: str, analyzer: str) -> list[str]:
     """Return all terms under which a text is indexed."""
-    return [term for found in terms_by_position(text, analyzer) for term in found]
+    return list(chain.from_iterable(terms_by_position(text, analyzer)))
 
 
 def terms_by_position(text: str, analyzer: str) -> list[tuple[str, ...]]:

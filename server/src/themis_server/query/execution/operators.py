@@ -23,6 +23,8 @@ _MOST: Final = INTEGER_MAX
 _EXACT: Final = 1 << 53
 """From here on, floats cannot represent every integer."""
 _LINEAR_SEARCH_MAX: Final = 16
+_LINEAR_SEARCHES_MAX: Final = 8
+"""Building a set costs about as much as this many searches of the array."""
 _RECENT_ARRAYS_MAX: Final = 8
 
 
@@ -148,12 +150,13 @@ def is_in(value: Any, array: Any) -> bool:
 
 
 def _cached_set(array: list[Any]) -> ValueSet | None:
-    """Return an array as a set if it was searched recently, since it is then probably the same for all rows."""
+    """Return an array as a set if it was searched often, since it is then probably the same for all rows."""
     cached = _recent_arrays.get(id(array))
     if cached is None or cached.array is not array:
         _recent_arrays.put(id(array), _CachedArray(array))
         return None
-    if cached.members is None:
+    cached.searches += 1
+    if cached.members is None and cached.searches > _LINEAR_SEARCHES_MAX:
         cached.members = ValueSet(array)
     return cached.members
 
@@ -196,11 +199,12 @@ class ValueSet:
 
 
 class _CachedArray:
-    __slots__ = ("array", "members")
+    __slots__ = ("array", "members", "searches")
 
     def __init__(self, array: list[Any]) -> None:
         self.array = array
         self.members: ValueSet | None = None
+        self.searches = 1
 
 
 _recent_arrays: Final[LruCache[int, _CachedArray]] = LruCache(_RECENT_ARRAYS_MAX)

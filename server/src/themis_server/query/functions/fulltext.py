@@ -84,14 +84,16 @@ def words(run: Run, value: Any, analyzer: Any, with_unaccented: Any = True) -> l
         return list(_flatten(value))
     if not to_bool(with_unaccented):
         return [word for text in strings_in(value) for word in query_terms(text, check_analyzer(analyzer))]
-    cache = run.shared("words", lambda: LruCache[Any, list[str]](_CACHE_SIZE))
-    key = (check_analyzer(analyzer), value) if value.__class__ is str else None
-    found = cache.get(key)
-    if found is None:
-        found = [word for text in strings_in(value) for word in index_terms(text, check_analyzer(analyzer))]
-        if key is not None:
-            cache.put(key, found)
+    if value.__class__ is not str:
+        return [word for text in strings_in(value) for word in index_terms(text, check_analyzer(analyzer))]
+    cache, key = run.shared("words", _words_cache), (check_analyzer(analyzer), value)
+    if (found := cache.get(key)) is None:
+        cache.put(key, found := index_terms(value, analyzer))
     return found
+
+
+def _words_cache() -> LruCache[tuple[str, str], list[str]]:
+    return LruCache(_CACHE_SIZE)
 
 
 def _flatten(value: Any) -> Iterator[Any]:
