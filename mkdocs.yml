@@ -223,3 +223,4 @@ nav:
       - 0044 A move copies rows into a live shard: adr/0044-moves-copy-into-live-shards.md
       - 0045 The entity cache protects its hot set: adr/0045-the-second-cache-level-holds-keys.md
       - 0046 Vector indexes keep our own IVF: adr/0046-our-own-vector-segments.md
+      - 0047 Full-text search keeps our own index: adr/0047-our-own-inverted-index.md
