@@ -117,14 +117,16 @@ class InlineStore:
         self._reads = reads
         self._prefetched = prefetched
         self._budget = budget
+        self._reader: InlineReader | None = None
         self._view: _View | None = None
+        """Set once the reader has passed the guard."""
         self._single_reads = 0
         self._prefers_barrier = prefers_barrier
 
     def close(self) -> None:
         """Release the view."""
-        if self._view is not None:
-            self._view.reader.release()
+        if self._reader is not None:
+            self._reader.release()
 
     def _view_of(self, collection: Collection) -> _View:
         view = self._view or self._open_view()
@@ -138,10 +140,11 @@ class InlineStore:
         read = self._reads.begin_local_read(self._request.fragment_shards)
         if read is None:
             raise NeedsWorker
-        view = self._view = _View(InlineReader(self._sources.cache, self._budget), read)
+        self._reader = InlineReader(self._sources.cache, self._budget)
         if not self._reads.end_local_read(read):
             raise NeedsWorker
-        return view
+        self._view = _View(self._reader, read)
+        return self._view
 
     # The catalog
 
