@@ -211,7 +211,7 @@ async def test_a_write_to_another_attribute_changes_no_row(node: _Node) -> None:
     await node.check()
     node.held.add("FlushKeys")
     node.fed.mutate(*[put(number, b'{"b":1,"a":"w%d"}' % number) for number in range(50)])
-    (absorbed,) = await node.search(*await node.begin()) or ()
+    (absorbed,) = await node.search(*await node.begin()) or []
     node.held.clear()
     await node.settle()
     assert absorbed.live is None

@@ -122,7 +122,7 @@ class _Inverter(dict[str, list[int]]):
         """Return the sections of the field."""
         terms = np.frombuffer(b"".join(map(term_digest, self._ids)), _TERM)
         order, lengths = terms.argsort(), np.frombuffer(self._lengths, np.uint32)
-        keys = order.argsort()[np.frombuffer(self.tokens, np.uint32)] << _ROW_BITS
+        keys: IntArray = order.argsort()[np.frombuffer(self.tokens, np.uint32)] << _ROW_BITS
         keys |= np.arange(len(lengths)).repeat(lengths)
         keys, counts = count_distinct(keys)
         postings = np.empty((len(keys), 2), np.uint32)

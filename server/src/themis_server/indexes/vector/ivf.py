@@ -108,7 +108,7 @@ def _train_centroids(
         centroids = sample[random.choice(len(sample), count, replace=False)]  # reseed empty clusters
         centroids[groups] = [sample[members].sum(axis=0) for members in np.split(order, starts[1:])]
         centroids /= np.maximum(np.linalg.norm(centroids, axis=1, keepdims=True), np.float32(1e-30))
-    return cast(Floats, centroids)
+    return centroids
 
 
 def _calibrate(

@@ -107,6 +107,7 @@ class VectorFormat:
             return found
 
         lists = partition(approximate, records["length"].copy())
+        order: Rows
         if lists is None:
             order, header, centroids = np.arange(len(records)), _Header(), []
         else:
