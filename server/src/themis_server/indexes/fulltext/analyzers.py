@@ -77,6 +77,8 @@ All others make another letter: Indic and Thai vowel signs and tones, the voicin
 """
 _PLAIN_LETTERS: Final = str.maketrans({"æ": "ae", "œ": "oe", "ø": "o", "ł": "l", "đ": "d", "ħ": "h", "\u0131": "i"})
 """Ligatures and letters with a stroke, which Unicode does not decompose."""
+_CACHED_WORD_MAX: Final = 64
+"""Inline queries fill this cache in the node itself, which has no memory limit."""
 _CACHE_SIZE: Final = 100_000
 
 
@@ -119,7 +121,8 @@ class TermCache(dict[str, tuple[str, ...]]):
         else:
             own = self._foreign.sub(_fold_accents, own)
             found = tuple(dict.fromkeys(map(self._term, (own, _without_accents(own)))))
-        self[word] = found
+        if len(word) <= _CACHED_WORD_MAX:
+            self[word] = found
         return found
 
     def _term(self, spelling: str) -> str:
