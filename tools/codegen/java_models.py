@@ -12,7 +12,16 @@ from dataclasses import dataclass
 from typing import Final
 
 from tools.codegen.ir import Alias, Anything, Api, Array, Field, FreeMap, Named, Pair, Scalar, Struct, Type
-from tools.codegen.java_text import check_type_names, component_name, constant_name, file_head, javadoc, listed, quoted
+from tools.codegen.java_text import (
+    LINE_LENGTH,
+    check_type_names,
+    component_name,
+    constant_name,
+    file_head,
+    javadoc,
+    listed,
+    quoted,
+)
 from tools.codegen.source import SpecError
 
 __all__ = ["emit_java_models", "type_text"]
@@ -291,6 +300,8 @@ class _Emitter:
         about = javadoc("Describes it without its secret.", "  ", tags=[("@return", "the components as text")])
         first, *others = operands
         lines = [f"    return {first}", *(f"        + {operand}" for operand in others)]
+        if len(line := f"    return {' + '.join(operands)}") < LINE_LENGTH:
+            lines = [line]
         return [about, "  @Override", "  public String toString() {", *lines[:-1], f"{lines[-1]};", "  }"]
 
     def local(self, name: str) -> str:

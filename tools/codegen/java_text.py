@@ -29,7 +29,7 @@ __all__ = [
 
 PACKAGE: Final = "dev.themisdb.client.generated"
 
-_LINE_LENGTH: Final = 100
+LINE_LENGTH: Final = 100
 _SNAKE: Final = re.compile(r"[a-z][a-z0-9]*(_[a-z0-9]+)*")
 _CAMEL: Final = re.compile(r"[a-z]+([A-Z][a-z0-9]*)*")
 # Code that is a member of a class, or of this one: `#version`, `ErrorCode#DISK_FULL`.
@@ -65,9 +65,9 @@ def file_head(imports: Iterable[str] = (), package: str = PACKAGE) -> str:
 def javadoc(text: str, indent: str = "", *, more: Sequence[str] = (), tags: Sequence[tuple[str, str]] = ()) -> str:
     """A documentation comment; `more` are further paragraphs, `tags` pairs such as (`@param urn`, its text)."""
     first = _escaped(text)
-    if not more and not tags and len(indent) + len(first) + 7 <= _LINE_LENGTH:
+    if not more and not tags and len(indent) + len(first) + 7 <= LINE_LENGTH:
         return f"{indent}/** {first} */"
-    width = _LINE_LENGTH - len(indent) - 3
+    width = LINE_LENGTH - len(indent) - 3
     lines = wrap_prose(first, width, _SPANS)
     for paragraph in more:
         lines += ["", *wrap_prose(f"<p>{_escaped(paragraph)}", width, _SPANS)]
@@ -103,28 +103,28 @@ def listed(prefix: str, items: Sequence[str], suffix: str, indent: str) -> str:
     An item that is too long for a line of its own is broken after each of its annotations.
     """
     line = f"{indent}{prefix}{', '.join(items)}{suffix}"
-    if len(line) <= _LINE_LENGTH:
+    if len(line) <= LINE_LENGTH:
         return line
     inner = indent + "    "
     together = f"{inner}{', '.join(items)}{suffix}"
-    if len(together) <= _LINE_LENGTH:
+    if len(together) <= LINE_LENGTH:
         return f"{indent}{prefix}\n{together}"
     lines = [_component(item, inner, len(suffix)) for item in items]
     return f"{indent}{prefix}\n" + ",\n".join(lines) + suffix
 
 
 def _component(item: str, indent: str, room: int) -> str:
-    if len(indent) + len(item) + room <= _LINE_LENGTH:
+    if len(indent) + len(item) + room <= LINE_LENGTH:
         return f"{indent}{item}"
     # @Nullable belongs to the type and stays with it.
     pieces = re.findall(r"@(?!Nullable)\w+(?:\([^)]*\))?(?= )|\S.*", item)
-    if len(pieces) < 2 or max(len(piece) for piece in pieces) + len(indent) + 4 + room > _LINE_LENGTH:
+    if len(pieces) < 2 or max(len(piece) for piece in pieces) + len(indent) + 4 + room > LINE_LENGTH:
         raise SpecError(f"{item} does not fit into a line of Java; teach the emitter to break it")
     glue = f"\n{indent}    "
     *annotations, rest = pieces
     # As google-java-format has it: annotations with arguments share a line if all of them fit into it.
     together = f"{indent}{' '.join(annotations)}"
-    if len(together) <= _LINE_LENGTH and all(annotation.endswith(")") for annotation in annotations):
+    if len(together) <= LINE_LENGTH and all(annotation.endswith(")") for annotation in annotations):
         return f"{together}{glue}{rest}"
     return f"{indent}{glue.join(pieces)}"
 
@@ -138,7 +138,7 @@ def running(flow: str, indent: str) -> str:
         (begin, f"{indent}    {arrow}", f"{indent}        {flow});"),
     )
     for lines in layouts:
-        if len(lines[-1]) <= _LINE_LENGTH:
+        if len(lines[-1]) <= LINE_LENGTH:
             return "\n".join(lines)
     raise SpecError(f"{flow} does not fit into a line of Java; teach the emitter to break it")
 

@@ -38,8 +38,6 @@ public record Login(
    */
   @Override
   public String toString() {
-    return "Login[user="
-        + user
-        + ", password=..., newPassword=...]";
+    return "Login[user=" + user + ", password=..., newPassword=...]";
   }
 }

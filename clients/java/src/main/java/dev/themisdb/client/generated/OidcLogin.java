@@ -36,8 +36,6 @@ public record OidcLogin(
    */
   @Override
   public String toString() {
-    return "OidcLogin[code=..., codeVerifier=..., redirectUri="
-        + redirectUri
-        + "]";
+    return "OidcLogin[code=..., codeVerifier=..., redirectUri=" + redirectUri + "]";
   }
 }

@@ -45,10 +45,6 @@ public record OidcToken(
    */
   @Override
   public String toString() {
-    return "OidcToken[token=..., user="
-        + user
-        + ", expiresAt="
-        + expiresAt
-        + "]";
+    return "OidcToken[token=..., user=" + user + ", expiresAt=" + expiresAt + "]";
   }
 }

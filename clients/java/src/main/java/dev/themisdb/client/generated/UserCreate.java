@@ -31,8 +31,6 @@ public record UserCreate(String name, @Nullable String password) {
    */
   @Override
   public String toString() {
-    return "UserCreate[name="
-        + name
-        + ", password=...]";
+    return "UserCreate[name=" + name + ", password=...]";
   }
 }
