@@ -112,7 +112,9 @@ test("a query is stopped from its tab, and from the list of all running ones", a
       .getByRole("cell", { name: /^([2-9]|\d\d)(\.\d+)? s$/ }),
   ).toBeVisible();
   await user.press("As tables", "checkbox");
-  await expect(user.cells("Queries at once").nth(1)).toHaveText(/^[1-9]/);
+  // Each node samples by its own clock, so the newest row may lack this one.
+  const latest = user.the("table", "Queries at once").locator("tbody tr:nth-child(-n+2) td:nth-child(2)");
+  await expect(latest).toContainText([/^[1-9]/]);
   await user.rows("Queries").filter({ hasText: ENDLESS }).getByRole("button", { name: "End" }).click();
   await user.confirm("End");
   await user.sees("The query was stopped.");
