@@ -373,8 +373,8 @@ def new_value_in_a_request(document: Document) -> None:
 
 @additive
 def new_error_code(document: Document) -> None:
-    document["x-themis-error-codes"]["quota_exceeded"] = {"status": 429, "retryable": "yes", "scope": "request"}
-    entity(document, "put")["responses"]["429"]["x-themis-codes"].append("quota_exceeded")
+    document["x-themis-error-codes"]["license_expired"] = {"status": 429, "retryable": "yes", "scope": "request"}
+    entity(document, "put")["responses"]["429"]["x-themis-codes"].append("license_expired")
 
 
 @additive
