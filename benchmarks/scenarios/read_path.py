@@ -76,7 +76,7 @@ def _absent_keys(bench: Bench, keys: Sequence[str]) -> Figure:
         for node in (cached, uncached):
             fill(node.port, stored)
         taken = rounds.alternate(bench.effort, [rounds.contender(node, load) for node in (cached, uncached)])
-    return _compare(f"batch_get of {_BATCH} absent keys, of the same without the cache", *taken)
+    return _compare(f"batch_get of {_BATCH} absent keys, of the same without the cache", taken)
 
 
 def _absent_values(bench: Bench) -> Figure:
@@ -104,7 +104,7 @@ def _absent_values(bench: Bench) -> Figure:
     if not answered:
         raise servers.ServerError("no lookup was answered by a Bloom filter")
     note = f"{passed / (answered + passed):.2%} false positives"
-    return _compare("index lookup of an absent value, of the same without Bloom filters", *taken, note=note)
+    return _compare("index lookup of an absent value, of the same without Bloom filters", taken, note=note)
 
 
 def _hot_key(bench: Bench, keys: Sequence[str]) -> list[Figure]:
@@ -122,14 +122,15 @@ def _hot_key(bench: Bench, keys: Sequence[str]) -> list[Figure]:
             target = wrk.Target(node.client_host, node.client_port, load.requests)
             contenders.append(cluster.contender(clusters.NodeRequests([target]), load.connections))
         taken = rounds.alternate(bench.effort, contenders)
-    return [_compare("forwarded strong GET of one key, c=64, of that of many keys", *taken)]
+    return [_compare("forwarded strong GET of one key, c=64, of that of many keys", taken)]
 
 
 def _load(bench: Bench, name: str, asked: Iterable[bytes], connections: int) -> Load:
     return Load(requests.write_file(bench.scratch / f"{name}.requests", asked), connections)
 
 
-def _compare(name: str, ours: Sequence[Sample], theirs: Sequence[Sample], note: str = "") -> Figure:
+def _compare(name: str, taken: Sequence[Sequence[Sample]], note: str = "") -> Figure:
+    ours, theirs = taken
     mine, other = rounds.per_cpu_s("with", ours), rounds.per_cpu_s("without", theirs)
     return Figure(name, paired_ratio(mine.rounds, other.rounds), "ratio per CPU-s", None, (mine, other), note)
 
