@@ -9,7 +9,8 @@ import { DataTable, figures } from "@/ui/DataTable";
 import { Hint, Tiles } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
 import { bytes, duration, figure, moment } from "@/values/format";
-import { historyQuery, LIVE_MINUTES, pointsOf } from "./history";
+import { pointsOf } from "./history";
+import { historyQuery, LIVE_MINUTES } from "./historyQuery";
 
 const SPANS = [
     [String(LIVE_MINUTES), "15 minutes, live"],

@@ -8,7 +8,7 @@ import { ErrorBoundary } from "@/ui/ErrorBoundary";
 import { Panel } from "@/ui/Panel";
 import { counted, figure } from "@/values/format";
 import { findingsOf, mixedReleases, requestsPerSecond } from "./findings";
-import { historyQuery, LIVE_MINUTES } from "./history";
+import { historyQuery, LIVE_MINUTES } from "./historyQuery";
 import { Queries } from "./Queries";
 
 const MetricCharts = lazy(() => import("./MetricCharts"));
