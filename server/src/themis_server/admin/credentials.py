@@ -71,6 +71,7 @@ class Credentials:
             self._access.report(failed_login(self._records, name, address))
             raise wrong_password()
         if user.must_change_password and (new_password is None or is_same_password(password, new_password)):
+            self._access.report(failed_login(self._records, name, address))
             detail = "this is a one-time password; log in again with a different new_password (themis-admin login)"
             raise ThemisServerError(ErrorCode.PASSWORD_CHANGE_REQUIRED, detail)
         if new_password is not None:

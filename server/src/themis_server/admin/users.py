@@ -224,5 +224,5 @@ def wrong_password() -> ThemisServerError:
 
 
 def failed_login(records: AccessRecords, name: str, address: str) -> AccessEvent:
-    """Return the event for a wrong password. An unknown name is left out: it may be a password in the wrong field."""
+    """Return the event for a failed login. An unknown name is left out: it may be a password in the wrong field."""
     return AccessEvent("login_failed", name if name in records.users else "", address=address)

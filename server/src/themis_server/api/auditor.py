@@ -31,7 +31,12 @@ _DATA_ACCESS: Final = {
     "writes": [one.operation_id for one in _DATA if one.method != "GET" and one.access[0] == "writer"] + ["queryAql"],
     "all": [one.operation_id for one in _DATA],
 }
-_REFUSALS: Final = (ErrorCode.FORBIDDEN, ErrorCode.NAMESPACE_NOT_FOUND, ErrorCode.LOGIN_FAILED)
+_REFUSALS: Final = (
+    ErrorCode.FORBIDDEN,
+    ErrorCode.NAMESPACE_NOT_FOUND,
+    ErrorCode.LOGIN_FAILED,
+    ErrorCode.PASSWORD_CHANGE_REQUIRED,
+)
 _URNS_MAX: Final = 20
 _DETAILS_MAX: Final = 16
 _TEXT_MAX: Final = 200

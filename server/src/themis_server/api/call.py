@@ -91,6 +91,7 @@ class Call:
         "request",
         "request_id",
         "urns",
+        "would_be_refused",
     )
 
     def __init__(
@@ -110,6 +111,8 @@ class Call:
     ) -> None:
         self.principal = NOBODY
         """The caller, once the gate has admitted the call."""
+        self.would_be_refused = False
+        """Whether the gate has reported that, in the mode observe."""
         self.namespaces: Sequence[str] = ()
         """For the audit log, like the next three: the namespaces that it names outside its path."""
         self.urns: Sequence[str] = ()

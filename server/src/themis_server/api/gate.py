@@ -168,7 +168,9 @@ class Gate:
             return
         event = self._event(call)._replace(role=role or "", namespace=namespace)
         if not self._access.is_enforced:
-            self._access.report(event._replace(kind="would_refuse"))
+            if not call.would_be_refused:  # `recheck` comes here again
+                call.would_be_refused = True
+                self._access.report(event._replace(kind="would_refuse"))
             return
         self._access.report(event._replace(kind="refused", status=error.status))
         raise error

@@ -14,8 +14,10 @@ from server.tests.conformance import operations
 from server.tests.integration.access.requests import Stage
 from server.tests.integration.access.tenants import DOCS, MARKER, PASSWORD, Tenants, send
 from server.tests.integration.access.walk import TABLE
-from server.tests.process import Fleet, Node
+from server.tests.process import Fleet, Node, wait_for
+from server.tests.rawhttp import RawConnection, request
 from themis_server.cli.admin import main
+from themis_server.cli.admin.client import Client
 
 ADMINISTRATION = [
     name
@@ -152,3 +154,31 @@ def test_data_access_restarts_and_verification(
     path.write_bytes(lines.replace(b"/bank?", b"/shop?"))
     assert main(command) == 1
     assert "was edited" in capsys.readouterr().out
+
+
+def test_an_observed_request_whose_body_arrives_late_counts_once(tenants: Tenants) -> None:
+    root, body = tenants.root, b'{"query": "RETURN 1"}'
+
+    def observed() -> list[dict[str, Any]]:
+        return _events(root, "kind=would_refuse&operation=queryAql")
+
+    root.ok("PUT", "/access/mode", {"mode": "observe"})
+    try:
+        with RawConnection(tenants.port) as connection:
+            connection.send(request("POST", "/query/aql", body)[: -len(body)])
+            wait_for(observed, "the request to be admitted")
+            connection.send(body)
+            assert connection.reply().status == 200
+    finally:
+        root.ok("PUT", "/access/mode", {"mode": "enforced"})
+    assert len(observed()) == 1
+
+
+@pytest.mark.parametrize(("problems", "verdict"), [([], "the other nodes are intact"), (["edited"], "FAILED")])
+def test_a_node_that_is_down_is_not_reported_as_tampering(
+    problems: list[str], verdict: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    chain = {"node_id": "node-1", "log": "logins", "events": 1, "problems": problems, "notes": []}
+    monkeypatch.setattr(Client, "get", lambda *_: {"intact": False, "items": [chain], "missing": ["node-2"]})
+    assert main(["audit", "verify"]) == 1
+    assert verdict in capsys.readouterr().out.splitlines()[-1]

@@ -133,6 +133,9 @@ def verify(client: Client, options: argparse.Namespace) -> int:
         for text in texts
     ]
     lines += [f"{node_id} did not respond, so its log is not verified" for node_id in result["missing"]]
-    lines.append("the audit log is intact" if result["intact"] else "the audit log FAILED verification")
+    if any([chain["problems"] for chain in result["items"]]):
+        lines.append("the audit log FAILED verification")
+    else:
+        lines.append("the audit log is intact" if result["intact"] else "the logs of the other nodes are intact")
     text = "\n".join([table(result["items"], _CHAINS, wide=False), *map(printable, lines)])
     return print_text(render(result, options.output, lambda wide: text)) or int(not result["intact"])
