@@ -325,3 +325,16 @@ def test_a_client_certificate_authenticates_the_user_of_its_name(fleet: Fleet, t
     for line in ("user add ann --no-password", "grant ann admin --namespace *", "access enforce --yes"):
         assert run("bob", line) == 0
     assert [run(user, "user list") for user in ("ann", "bob")] == [0, 1]
+
+
+def test_the_command_line_points_out_a_namespace_that_does_not_exist(
+    node: Node, root: Caller, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.setenv("THEMIS_TOKEN", root.token)
+    name = root.new_user("reader shop").name
+    for command in (["grant", name, "writer"], ["token", "create", "--user", name]):
+        for namespace in ("shop", "shpo"):
+            assert themis_admin([*command, "--namespace", namespace, "-o", "json", "--endpoint", node.endpoint]) == 0
+            shown = capsys.readouterr()
+            assert json.loads(shown.out)
+            assert ("there is no namespace" in shown.err) == (namespace == "shpo")

@@ -94,7 +94,10 @@ def test_a_new_cluster_opens_only_to_the_one_time_password_and_only_once(fleet: 
         assert set(outcomes) == {201, "login_failed"}
         assert outcome(log_in(nobody, once)) == "login_failed"
         retried = log_in(nobody, once, candidates[outcomes.index(201)])
-        Caller(nobody.http, retried.json()["token"]).ok("PUT", ENTITY, {})
+        root = Caller(nobody.http, retried.json()["token"])
+        root.ok("PUT", ENTITY, {})
+        failed = root.ok("GET", "/access/audit?kind=login_failed")["items"]
+        assert [one.get("user") for one in failed if one["status"] == 403] == ["admin", "admin"]
     wait_for(lambda: not (node.data / "first-login").exists(), "the used password to be deleted")
     assert once not in node.log.read_text()
 
@@ -185,6 +188,9 @@ def test_a_secured_node_grows_into_a_cluster_whose_admin_can_be_reset_on_any_nod
     once = one_time_password(first)
     assert "second line" in admin("login admin --password-stdin", f"{once}\n", 1)
     monkeypatch.setenv("THEMIS_TOKEN", admin("login admin --password-stdin", f"{once}\n{PASSWORD}\n"))
+
+    assert "use https://" in admin(f"status --endpoint http://127.0.0.1:{first.port}", status=1)
+    assert "no node has a peer port" in admin("add-node node-2", status=1)
 
     def peer(name: str) -> dict[str, object]:
         admin(f"certs node {name} --dir {tmp_path}/certs --host 127.0.0.1 --into {tmp_path}/{name}")

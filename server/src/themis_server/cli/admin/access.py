@@ -195,7 +195,23 @@ def set_password(client: Client, options: argparse.Namespace) -> int:
 
 def grant(client: Client, options: argparse.Namespace) -> int:
     """Give a role, and show the user's grants."""
-    return _list(client.request("PUT", _grant_path(options)), options, _GRANTS)
+    status = _list(client.request("PUT", _grant_path(options)), options, _GRANTS)
+    if options.namespace not in (None, "*"):
+        _note_if_absent(client, options.namespace)
+    return status
+
+
+def _note_if_absent(client: Client, namespace: str) -> None:
+    """Point out a typo, or a namespace that its new users cannot create themselves."""
+    try:
+        client.get(f"/namespaces/{quote(namespace, safe='')}")
+    except AdminError as error:  # the command has succeeded, whatever else this is
+        if isinstance(error, ResponseError) and error.code == "namespace_not_found":
+            print(
+                f"note: there is no namespace {namespace!r} yet; an admin of all namespaces creates it, "
+                "with a first write or in the console",
+                file=sys.stderr,
+            )
 
 
 def revoke(client: Client, options: argparse.Namespace) -> int:
@@ -221,7 +237,11 @@ def create_token(client: Client, options: argparse.Namespace) -> int:
     }
     given = {name: value for name, value in body.items() if value is not None}
     response = client.request("POST", "/access/tokens", given)
-    return _show(response, options, response["token"])
+    status = _show(response, options, response["token"])
+    for namespace in options.namespace or ():
+        if namespace != "*":
+            _note_if_absent(client, namespace)
+    return status
 
 
 def list_tokens(client: Client, options: argparse.Namespace) -> int:

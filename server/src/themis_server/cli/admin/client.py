@@ -169,8 +169,10 @@ class Client:
             )
         # A node that rejects a certificate closes the connection, and the TLS alert may be lost.
         disconnected = isinstance(error, (ssl.SSLError, ConnectionResetError, BrokenPipeError))
-        if endpoint.scheme != "https" or not disconnected:
+        if not disconnected:
             return ""
+        if endpoint.scheme != "https":
+            return "; if the node serves TLS, use https://"
         if "EXPIRED" in (getattr(error, "reason", None) or ""):
             return "; the certificate in --cert (or THEMIS_CERT) has expired"
         if self._has_certificate:

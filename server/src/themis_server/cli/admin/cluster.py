@@ -208,8 +208,14 @@ def add_node(client: Client, options: argparse.Namespace) -> int:
             f"{options.node} is already in the cluster and needs no token to restart on its data directory. "
             f"If the directory is lost, run: themis-admin remove-node {options.node} --force"
         )
-    response = client.request("POST", "/api/admin/join-tokens", {"ttl_s": options.ttl, "description": options.node})
     seeds = [node["peer"] for node in members if node["peer"]]
+    if not seeds:
+        raise AdminError(
+            f"{options.node} could not join, because no node has a peer port. "
+            "First restart the existing node with peer.host, peer.tls_cert, peer.tls_key and peer.tls_ca; "
+            "see docs/operate/tls.md"
+        )
+    response = client.request("POST", "/api/admin/join-tokens", {"ttl_s": options.ttl, "description": options.node})
     datacenters = {node["datacenter"] for node in members}
     datacenter = datacenters.pop() if len(datacenters) == 1 else "DATACENTER"
     cluster = client.get("/api/admin/status")["cluster"]
