@@ -25,11 +25,11 @@ from itertools import chain, islice, takewhile
 from pathlib import Path
 from typing import Final
 
-from rocksdict import AccessType, Rdict, RdictIter, ReadOptions  # type: ignore[attr-defined, unused-ignore]
+from rocksdict import AccessType, RdictIter, ReadOptions  # type: ignore[attr-defined, unused-ignore]
 
 from themis_server.storage.engine import EngineError
 from themis_server.storage.pages import PAGE_KEYS, paged, paged_values
-from themis_server.storage.tuning import Role, options_for
+from themis_server.storage.tuning import Role, open_database, options_for
 
 _CACHE_BYTES: Final = 8 << 20
 _WRITE_BUFFER_BYTES: Final = 64 << 20
@@ -53,10 +53,10 @@ class ReadOnlyInstance:
         self._read_logs = set(self._logs())
         """The logs that the memtables may have rows of."""
         try:
-            self._db = Rdict(
-                str(self._path),
+            self._db = open_database(
+                self._path,
                 options_for(Role.STATE, _CACHE_BYTES, _WRITE_BUFFER_BYTES, _ALL_FILES),
-                access_type=AccessType.secondary(str(_own_directory(self._info_logs))),
+                AccessType.secondary(str(_own_directory(self._info_logs))),
             )
         except Exception as error:
             raise EngineError(f"cannot open {self._path} as a read-only instance: {error}") from error

@@ -26,7 +26,6 @@ from rocksdict import (  # type: ignore[attr-defined, unused-ignore]
     DbClosedError,
     IngestExternalFileOptions,
     Options,
-    Rdict,
     RdictIter,
     ReadOptions,
     SstFileWriter,
@@ -44,7 +43,7 @@ from themis_server.storage.engine import (
     Overlay,
     ViewLost,
 )
-from themis_server.storage.tuning import Role, options_for
+from themis_server.storage.tuning import Role, open_database, options_for
 from themis_server.storage.watch import WriteWatch
 
 _SCAN_READAHEAD_BYTES = 256 << 10
@@ -105,7 +104,7 @@ class RocksEngine:
 
     def _open(self) -> None:
         try:
-            self._db = Rdict(str(self._path), options_for(*self._settings))
+            self._db = open_database(self._path, options_for(*self._settings))
         except Exception as error:
             translated = _translate_error(error, f"cannot open {self._path}")
             cut = (

@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 from enum import Enum
+from pathlib import Path
 
 from rocksdict import (  # type: ignore[attr-defined, unused-ignore]
+    AccessType,
     BlockBasedIndexType,
     BlockBasedOptions,
     Cache,
     DBCompressionType,
     DBRecoveryMode,
     Options,
+    Rdict,
     SliceTransform,
 )
 
@@ -26,6 +29,15 @@ class Role(Enum):
     """Synced before every acknowledgment. A torn tail is truncated; earlier corruption prevents opening."""
     STATE = "data"
     """Its write-ahead log is not synced. After a crash it is a prefix of the applied log, which replays the rest."""
+
+
+def open_database(path: Path, options: Options, access: AccessType | None = None) -> Rdict:
+    """Open or create a database; by default for writing.
+
+    Unless the column family is named, rocksdict takes its options from the files of an existing database, which leaves
+    it with a block cache of 8 MiB and without Bloom filters.
+    """
+    return Rdict(str(path), options, {"default": options}, access or AccessType.read_write())
 
 
 def options_for(role: Role, block_cache_bytes: int, write_buffer_bytes: int, max_open_files: int) -> Options:

@@ -1,6 +1,7 @@
 from __future__ import annotations
 
 import os
+import re
 import threading
 import time
 from collections.abc import Callable, Iterator
@@ -36,6 +37,18 @@ def test_writes_survive_a_restart(tmp_path: Path, role: Role) -> None:
 
     assert reopened.get(b"a") == b"1"
     reopened.close()
+
+
+def test_the_block_cache_and_bloom_filters_survive_a_restart(tmp_path: Path) -> None:
+    opened(tmp_path).close()
+    engine = opened(tmp_path)
+    put(engine, {b"a long enough key": b"1"})
+    engine._db.flush()
+
+    assert engine._db.property_int_value("rocksdb.block-cache-capacity") == 1 << 20
+    tables = engine._db.property_value("rocksdb.aggregated-table-properties")
+    assert re.search("filter block size=[1-9]", tables or "")
+    engine.close()
 
 
 def test_a_database_is_opened_once_at_a_time(tmp_path: Path) -> None:
