@@ -34,18 +34,24 @@ Versions = tuple[tuple[str, tuple[int, ...]], ...]
 """For each shard, the versions of some collections."""
 
 
+class _Stats(msgspec.Struct):
+    full_count: int | None = None
+
+
 class _Extra(msgspec.Struct):
+    """The parts of `QueryExtra` that belong to the result, rather than to one execution."""
+
     warnings: msgspec.Raw
+    stats: _Stats
 
 
 class _Entry(NamedTuple):
     collections: tuple[int, ...]
     versions: Versions
     rows: Rows
-    warnings: bytes
 
     def size(self) -> int:
-        return len(self.rows.json) + len(self.warnings) + _ENTRY_BYTES
+        return len(self.rows.json) + len(self.rows.extra) + _ENTRY_BYTES
 
 
 class CacheLookup(NamedTuple):
@@ -91,11 +97,7 @@ class ResultCache:
             return _MISS
         if entry is None or versions != entry.versions or access_revision != self._access.records.revision:
             return CacheLookup(versions=versions, collections=collections, access_revision=access_revision)
-        extra = (
-            b'{"warnings":%b,"stats":{"writes_executed":0,"writes_ignored":0,"documents_scanned":0,'
-            b'"documents_looked_up":0,"execution_time_s":0.0,"memory_bytes_max":0,"from_cache":true}}' % entry.warnings
-        )
-        return CacheLookup(msgspec.structs.replace(entry.rows, extra=extra))
+        return CacheLookup(entry.rows)
 
     def store(self, request: QueryRequest, lookup: CacheLookup, rows: Rows | None, execution_s: float) -> None:
         """Offer the result of a query; `rows` is None unless they fitted one batch."""
@@ -107,12 +109,23 @@ class ResultCache:
             return
         if lookup.access_revision != self._access.records.revision:
             return  # the rows may have been read with other rights than those in the key
-        entry = _Entry(rows.reads, lookup.versions, rows, bytes(_extra(rows.extra).warnings))
+        entry = _Entry(rows.reads, lookup.versions, _as_cached(rows))
         if entry.size() <= self._bytes_max // 8:
             self._entries.put(key, entry)
 
     def _is_cacheable(self, request: QueryRequest) -> bool:
         return bool(self._bytes_max) and request.use_cache and not request.fragment_shards
+
+
+def _as_cached(rows: Rows) -> Rows:
+    """Return a result with the statistics of a cache hit."""
+    extra = _extra(rows.extra)
+    full_count = b"" if extra.stats.full_count is None else b'"full_count":%d,' % extra.stats.full_count
+    encoded = (
+        b'{"warnings":%b,"stats":{"writes_executed":0,"writes_ignored":0,"documents_scanned":0,"documents_looked_up":0,'
+        b'%b"execution_time_s":0.0,"memory_bytes_max":0,"from_cache":true}}' % (bytes(extra.warnings), full_count)
+    )
+    return msgspec.structs.replace(rows, extra=encoded)
 
 
 def _cache_key(request: QueryRequest, readable: frozenset[str]) -> Key:

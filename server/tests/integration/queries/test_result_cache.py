@@ -41,3 +41,11 @@ def test_what_differs_each_time_and_what_writes_is_run_each_time(shop: Asking) -
     for _ in range(3):
         _ask(shop, "INSERT {n: 1} INTO counted")
     assert shop.rows("RETURN LENGTH(counted)") == [4]
+
+
+def test_a_cached_result_keeps_its_full_count(shop: Asking) -> None:
+    shop.fill("paged", 5)
+    for query, total in [("FOR d IN paged LIMIT 2 RETURN 1", 5), ("FOR d IN paged FILTER d.n < 0 LIMIT 2 RETURN 1", 0)]:
+        stats = [shop.ask(f"{_WORK} {query}", options={"full_count": True}).json()["extra"]["stats"] for _ in range(3)]
+        assert [one.get("full_count") for one in stats] == [total] * 3
+        assert stats[-1]["from_cache"]
