@@ -88,6 +88,8 @@ class BlockWriter:
         """The name of the next SORT's input list, if an ordered scan watches its length to stop early."""
         self._incremental_sort = ""
         """The name of the next SORT's `IncrementalSort`, if it streams."""
+        self._is_counted = False
+        """Whether a SORT has computed `full_count`."""
         self.applied_filters: list[Node] = []
         """Conditions that need no code: constant ones, evaluated before the first scan, and those of key joins."""
         self._live: list[int] = []
@@ -503,12 +505,23 @@ class BlockWriter:
             return
         ordering = f"({''.join([f'{key.descending}, ' for key in step.keys])})"
         trimming = []
-        if step.limit is not None:
-            ordering += f", {step.limit}"
+        if (limit := self._count_before_sort() if step.limit is None else step.limit) is not None:
+            ordering += f", {limit}"
             descending = step.keys[0].descending
-            trimming.append(self._top_k_pruning(columns, ordering, descending=descending, rows_max=3 * step.limit))
+            trimming.append(self._top_k_pruning(columns, ordering, descending=descending, rows_max=3 * limit))
         rows, carried = self.buffer(columns, f"{ordering}, warns=True", *trimming)
         self.loop_over([*["_"] * len(columns), *carried], rows)
+
+    def _count_before_sort(self) -> int | None:
+        """Compute the `full_count` of a LIMIT that follows this sort, if any. Return how many rows that LIMIT needs."""
+        match self.steps[self._at + 1 :]:
+            case [Limit(full_count=True, offset=offset, count=int(count)), *_]:
+                if not any(map(has_writing_subquery, self.steps[: self._at + 1])):
+                    self._is_counted = True
+                    self.write.function.prologue("run.stats.full_count = 0")
+                    self.write.function.line("run.stats.full_count += 1")
+                    return offset + count
+        return None
 
     def _top_k_pruning(self, columns: list[str], ordering: str, *, descending: bool, rows_max: int) -> str:
         """Generate the pruning of a top-k sort: trim the buffer periodically, and skip rows beyond the k-th."""
@@ -529,7 +542,7 @@ class BlockWriter:
         counter = self.write.name("n")
         function.prologue(f"{counter} = 0")
         function.line(f"{counter} += 1")
-        if step.full_count:
+        if step.full_count and not self._is_counted:
             function.prologue("run.stats.full_count = 0")
             function.line(f"run.stats.full_count = {counter}")
         if step.offset:

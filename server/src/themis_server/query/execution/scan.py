@@ -27,6 +27,8 @@ _Table = tuple[tuple[int, ...], Mapping[Any, Any]]
 
 _CACHE_BYTES_MAX: Final = 64 << 20
 """The inner collection of a nested loop is cached up to this size; a larger one is rescanned for each row."""
+_CACHE_SHARE: Final = 4
+"""Under a lower memory limit, the cache gets at most one of this many parts of it."""
 _LOOKUPS_MIN: Final = 64
 _LOOKUP_COST: Final = 20
 """The cost of one key lookup, in documents scanned."""
@@ -116,6 +118,10 @@ def scan_pages(run: Run, collection: Collection) -> Iterator[Sequence[Pair]]:
         yield page
 
 
+def _cache_bytes_max(run: Run) -> int:
+    return _CACHE_BYTES_MAX if run.spill is None else min(_CACHE_BYTES_MAX, run.spill.memory_bytes_max // _CACHE_SHARE)
+
+
 def load_by_uuid(run: Run, collection: Collection, count: int) -> dict[bytes, bytes] | None:
     """Load a collection of about `count` entities; None as soon as its projected size exceeds the cache limit."""
     cached: dict[bytes, bytes] = {}
@@ -123,7 +129,7 @@ def load_by_uuid(run: Run, collection: Collection, count: int) -> dict[bytes, by
     for page in scan_pages(run, collection):
         cached.update(page)
         size += bytes_of(page)
-        if size * max(count, len(cached)) > _CACHE_BYTES_MAX * len(cached):
+        if size * max(count, len(cached)) > _cache_bytes_max(run) * len(cached):
             return None
     return cached
 
@@ -152,7 +158,7 @@ class CachedScan:
         for page in scan_pages(self._run, self._collection):
             entities = list(self._read(page))
             size += bytes_of(page)
-            if size <= _CACHE_BYTES_MAX:
+            if size <= _cache_bytes_max(self._run):
                 cached += entities
             elif not self._is_large:
                 self._is_large = True

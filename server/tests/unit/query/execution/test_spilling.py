@@ -21,6 +21,7 @@ from themis_server._generated.names import key_of
 from themis_server.query.aggregates import AGGREGATES
 from themis_server.query.errors import QueryError
 from themis_server.query.execution import grouping, row_buffer
+from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import TransactionLimits
 
 AWKWARD = [
@@ -296,3 +297,37 @@ def test_a_full_disk_is_a_clear_error(tmp_path: Path, monkeypatch: pytest.Monkey
     space.close()
 
     assert space.held_bytes == 0
+
+
+@pytest.mark.parametrize("places", [1, 3])
+@pytest.mark.parametrize("profile", [False, True])
+@pytest.mark.parametrize(("offset", "count"), [(0, 0), (0, 5), (7, 3), (440, 20), (600, 1)])
+def test_a_sorted_page_has_the_full_count(tmp_path: Path, places: int, profile: bool, offset: int, count: int) -> None:
+    store = filled(ClusterStore(places) if places > 1 else None)
+    text = f"FOR d IN things FILTER d.n >= 50 SORT d.a, d.n LIMIT {offset}, {count} RETURN d.n"
+    ordered = [one["n"] for one in sorted(documents()[50:], key=lambda one: order_key(one["a"]))]
+    for spill in (None, tight_space(tmp_path)):
+        output = run_query(text, store, spill=spill, full_count=True, profile=profile)
+        assert (output.rows, output.execution.stats.full_count) == (ordered[offset : offset + count], _ROWS - 50)
+
+
+def test_a_sort_for_the_full_count_holds_only_its_page(tmp_path: Path) -> None:
+    space = tight_space(tmp_path, checks=50)
+    output = run_query("FOR i IN 1..50000 SORT i DESC LIMIT 1, 2 RETURN i", spill=space, full_count=True)
+    assert (output.rows, output.execution.stats.full_count, space.written_bytes) == ([49999, 49998], 50000, 0)
+
+
+@pytest.mark.parametrize(("source", "total"), [("LET i = 1", 1), ("FOR i IN []", 0), ("FOR i IN 1..9 LIMIT 4", 4)])
+def test_the_full_count_of_a_short_sort(source: str, total: int) -> None:
+    output = run_query(f"{source} SORT i LIMIT 1 RETURN i", full_count=True)
+    assert (output.rows, output.execution.stats.full_count) == ([1][:total], total)
+
+
+@pytest.mark.parametrize(("memory_bytes_max", "fits"), [(1 << 20, False), (16 << 20, True)])
+def test_a_key_join_loads_a_collection_only_if_it_fits(tmp_path: Path, memory_bytes_max: int, fits: bool) -> None:
+    store, space = MemoryStore(), SpillSpace(tmp_path, memory_bytes_max, lambda: 0, lambda held, written: None)
+    store.create("wide", [{"_key": f"k{n}", "n": n, "text": "x" * 2000} for n in range(300)])
+    text = "FOR i IN 0..299 FOR d IN wide FILTER d._key == CONCAT('k', i) RETURN d.n"
+    output = run_query(text, store, spill=space)
+    assert output.rows == list(range(300))
+    assert (output.execution.stats.documents_looked_up < 300) == fits
