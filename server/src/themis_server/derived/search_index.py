@@ -44,6 +44,8 @@ _RETAINED_KEYS: Final = 20_000
 """Flushed keys that stay in the log, for queries whose snapshot is older than the segments."""
 _INLINE_KEYS_MAX: Final = 64
 """Indexing this many documents blocks the event loop for a millisecond or two."""
+_INLINE_BYTES_MAX: Final = 2 << 20
+"""If they are larger than this, workers search until the next flush."""
 _SCAN_SHARE: Final = 0.8
 """The scan's share of the progress of a build."""
 _RETRY_MAX_S: Final = 60.0
@@ -83,6 +85,27 @@ class IndexServices(NamedTuple):
     form: str
     """Identifies the format and the software that writes the files."""
     schedule: Schedule
+
+
+class _ReadLimitError(Exception):
+    """A `_LimitedReader` has read all it may."""
+
+
+class _LimitedReader:
+    """A `KeyReader` of at most `_INLINE_BYTES_MAX`, and one more document."""
+
+    def __init__(self, view: KeyReader) -> None:
+        self._view = view
+        self._room = _INLINE_BYTES_MAX
+
+    def multi_get(self, wanted: list[bytes], /) -> list[bytes | None]:
+        found = []
+        for key in wanted:
+            found += self._view.multi_get([key])
+            self._room -= len(found[-1] or b"")
+            if self._room < 0:
+                raise _ReadLimitError
+        return found
 
 
 class SearchIndex:
@@ -168,7 +191,10 @@ class SearchIndex:
         state = self.state(mark, [reader.cursor] if reader.cursor else [], _INLINE_KEYS_MAX)
         if state is None or len(state.keys) > 2 * _INLINE_KEYS_MAX:  # a large write is in progress
             return None
-        parts = reader.update(state, view)
+        try:
+            parts = reader.update(state, _LimitedReader(view))
+        except _ReadLimitError:
+            return None
         return parts if state.cursor.position == mark else None
 
     def progress(self) -> float:

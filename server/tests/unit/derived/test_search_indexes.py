@@ -207,6 +207,18 @@ async def test_a_changed_document_is_read_once(node: _Node) -> None:
     assert len(await node.search(*await node.begin()) or ()) < 10
 
 
+async def test_large_changes_are_not_read_on_the_event_loop(node: _Node, monkeypatch: pytest.MonkeyPatch) -> None:
+    await node.check()
+    node.write(*range(5))
+    now = _Snapshot(node.state)
+    with monkeypatch.context() as patch:
+        patch.setattr(search_index, "_INLINE_BYTES_MAX", min(map(len, now.stored.values())))
+        assert node.indexes.read_now("words", COLLECTION, NAMES, ((SHARD, 0),), now) is None
+    assert now.reads <= 2
+    parts = node.indexes.read_now("words", COLLECTION, NAMES, ((SHARD, 0),), now)
+    assert words_in(list(parts or ())) == now.words()
+
+
 async def test_a_write_to_another_attribute_changes_no_row(node: _Node) -> None:
     await node.check()
     node.held.add("FlushKeys")
