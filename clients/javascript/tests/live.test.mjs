@@ -83,6 +83,24 @@ live("a search for vectors takes its count and filter by position or by name", a
   assert.deepEqual(await found({ k: 1, filter: { lang: "de" } }), [1]);
 });
 
+live("a hybrid search uses declared indexes on several attributes", async ({ client }) => {
+  const notes = client.collection("notes");
+  await notes.putMany([
+    { _key: "near", embedding: [1, 0] },
+    { _key: "title", title: "Taxes" },
+    { _key: "body", body: "A tax form" },
+  ]);
+  const vectors = await notes.createIndex(["embedding"], { type: "vector", dimensions: 2, wait: true });
+  const words = await notes.createIndex(["title", "body"], { type: "fulltext", analyzer: "text_en", wait: true });
+  assert.deepEqual([vectors.state, words.state], ["ready", "ready"]);
+  const found = async (...textAttributes) =>
+    (await notes.vectorSearch([1, 0], { text: "tax", textAttributes })).map((match) => match.key).sort();
+  assert.deepEqual(await found("title", "body"), ["body", "near", "title"]);
+  assert.deepEqual(await found("body"), ["body", "near"]);
+  await notes.put("title", { title: "Bread" });
+  assert.deepEqual(await found("title", "body"), ["body", "near"]);
+});
+
 live("entities", async ({ client }) => {
   const uuid = newUuid();
   assert.equal(await client.get("relational", "users", uuid), null);

@@ -192,6 +192,21 @@ def test_sortable_datetimes_and_decimals_as_numbers_compare_by_value(db: Any) ->
     assert [match.doc["n"] for match in rows.vector_search([1, 0], 3, {"at": noon})] == [0]
 
 
+def test_a_hybrid_search_uses_declared_indexes_on_several_attributes(db: Any) -> None:
+    notes = db.collection("notes")
+    notes.put_many({"near": {"embedding": [1, 0]}, "title": {"title": "Taxes"}, "body": {"body": "A tax form"}})
+    assert notes.create_index(["embedding"], type="vector", dimensions=2, wait=True).state == "ready"
+    assert notes.create_index(["title", "body"], type="fulltext", analyzer="text_en", wait=True).state == "ready"
+
+    def found(*names: str) -> set[str]:
+        return {match.key for match in notes.vector_search([1, 0], text="tax", text_attributes=list(names))}
+
+    assert found("title", "body") == {"near", "title", "body"}
+    assert found("body") == {"near", "body"}
+    notes.put("title", {"title": "Bread"})
+    assert found("title", "body") == {"near", "body"}
+
+
 def test_arrays_of_numpy_are_lists(db: Any) -> None:
     vectors, rows = np.eye(2, dtype=np.float32), db.collection("rows")
     keys = np.array(["x", "y"])
