@@ -10,6 +10,7 @@ quotas.py    subcommands for quotas
 audit.py     subcommands that read and verify the audit log
 backup.py    subcommands for backups
 certs.py     subcommands that issue certificates (offline)
+confirmation.py  --yes, and the question that it skips
 output.py    table, wide, json and yaml output
 """
 

@@ -11,6 +11,7 @@ from typing import Any, Final, TypeAlias
 from urllib.parse import quote, urlencode
 
 from themis_server.cli.admin.client import AdminError, Client, ResponseError
+from themis_server.cli.admin.confirmation import add_yes_flag, confirm
 from themis_server.cli.admin.output import Column, render, table
 from themis_server.cli.output import print_text
 
@@ -78,14 +79,14 @@ def add_commands(commands: _Actions, add: _AddCommand) -> None:
     command.add_argument("--no-password", action="store_true", help="for a user with tokens or a certificate only")
     _password_flag(command)
     add(users, "list", "list the users", list_users)
-    _yes_flag(for_user(users, "remove", "remove a user with its grants and tokens", remove_user))
+    add_yes_flag(for_user(users, "remove", "remove a user with its grants and tokens", remove_user))
     command = _password_flag(for_user(users, "passwd", "set a password, which ends the user's sessions", set_password))
     command.add_argument(
         "--current", action="store_true", help="read the current password first, as users who change their own must"
     )
 
     _grant_arguments(for_user(commands, "grant", "give a user a role", grant))
-    _yes_flag(_grant_arguments(for_user(commands, "revoke", "take a role from a user", revoke)))
+    add_yes_flag(_grant_arguments(for_user(commands, "revoke", "take a role from a user", revoke)))
     add(commands, "grants", "list the grants that the caller manages", list_grants)
 
     tokens = group("token", "create, list and revoke API tokens")
@@ -99,23 +100,18 @@ def add_commands(commands: _Actions, add: _AddCommand) -> None:
     command.add_argument("--description", metavar="TEXT", help="note on the token's purpose")
     command = add(tokens, "list", "list the valid sessions and API tokens", list_tokens)
     command.add_argument("--user", metavar="USER", help="only those of this user")
-    command = _yes_flag(add(tokens, "revoke", "revoke a session or an API token", revoke_token))
+    command = add_yes_flag(add(tokens, "revoke", "revoke a session or an API token", revoke_token))
     command.add_argument("token_id", metavar="ID", help="token id, as shown by `list`")
 
     modes = group("access", "show and set whether access control is enforced")
     add(modes, "status", "show the mode and who was refused", show_refusals)
-    _yes_flag(add(modes, "observe", "allow everything, and show who would be refused", observe))
-    _yes_flag(add(modes, "enforce", "refuse what no grant allows", enforce))
-    _yes_flag(add(modes, "open", "allow everything to everybody", open_access))
+    add_yes_flag(add(modes, "observe", "allow everything, and show who would be refused", observe))
+    add_yes_flag(add(modes, "enforce", "refuse what no grant allows", enforce))
+    add_yes_flag(add(modes, "open", "allow everything to everybody", open_access))
 
 
 def _password_flag(command: argparse.ArgumentParser) -> argparse.ArgumentParser:
     command.add_argument("--password-stdin", action="store_true", help="read the password from standard input")
-    return command
-
-
-def _yes_flag(command: argparse.ArgumentParser) -> argparse.ArgumentParser:
-    command.add_argument("--yes", action="store_true", help="do not ask for confirmation")
     return command
 
 
@@ -182,7 +178,7 @@ def list_users(client: Client, options: argparse.Namespace) -> int:
 
 def remove_user(client: Client, options: argparse.Namespace) -> int:
     """Remove a user."""
-    _confirm(options, f"Remove user {options.user} with all its grants and tokens?")
+    confirm(options, f"Remove user {options.user} with all its grants and tokens?")
     return _show(client.request("DELETE", _user_path(options)), options, f"user {options.user} is removed")
 
 
@@ -217,7 +213,7 @@ def _note_if_absent(client: Client, namespace: str) -> None:
 def revoke(client: Client, options: argparse.Namespace) -> int:
     """Take a role, and show the grants that remain."""
     path = _grant_path(options)
-    _confirm(options, f"Take the role {options.role} in {options.namespace or '*'} from {options.user}?")
+    confirm(options, f"Take the role {options.role} in {options.namespace or '*'} from {options.user}?")
     return _list(client.request("DELETE", path), options, _GRANTS)
 
 
@@ -254,7 +250,7 @@ def revoke_token(client: Client, options: argparse.Namespace) -> int:
     """Revoke a token."""
     if not re.fullmatch(r"[0-9a-f]{16}", options.token_id):  # it may be the secret, which belongs in no URL or message
         raise AdminError("give the id of the token, as `token list` shows it: 16 hexadecimal digits")
-    _confirm(options, f"Revoke token {options.token_id}?")
+    confirm(options, f"Revoke token {options.token_id}?")
     response = client.request("DELETE", f"/access/tokens/{options.token_id}")
     return _show(response, options, f"token {options.token_id} is revoked")
 
@@ -287,7 +283,7 @@ def open_access(client: Client, options: argparse.Namespace) -> int:
 def _stop_enforcing(client: Client, options: argparse.Namespace, mode: str) -> None:
     current = client.get("/access/caller")["mode"]
     if current == "enforced":
-        _confirm(options, "Let everybody who reaches a node read and drop everything?")
+        confirm(options, "Let everybody who reaches a node read and drop everything?")
     if current != mode:
         client.request("PUT", "/access/mode", {"mode": mode})
 
@@ -297,7 +293,7 @@ def enforce(client: Client, options: argparse.Namespace) -> int:
     users = client.get("/access/users")["items"]
     admins = ", ".join([user["name"] for user in users if "admin in *" in _roles(user)])
     if admins:  # otherwise the server refuses, and says what to do
-        _confirm(options, f"Refuse every client without a grant? The admins will be: {admins}.")
+        confirm(options, f"Refuse every client without a grant? The admins will be: {admins}.")
     response = client.request("PUT", "/access/mode", {"mode": "enforced"})
     return _show(response, options, f"access is enforced; the admins are: {admins}")
 
@@ -326,16 +322,6 @@ def _new_password(options: argparse.Namespace) -> str:
     if not options.password_stdin and password != _password(options, "Again"):
         raise AdminError("the passwords differ; nothing was changed")
     return password
-
-
-def _confirm(options: argparse.Namespace, question: str) -> None:
-    if options.yes:
-        return
-    if not sys.stdin.isatty():
-        raise AdminError(f"{question} There is no terminal to ask; confirm with --yes")
-    print(f"{question} [y/N] ", end="", file=sys.stderr, flush=True)
-    if sys.stdin.readline().strip().lower() not in ("y", "yes"):
-        raise AdminError("nothing was changed")
 
 
 def _show(response: Any, options: argparse.Namespace, text: str) -> int:

@@ -18,6 +18,7 @@ from themis_server.backup.repository import Repository, open_repository
 from themis_server.backup.stream import Begin, Content, read_frames
 from themis_server.backup.writer import BackupWriter
 from themis_server.cli.admin.client import AdminError, Client, ResponseError, UnreachableError
+from themis_server.cli.admin.confirmation import confirm
 from themis_server.cli.admin.output import Column, render, table
 
 GAP_MAX_S: Final = 60
@@ -147,6 +148,8 @@ def restore(client: Client, options: argparse.Namespace) -> int:
         raise AdminError(
             f"backup {backup} is of an empty cluster; choose one from `themis-admin backup list` with --backup"
         )
+    if options.overwrite:
+        confirm(options, f"Replace existing data with that of backup {backup}?", scripts_need_yes=False)
     path, body = f"/api/admin/restores?overwrite={str(options.overwrite).lower()}", encode_json(plan)
     client.get("/version")  # a wrong endpoint fails at once; from here on, a node that is down is waited for
     status = _send(client, f"{path}&first=true", body)

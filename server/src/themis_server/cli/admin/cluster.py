@@ -9,6 +9,7 @@ from urllib.parse import quote
 
 from themis_server.cli.admin import waiting
 from themis_server.cli.admin.client import AdminError, Client
+from themis_server.cli.admin.confirmation import confirm
 from themis_server.cli.admin.output import Column, render, table
 from themis_server.cli.output import print_text
 
@@ -192,6 +193,7 @@ def undrain(client: Client, options: argparse.Namespace) -> int:
 
 def remove_node(client: Client, options: argparse.Namespace) -> int:
     """Remove a node from the cluster permanently."""
+    confirm(options, f"Remove {options.node} from the cluster permanently?", scripts_need_yes=False)
     if options.wait and not options.force:
         client.request("POST", f"/api/admin/nodes/{quote(options.node)}/drain")
         waiting.until_drained(client, options, options.node)

@@ -12,6 +12,7 @@ from typing import Final, TypeAlias
 from themis_server.backup.errors import BackupError
 from themis_server.cli.admin import access, audit, backup, certs, cluster, quotas, resharding, trust
 from themis_server.cli.admin.client import AdminError, Client, TlsFiles
+from themis_server.cli.admin.confirmation import add_yes_flag
 from themis_server.config.values import strip_quotes
 from themis_server.security.certificates import CA_DAYS, NODE_DAYS, CertificateError
 from themis_server.security.names import InvalidName
@@ -93,6 +94,7 @@ def _parser() -> argparse.ArgumentParser:
     command.add_argument(
         "--force", action="store_true", help="remove it even if it holds replicas; it can never rejoin"
     )
+    add_yes_flag(command)
 
     command = _add_wait_flags(
         _add_api_command(commands, "replace-replica", "move a replica to another node", cluster.replace_replica)
@@ -301,6 +303,7 @@ def _add_backups(commands: _Actions) -> None:
     restore.add_argument(
         "--overwrite", action="store_true", help="replace collections, graphs and saved queries of the same names"
     )
+    add_yes_flag(restore)
     restore.add_argument(
         "--without-expiry", action="store_true", help="leave out TTL indexes and the retention of points"
     )
