@@ -116,7 +116,7 @@ OUTCOMES: Final = (
 )
 
 PLANTED_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
-    "stale-files": {"themis_server.derived.registry:_Entry.changed_keys": []},
+    "stale-files": {"themis_server.storage.watch:WriteWatch.between": []},
     "incomplete-index": {"themis_server.worker.secondary_indexes:IndexReader.lookup_keys": []},
 }
 """Faults that the tester must find: functions of the server, with what they return instead."""
