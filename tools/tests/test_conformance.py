@@ -32,6 +32,7 @@ def small_tree(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(tree, "CACHE", tmp_path / "cache")
     monkeypatch.setattr(tree, "REPORTS", tmp_path / "reports")
     monkeypatch.setattr(scratch_node, "running", running)
+    monkeypatch.setattr(conformance, "_enforce", lambda _url: "a token")
     monkeypatch.setattr(conformance, "adapter", lambda name: [name, "an adapter"])
     monkeypatch.setattr(conformance, "_RUNNER", str(tmp_path / "runner"))
     install(tmp_path)

@@ -56,7 +56,7 @@ def test_constructors_set_code_and_fields(
 
     assert error.code is code
     assert error.fields == fields
-    assert error.detail.endswith((".", "full", "recovering", "long"))
+    assert error.detail.endswith((".", "'shop'", "full", "recovering", "long"))
 
 
 def test_an_unknown_outcome_is_retryable_only_with_an_idempotency_key() -> None:
