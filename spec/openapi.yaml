@@ -4383,7 +4383,7 @@ paths:
               schema: {$ref: '#/components/schemas/OidcToken'}
               examples:
                 typical:
-                  value: {token: eyJhbGciOiJSUzI1NiJ9.e30.c2lnbmF0dXJl, user: 'oidc:ann', expires_at: '2026-11-23T09:15:30.000Z'}
+                  value: {token: eyJhbGciOiJSUzI1NiJ9.e30.c2lnbmF0dXJl, user: 'oidc:ann', expires_at: '2026-11-23T09:15:30.125Z'}
   /access/logout:
     post:
       operationId: logOut

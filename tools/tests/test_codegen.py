@@ -474,16 +474,8 @@ def test_an_unused_error_code_is_refused(spec: Spec) -> None:
 @pytest.mark.parametrize(
     ("old", "new", "message"),
     [
-        (
-            "x-themis-errors: [$every, $path, $urn, $read, $replica_read, entity_not_found, precondition_failed]",
-            "x-themis-errors: [$evry]",
-            "no error group",
-        ),
-        (
-            "x-themis-errors: [$every, $path, $urn, $read, $replica_read, entity_not_found, precondition_failed]",
-            "x-themis-errors: [gone]",
-            "no code gone",
-        ),
+        ("x-themis-errors: [$every,", "x-themis-errors: [$evry,", "no error group"),
+        ("x-themis-errors: [$every,", "x-themis-errors: [gone,", "no code gone"),
         ("$replica_read, entity_not_found,", "$replica_read, batch_response_limit,", "only inside the items"),
         ("  $path: [route_not_found]", "  $path: [route_not_found]\n  $idle: [internal]", "is used nowhere"),
     ],

@@ -138,7 +138,7 @@ def test_a_record_with_a_secret_keeps_it_out_of_its_text() -> None:
         Field("key", Scalar("string"), required=True, nullable=False, description="x", secret=True),
     )
     api = dataclasses.replace(small_api(), structs=(Struct("Made", "Made.", fields, is_request=False),))
-    assert '    return "Made[name="\n        + name\n        + ", key=...]";\n' in emit_java_models(api)["Made.java"]
+    assert '    return "Made[name=" + name + ", key=...]";\n' in emit_java_models(api)["Made.java"]
 
 
 def test_operations_name_what_an_sdk_needs() -> None:
