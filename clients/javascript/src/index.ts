@@ -23,6 +23,7 @@ export type {
   AdminTransferLeaderOptions as TargetOptions,
 } from "./_generated/methods.js";
 export {
+  AccessMode,
   ChangeType,
   EdgeDirection,
   ExportFormat,
