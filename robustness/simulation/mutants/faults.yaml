@@ -457,7 +457,7 @@
     - function: themis_server.statemachine.moves:MoveParticipant.seal_if_drained
       old: "for intent in intents"
       new: "for intent in ()"
-  caught_by: [a transaction is all or nothing, the history is strictly serializable, a session sees its transaction, a move leaves nothing behind, what is there is counted, no update is lost]
+  caught_by: [a transaction is all or nothing, the history is strictly serializable, a session sees its transaction, a move leaves nothing behind, what is there is counted, no update is lost, a scan returns the shard's own rows]
   needs: [locked_cutovers]
 
 - name: sealed range written
