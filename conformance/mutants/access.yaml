@@ -9,16 +9,16 @@
 - name: known-token-never-expires
   about: "A token that was used before does not expire."
   file: themis_server/api/gate.py
-  find: "self._now_ms() >= rights.expires_ms or "
-  replace: "not rights.grants or "
+  find: "if self._now_ms() >= rights.expires_ms:"
+  replace: "if not rights.grants:"
   cases:
   - integration/access/test_revocation.py::test_an_expired_token_ends_its_downloads
 
 - name: known-caller-needs-no-role
   about: "A caller who was seen before needs no role."
   file: themis_server/api/gate.py
-  find: " or rule.missing_in(rights, namespace) is not None:"
-  replace: ":"
+  find: "if rule.missing_in(rights, namespace) is not None:"
+  replace: "if False:"
   cases:
   - integration/access/test_table.py::test_row[adminStatus]
 

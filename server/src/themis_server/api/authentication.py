@@ -11,6 +11,8 @@ import hmac
 from collections.abc import Awaitable, Callable
 from typing import Final, TypeAlias
 
+from aiohttp.hdrs import AUTHORIZATION
+
 from themis_server.api.request import Request
 from themis_server.gateway.access import AccessControl
 from themis_server.security.names import InvalidName, certificate_name
@@ -39,14 +41,14 @@ class Authenticator:
         origin = request.origin
         if origin.delegate is not None:
             return origin.delegate
-        header = request.headers.get("Authorization")
+        header = request.headers.get(AUTHORIZATION)
         return origin.certified if header is None else self._by_header.get(header, NOBODY)
 
     async def identify(self, request: Request) -> Principal:
         """Return the principal of a request; `NOBODY` without valid credentials. Raises TokenRefused."""
         principal = self.known(request)
         if request.origin.delegate is None and not self._access.is_valid(principal):
-            header = request.headers.get("Authorization")
+            header = request.headers.get(AUTHORIZATION)
             principal = await (self._from_certificate(request) if header is None else self._from_header(header))
         return principal if self._access.is_valid(principal) else NOBODY
 

@@ -9,7 +9,8 @@ from __future__ import annotations
 import asyncio
 import math
 from collections.abc import Coroutine
-from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeVar, cast
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any, Final, TypeVar, cast
 
 from themis_server._generated.operations import OPERATIONS, Operation
 from themis_server.api.authentication import Authenticator
@@ -29,10 +30,13 @@ _ALSO_FOR_WRITERS: Final = frozenset({"createCollection"})
 """Their handlers require an admin for what a writer may not do."""
 
 
-class _Rule(NamedTuple):
+@dataclass(frozen=True, slots=True)
+class _Rule:
     is_public: bool
     role: Role | None
     """None if any user may."""
+    role_anywhere: Role | None
+    """The role, if holding it in any namespace is enough, as for a GET by URN."""
     is_cluster_wide: bool
     has_namespace: bool
     """Whether its first path parameter is the namespace."""
@@ -48,11 +52,13 @@ class _Rule(NamedTuple):
         changes = operation.method not in ("GET", "HEAD")
         identifies = operation.path.startswith("/access/") and role != "public"
         least = "writer" if operation.operation_id in _ALSO_FOR_WRITERS else role
+        has_namespace = operation.path.startswith("/namespaces/{namespace}")
         return cls(
             is_public=role == "public",
             role=None if scope is None else cast(Role, least),
+            role_anywhere=None if scope in (None, "cluster") or has_namespace else cast(Role, least),
             is_cluster_wide=scope == "cluster",
-            has_namespace=operation.path.startswith("/namespaces/{namespace}"),
+            has_namespace=has_namespace,
             admits_operators=role == "operator" or operation.operation_id in _ALSO_FOR_OPERATORS,
             changes=changes,
             identifies=identifies,
@@ -97,10 +103,13 @@ class Gate:
             return not rule.identifies
         principal = self._authenticator.known(call.request)
         rights = self._records.rights(principal)
-        # An undecoded namespace can match a grant only if it has no escapes.
-        namespace = call.raw_path_values[0] if rule.has_namespace else ""
-        if self._now_ms() >= rights.expires_ms or rule.missing_in(rights, namespace) is not None:
+        if self._now_ms() >= rights.expires_ms:
             return False
+        if rule.role_anywhere is None or not rights.namespaces[rule.role_anywhere]:
+            # An undecoded namespace can match a grant only if it has no escapes.
+            namespace = call.raw_path_values[0] if rule.has_namespace else ""
+            if rule.missing_in(rights, namespace) is not None:
+                return False
         call.principal = principal
         return True
 

@@ -68,7 +68,10 @@ class AccessControl:
     def admits(self, principal: Principal, role: Role, namespace: str) -> bool:
         """Like `allows`, for an attempt to act: in the mode observe, a missing role is reported."""
         records = self.records
-        if records.mode == "open" or records.rights(principal).has(role, namespace):
+        if records.mode == "open":
+            return True
+        held = records.rights(principal).namespaces[role]
+        if namespace in held or ALL in held:  # `Rights.has`, without the call: every read comes here
             return True
         if records.mode == "enforced":
             return False

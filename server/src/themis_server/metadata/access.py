@@ -11,6 +11,7 @@ They are part of the catalog to share its watch, its copy on disk and its write-
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Callable
 from typing import Final, Literal, TypeAlias
 
 import msgspec
@@ -66,6 +67,22 @@ _user_decoder: Final = msgspec.json.Decoder(UserRecord)
 _token_decoder: Final = msgspec.json.Decoder(TokenRecord)
 
 
+class _RightsCache(dict[Principal, Rights]):
+    """Computes rights on a miss, so that a hit runs no Python code."""
+
+    def __init__(self, compute: Callable[[Principal], Rights]) -> None:
+        super().__init__()
+        self._compute = compute
+
+    def __missing__(self, principal: Principal) -> Rights:
+        rights = self._compute(principal)
+        if len(self) >= _CACHED_MAX:  # each OIDC token is another principal
+            self.clear()
+        if rights is not NO_RIGHTS:
+            self[principal] = rights
+        return rights
+
+
 class AccessRecords:
     """The cached records; the catalog's watch keeps them current. Event loop only."""
 
@@ -75,7 +92,9 @@ class AccessRecords:
         """The revision of `MODE`: it changes with the mode, a user or a grant."""
         self.users: dict[str, UserRecord] = {}
         self.tokens: dict[str, TokenRecord] = {}
-        self._rights: dict[Principal, Rights] = {}
+        self._rights = _RightsCache(self._compute_rights)
+        self.rights: Callable[[Principal], Rights] = self._rights.__getitem__
+        """Returns the current rights of a principal, whatever the mode. Every request calls it twice."""
         self._changed: asyncio.Future[None] | None = None
 
     def clear(self) -> None:
@@ -128,17 +147,6 @@ class AccessRecords:
         if token.is_session and (user.password is None or user.password.salt != token.password_salt):
             return None
         return user
-
-    def rights(self, principal: Principal) -> Rights:
-        """Return the current rights of a principal, whatever the mode."""
-        rights = self._rights.get(principal)
-        if rights is None:
-            rights = self._compute_rights(principal)
-            if len(self._rights) >= _CACHED_MAX:  # each OIDC token is another principal
-                self._rights.clear()
-            if rights is not NO_RIGHTS:
-                self._rights[principal] = rights
-        return rights
 
     def _compute_rights(self, principal: Principal) -> Rights:
         if principal.is_system:
