@@ -28,7 +28,7 @@ async def _is_hit(cache: ResultCache, collection: int) -> bool:
     """Ask as a node does: after a miss the query runs, and reads a collection."""
     known = await cache.look_up(_ASKED, Provenance("node-1"))
     if known.rows is None:
-        cache.store(_ASKED, known, Rows(b"1", 1, False, b'{"warnings":[]}', reads=(collection,)), 1.0)
+        cache.store(_ASKED, known, Rows(b"1", 1, False, b'{"warnings":[],"stats":{}}', reads=(collection,)), 1.0)
     return known.rows is not None
 
 
