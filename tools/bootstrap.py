@@ -12,7 +12,7 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Literal
 
-from tools import machine, steps, tree
+from tools import machine, rocks, steps, tree
 from tools.machine import Need
 from tools.steps import BootstrapError, Task
 
@@ -25,8 +25,9 @@ _UV = str(tree.VENV / "bin" / "uv")
 _PIP_SETTINGS = ("/etc/xdg/pip/pip.conf", "/etc/pip.conf", "~/.pip/pip.conf", "~/.config/pip/pip.conf")
 _INDEX_HINT = "Packages come from the index that pip is configured to use, or from the one that UV_DEFAULT_INDEX names."
 
-# How far to go: `lock` needs the build tools only, a node the first four steps, the tests all of them.
-Extent = Literal["build", "run", "tests"]
+# How far to go: `lock` needs the build tools only, a node the first four steps, an encrypted node also
+# themis-rocks, the tests all of them.
+Extent = Literal["build", "run", "encryption", "tests"]
 
 
 def ensure(extent: Extent = "run", also: Iterable[Need] = ()) -> None:
@@ -134,6 +135,9 @@ def _tasks(extent: Extent) -> list[Task]:
         command = [*locked, "-r", str(dev), "-r", str(bench)]
         tasks.insert(2, Task("dev", "packages for tests", (build, dev, bench), lambda: [command], hint=_INDEX_HINT))
         tasks.append(_editable("conformance", "themis-conformance", tree.CONFORMANCE))
+    # Where it cannot be built, the tests that need it are skipped, and say why.
+    if extent == "encryption" or (extent == "tests" and rocks.obstacle() is None):
+        tasks.append(rocks.task())
     return tasks
 
 

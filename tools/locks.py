@@ -43,6 +43,7 @@ def relock(*, upgrade: bool) -> list[Path]:
     without_ours = [part for name in _OURS for part in ("--no-emit-package", name)]
     return [
         _compile("build", [], upgrade=upgrade),
+        _compile("rocks", ["--constraint", "requirements/build.lock"], upgrade=upgrade),
         _compile("runtime", without_ours, upgrade=upgrade),
         _compile("demo", ["--no-deps"], upgrade=upgrade),
         _compile("integrations", without_ours, upgrade=upgrade),
