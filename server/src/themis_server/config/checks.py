@@ -7,6 +7,7 @@ from urllib.parse import urlsplit
 
 from themis_server.config.backup_sections import check_backup
 from themis_server.config.cluster_checks import check_cluster, check_metadata, check_peer, check_shards, is_wildcard
+from themis_server.config.encryption_sections import check_encryption
 from themis_server.config.files import check_key_permissions, check_readable
 from themis_server.config.oidc_checks import check_oidc
 from themis_server.config.sections import Config, Http, Limits, Query, Raft, is_loopback
@@ -19,7 +20,7 @@ __all__ = ["check", "warnings"]
 def check(config: Config) -> list[str]:
     """Return one line for each problem that prevents a node from starting with `config`.
 
-    Accesses the file system only to check the configured TLS files.
+    Accesses the file system only to check the configured TLS and key files.
     """
     return [
         *_check_tls(config.http),
@@ -34,6 +35,7 @@ def check(config: Config) -> list[str]:
         *check_shards(config.shards),
         *check_backup(config.backup),
         *check_oidc(config.oidc),
+        *check_encryption(config.encryption, config.node.data_path),
     ]
 
 
@@ -62,6 +64,7 @@ def warnings(config: Config) -> list[str]:
     found += check_key_permissions("http.tls_key", config.http.tls_key)
     found += check_key_permissions("peer.tls_key", config.peer.tls_key)
     found += check_key_permissions("metadata.etcd_key", config.metadata.etcd_key)
+    found += check_key_permissions("encryption.key_file", config.encryption.key_file)
     return found
 
 

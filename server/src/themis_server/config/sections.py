@@ -16,6 +16,7 @@ from msgspec import Meta, Struct, field
 from themis_server.config.audit_sections import Audit
 from themis_server.config.backup_sections import Backup
 from themis_server.config.cluster_sections import PATH, Cluster, Metadata, Peer
+from themis_server.config.encryption_sections import Encryption
 from themis_server.config.file_sections import Files
 from themis_server.config.oidc_sections import Oidc
 from themis_server.config.query_sections import Query
@@ -26,6 +27,7 @@ __all__ = [
     "Catalog",
     "Cluster",
     "Config",
+    "Encryption",
     "Files",
     "Http",
     "Idempotency",
@@ -525,6 +527,7 @@ class Config(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     cluster: Cluster = field(default_factory=Cluster)
     metadata: Metadata = field(default_factory=Metadata)
     storage: Storage = field(default_factory=Storage)
+    encryption: Encryption = field(default_factory=Encryption)
     idempotency: Idempotency = field(default_factory=Idempotency)
     catalog: Catalog = field(default_factory=Catalog)
     query: Query = field(default_factory=Query)

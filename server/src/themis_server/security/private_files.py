@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
-__all__ = ["rename_durably", "write_private"]
+__all__ = ["rename_durably", "sync_directory", "write_private"]
 
 
 def write_private(file: Path, content: bytes) -> None:
@@ -22,12 +22,13 @@ def write_private(file: Path, content: bytes) -> None:
 def rename_durably(source: Path, target: Path) -> None:
     """Rename a file or a directory, and sync the directory that then holds it; raises `OSError`."""
     if source.is_dir():
-        _sync(source)
+        sync_directory(source)
     source.replace(target)
-    _sync(target.parent)
+    sync_directory(target.parent)
 
 
-def _sync(directory: Path) -> None:
+def sync_directory(directory: Path) -> None:
+    """Make the names in a directory durable; raises `OSError`."""
     descriptor = os.open(directory, os.O_RDONLY | os.O_DIRECTORY)
     try:
         os.fsync(descriptor)

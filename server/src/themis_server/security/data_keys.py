@@ -1,0 +1,39 @@
+"""A node's data keys in memory: the keys from which each encrypted file derives its own."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from typing import Final
+
+__all__ = ["KEY_BYTES", "DataKeys"]
+
+KEY_BYTES: Final = 32
+
+
+class DataKeys:
+    """Data keys by number, starting at 1. The one with the highest number encrypts new files.
+
+    Any thread may read; only one at a time may add keys or subscribe.
+    """
+
+    def __init__(self, keys: Mapping[int, bytes]) -> None:
+        self.by_number: Mapping[int, bytes] = dict(keys)
+        """Replaced, never changed, when a key is added."""
+        self._subscribers: list[Callable[[int, bytes], None]] = []
+
+    @property
+    def newest(self) -> int:
+        """The number of the key for new files."""
+        return max(self.by_number)
+
+    def add(self, number: int, key: bytes) -> None:
+        """Start using a key, which must already be durable in the keyring."""
+        self.by_number = {**self.by_number, number: key}
+        for subscriber in self._subscribers:
+            subscriber(number, key)
+
+    def subscribe(self, subscriber: Callable[[int, bytes], None]) -> None:
+        """Call `subscriber` with every present and future key."""
+        self._subscribers.append(subscriber)
+        for number, key in self.by_number.items():
+            subscriber(number, key)

@@ -1,0 +1,85 @@
+"""Creates and loads master keys and recovery keys. Both are 32 random bytes, written as base64 or hex."""
+
+from __future__ import annotations
+
+import base64
+import os
+import secrets
+import shlex
+import subprocess
+from pathlib import Path
+from typing import Final
+
+from themis_server.config import Encryption
+from themis_server.security.data_keys import KEY_BYTES
+from themis_server.security.private_files import sync_directory
+from themis_server.security.text_files import read_normalized
+
+__all__ = ["EncryptionKeyError", "create_key_file", "load_master_key", "read_key_file"]
+
+_FILE_BYTES_MAX: Final = 1024
+
+
+class EncryptionKeyError(Exception):
+    """A key is missing, malformed or wrong; the message says what to do, and never contains the key."""
+
+
+def create_key_file(path: Path) -> bytes:
+    """Write a new key durably to a new file with mode 0600, and return it; raises `EncryptionKeyError`."""
+    key = secrets.token_bytes(KEY_BYTES)
+    try:
+        with open(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as stream:
+            stream.write(base64.b64encode(key) + b"\n")
+            stream.flush()
+            os.fsync(stream.fileno())
+        sync_directory(path.parent)
+    except FileExistsError as error:
+        raise EncryptionKeyError(f"{path} exists, and data may depend on it; choose another name") from error
+    except OSError as error:
+        raise EncryptionKeyError(f"cannot write {path}: {error.strerror}") from error
+    return key
+
+
+def load_master_key(settings: Encryption) -> bytes | None:
+    """Return the configured key; None if there is none. Raises `EncryptionKeyError`."""
+    if settings.key_file:
+        return read_key_file(Path(settings.key_file))
+    return _run_key_command(settings) if settings.key_command else None
+
+
+def read_key_file(path: Path) -> bytes:
+    """Return the key in a file; raises `EncryptionKeyError`."""
+    try:
+        text = read_normalized(path) if path.stat().st_size <= _FILE_BYTES_MAX else b""
+    except OSError as error:
+        raise EncryptionKeyError(f"cannot read the key file {path}: {error.strerror}") from error
+    return _parse(text, str(path))
+
+
+def _run_key_command(settings: Encryption) -> bytes:
+    command, timeout_s = shlex.split(settings.key_command), settings.key_command_timeout_s
+    name = f"encryption.key_command ({command[0]})"  # its arguments may be secret
+    try:
+        done = subprocess.run(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, timeout=timeout_s, check=False)
+    except OSError as error:
+        raise EncryptionKeyError(f"cannot run {name}: {error.strerror}") from None
+    except subprocess.TimeoutExpired:
+        raise EncryptionKeyError(
+            f"{name} did not finish within encryption.key_command_timeout_s = {timeout_s:g}; check the key service"
+        ) from None
+    if done.returncode != 0:
+        raise EncryptionKeyError(f"{name} failed with exit code {done.returncode}; see its messages above")
+    return _parse(done.stdout, f"the output of {name}")
+
+
+def _parse(text: bytes, source: str) -> bytes:
+    text = text.strip()
+    try:
+        key = bytes.fromhex(text.decode()) if len(text) == 2 * KEY_BYTES else base64.b64decode(text, validate=True)
+    except ValueError:
+        key = b""
+    if len(key) != KEY_BYTES:
+        raise EncryptionKeyError(
+            f"{source} is not a key of {KEY_BYTES} bytes in base64 or hex, such as `themis-server keys new` writes"
+        )
+    return key
