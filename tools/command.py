@@ -160,6 +160,9 @@ def _parser() -> argparse.ArgumentParser:
         "--port", metavar="N", type=_port, help="the port to listen on (default: as configured, else 8080)"
     )
     serve.add_argument("--config", metavar="FILE", help="a TOML file; see docs/operate")
+    serve.add_argument(
+        "--encryption-key-file", metavar="FILE", help="the master key of an encrypted node; builds what that needs"
+    )
     serve.set_defaults(verb=_serve, passes_on=True)
 
     doctor = verbs.add_parser(
@@ -332,9 +335,10 @@ def _conformance(options: argparse.Namespace, _rest: list[str]) -> int:
 
 
 def _serve(options: argparse.Namespace, rest: list[str]) -> int:
-    bootstrap.ensure()
+    bootstrap.ensure("encryption" if options.encryption_key_file else "run")
     _use_current_console()
-    given = [(f"--{name}", getattr(options, name)) for name in ("data", "port", "config")]
+    names = ("data", "port", "config", "encryption_key_file")
+    given = [(f"--{name.replace('_', '-')}", getattr(options, name)) for name in names]
     flags = [text for flag, value in given if value is not None for text in (flag, str(value))]
     return _become([str(tree.VENV / "bin" / "themis-server"), "start", *flags, *rest])
 

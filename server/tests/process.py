@@ -19,6 +19,8 @@ from typing import Any, TypeVar
 from robustness import processes
 
 SERVER = Path(sys.executable).parent / "themis-server"
+COMMON_SETTINGS: dict[str, object] = {}
+"""Settings of all nodes, from the options of the test run."""
 _POLL_S = 0.01
 _T = TypeVar("_T")
 
@@ -70,7 +72,7 @@ class Node:
         """
         self.data = data
         self.log = log
-        self.settings = dict(settings or {})
+        self.settings = {**COMMON_SETTINGS, **(settings or {})}
         self.environment = dict(environment or {})
         self.wrapper = list(wrapper)
         self.config = config

@@ -9,7 +9,7 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from tools import bootstrap, sdks, steps
+from tools import bootstrap, rocks, sdks, steps
 from tools.package import recipes
 
 _SUMS = "SHA256SUMS"
@@ -20,7 +20,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parser = argparse.ArgumentParser(
         prog="./themis package",
         description="Build what users install into dist/, which is emptied first: the server's wheel with the Raft "
-        "core in it, themis-python, themis-js, and a Maven repository with themis-java. `sha256sum -c` takes its "
+        "core in it, themis-rocks for encryption at rest, themis-python, themis-js, and a Maven repository with themis-java. `sha256sum -c` takes its "
         "SHA256SUMS.",
     )
     parser.add_argument("names", metavar="NAME", nargs="*", help=f"{', '.join(recipes.PACKAGES)} (default: all)")
@@ -28,6 +28,9 @@ def main(arguments: Sequence[str] | None = None) -> int:
     names: list[str] = options.names or list(recipes.PACKAGES)
     if unknown := [name for name in names if name not in recipes.PACKAGES]:
         parser.error(f"there is no package {', '.join(unknown)}; there are {', '.join(recipes.PACKAGES)}")
+    if not options.names and (why := rocks.obstacle()):
+        print(f"themis-rocks is left out. {why}", file=sys.stderr)
+        names.remove("encryption")
     try:
         _build([name for name in recipes.PACKAGES if name in names])
     except bootstrap.BootstrapError as error:
@@ -48,6 +51,8 @@ def _build(names: Sequence[str]) -> None:
     if shutil.which("git") is None:
         raise bootstrap.BootstrapError("git says what belongs into a package, and is not installed: ./themis doctor")
     sdks.ensure([sdk for sdk in built if sdk == "javascript"])  # the compiler is an npm package
+    if "encryption" in names:
+        bootstrap.ensure("encryption")
     shutil.rmtree(recipes.DIST, ignore_errors=True)
     recipes.DIST.mkdir()
     steps.run([recipes.PACKAGES[name]() for name in names], None, bootstrap.environment(), "Packing")

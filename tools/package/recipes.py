@@ -8,7 +8,7 @@ import subprocess
 from collections.abc import Callable, Mapping
 from pathlib import Path
 
-from tools import sdks, tree
+from tools import rocks, sdks, tree
 from tools.integrations import FOLDERS
 from tools.steps import Task
 
@@ -27,6 +27,13 @@ def commit() -> str:
 def _server() -> Task:
     # In it is the Raft core: server/hatch_build.py.
     return Task("package-server", "themis-server", (), lambda: [_hatch("wheel")], folder=tree.SERVER)
+
+
+def _encryption() -> Task:
+    # The same wheel that the tests run on.
+    return Task(
+        "package-encryption", "themis-rocks", (), lambda: [["cp", *map(str, rocks.WHEELS.iterdir()), str(DIST)]]
+    )
 
 
 def _python() -> Task:
@@ -81,6 +88,7 @@ def copy(source: Path, target: Path) -> None:
 
 PACKAGES: Mapping[str, Callable[[], Task]] = {
     "server": _server,
+    "encryption": _encryption,
     "python": _python,
     "javascript": _javascript,
     "java": _java,

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import gc
 import os
+import resource
 import signal
 from collections.abc import Callable, Sequence
 from contextlib import suppress
@@ -32,6 +33,8 @@ def run(config: Config, notes: Sequence[str] = (), *, reload_config: Callable[[]
     start.
     """
     os.umask(_OWNER_ONLY_UMASK)  # also covers an existing data directory and RocksDB's files
+    if config.encryption.enabled:
+        resource.setrlimit(resource.RLIMIT_CORE, (0, 0))  # a core dump would hold keys and plaintext
     handler = log.configure(format=config.log.format, level=config.log.level)
     for warning in (*notes, *warnings(config)):
         _log.warning("config.warning", warning=warning)

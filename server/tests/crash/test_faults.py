@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import ctypes
 import itertools
 import json
 import os
@@ -12,7 +11,6 @@ import subprocess
 import sys
 import threading
 import time
-from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
@@ -41,18 +39,6 @@ def _get(node: Node, number: int) -> Reply:
 
 
 # A disk that is full
-
-
-@pytest.fixture
-def small_disk(tmp_path: Path) -> Iterator[Path]:
-    """A file system of 96 MiB."""
-    directory = tmp_path / "disk"
-    directory.mkdir()
-    libc = ctypes.CDLL(None, use_errno=True)
-    if libc.mount(b"tmpfs", os.fsencode(directory), b"tmpfs", 0, b"size=96m") != 0:
-        pytest.skip(f"NOT TESTED: a small disk cannot be mounted here ({os.strerror(ctypes.get_errno())}); be root")
-    yield directory
-    assert libc.umount2(os.fsencode(directory), 2) == 0
 
 
 def _fill(directory: Path, leave: int) -> Path:

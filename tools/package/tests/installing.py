@@ -105,7 +105,7 @@ def the(pattern: str) -> Path:
     return found[0]
 
 
-def environment_with(folder: Path, *packages: Path) -> Path:
+def environment_with(folder: Path, *packages: str | Path) -> Path:
     """Make an empty environment, install packages there without anything that compiles, and name its programs."""
     uv = tree.VENV / "bin" / "uv"
     run(uv, "venv", "--quiet", "--python", sys.executable, folder)

@@ -21,10 +21,11 @@ from pathlib import Path
 
 import pytest
 
+from server.tests.process import Fleet
 from server.tests.uploads import ended, sent
 from themis import ThemisClient
 from themis.files.writers import WRITERS, WriteOptions
-from tools import scratch_node, sdks, tree
+from tools import rocks, scratch_node, sdks, tree
 from tools.package import recipes
 from tools.package.tests.installing import COMMIT, JAVA, JAVASCRIPT, PROJECT, PYTHON, environment_with, run, the
 
@@ -99,6 +100,23 @@ def test_a_connector_leaves_the_packages_beside_it_alone() -> None:
     with zipfile.ZipFile(the(CONNECTORS[1])) as wheel:
         folders = {name.rpartition("/")[0] for name in wheel.namelist() if name.endswith("/__init__.py")}
     assert folders == {"llama_index/graph_stores/themisdb", "llama_index/vector_stores/themisdb"}
+
+
+@pytest.mark.skipif(rocks.obstacle() is not None, reason=f"NOT TESTED: {rocks.obstacle()}")
+def test_the_extra_for_encryption_installs_without_a_compiler_and_brings_its_libraries(tmp_path: Path) -> None:
+    extra = f"{the('themis_server-*.whl')}[encryption]"
+    programs = environment_with(tmp_path / "env", extra, the("themis_rocks-*.whl"))
+    run(programs / "themis-server", "keys", "new", tmp_path / "key")
+
+    with Fleet(tmp_path) as fleet:
+        node = fleet.start(program=programs / "themis-server", settings={"encryption.key_file": tmp_path / "key"})
+        with ThemisClient([node.endpoint]) as db:
+            db.put("document", "people", "alice", {"name": "Alice"})
+            assert db.query("FOR p IN people RETURN p.name") == ["Alice"]
+        loaded = Path(f"/proc/{node.pid}/maps").read_text()
+
+    assert "themis_rocks.libs/libcrypto" in loaded
+    assert str(tree.CACHE) not in loaded
 
 
 def test_the_server_runs_on_systems_as_old_as_its_wheel_says() -> None:

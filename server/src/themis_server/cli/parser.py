@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Final
 
-from themis_server.cli import certs, configuration, health, metadata, recover, reset_admin, start, version
+from themis_server.cli import certs, configuration, encryption, health, metadata, recover, reset_admin, start, version
 
 __all__ = ["main"]
 
@@ -37,6 +37,8 @@ def _parser() -> argparse.ArgumentParser:
     _add_health(commands)
     _add_config(commands)
     _add_certs(commands)
+    _add_keys(commands)
+    _add_encrypt(commands)
     _add_reset_admin(commands)
     _add_metadata(commands)
     _add_recover(commands)
@@ -95,6 +97,29 @@ def _add_certs(commands: argparse._SubParsersAction[argparse.ArgumentParser]) ->
     command.set_defaults(verb=certs.dev)
 
 
+def _add_keys(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
+    group = commands.add_parser("keys", help="create or check keys for encryption at rest", allow_abbrev=False)
+    actions = group.add_subparsers(title="commands", metavar="COMMAND", required=True)
+
+    summary = "write a new master key or recovery key to a file"
+    command = actions.add_parser("new", help=summary, description=summary, allow_abbrev=False)
+    command.add_argument("file", type=Path, metavar="FILE", help="it must not exist yet")
+    command.set_defaults(verb=encryption.new_key)
+
+    summary = "check that the master key and the recovery key unlock a node's data directory; changes nothing"
+    command = actions.add_parser("check", help=summary, description=summary, epilog=_EPILOG, allow_abbrev=False)
+    command.add_argument("--recovery-key-file", type=Path, metavar="FILE", help="the recovery key to try")
+    _add_source_flags(command)
+    command.set_defaults(verb=encryption.check_keys)
+
+
+def _add_encrypt(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
+    summary = "encrypt the data directory of a stopped node; safe to interrupt and rerun"
+    command = commands.add_parser("encrypt", help=summary, description=summary, epilog=_EPILOG, allow_abbrev=False)
+    _add_source_flags(command)
+    command.set_defaults(verb=encryption.encrypt)
+
+
 def _add_reset_admin(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
     summary = "give the user admin a new one-time password, through the data directory of any node"
     command = commands.add_parser("reset-admin", help=summary, description=summary, epilog=_EPILOG, allow_abbrev=False)
@@ -131,6 +156,7 @@ def _add_recover(commands: argparse._SubParsersAction[argparse.ArgumentParser]) 
     summary = "print the state of a stopped node's data directory as JSON; run it on every surviving node"
     command = actions.add_parser("survey", help=summary, description=summary, allow_abbrev=False)
     command.add_argument("--data", type=Path, metavar="DIR", required=True, help="the node's data directory")
+    _add_key_flag(command)
     command.set_defaults(verb=recover.survey)
 
     summary = "compute a recovery plan from the surveys of all survivors and show what may be lost; changes nothing"
@@ -166,7 +192,12 @@ def _add_recover(commands: argparse._SubParsersAction[argparse.ArgumentParser]) 
         action="store_true",
         help="apply the plan; otherwise it is only shown",
     )
+    _add_key_flag(command)
     command.set_defaults(verb=recover.apply)
+
+
+def _add_key_flag(command: argparse.ArgumentParser) -> None:
+    command.add_argument("--encryption-key-file", default="", metavar="FILE", help="the key of an encrypted node")
 
 
 def _add_version(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
@@ -192,6 +223,7 @@ def _add_source_flags(command: argparse.ArgumentParser) -> None:
         ("--port", "N", "http.port"),
         ("--join", "HOST:PORT[,...]", "cluster.join"),
         ("--join-token-file", "FILE", "cluster.join_token_file"),
+        ("--encryption-key-file", "FILE", "encryption.key_file"),
         ("--log-format", "FORMAT", "log.format"),
         ("--log-level", "LEVEL", "log.level"),
     )

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from themis_server.cli.output import print_text
+from themis_server.config import Encryption
 
 if TYPE_CHECKING:
     from themis_server.metadata.recovery import GroupPlan, Plan
@@ -37,7 +38,7 @@ def survey(arguments: argparse.Namespace) -> int:
     from themis_server.node import recovery
 
     try:
-        found = recovery.survey(arguments.data)
+        found = recovery.survey(arguments.data, Encryption(key_file=arguments.encryption_key_file))
     except decisions.RecoveryRefused as error:
         return _fail(str(error))
     return print_text(decisions.encode(found).decode())
@@ -71,7 +72,7 @@ def apply(arguments: argparse.Namespace) -> int:
             saved_plan.check()
             print_text(_format_plan(saved_plan))
             return _fail(f"nothing was changed: back up the directory, then pass {_CONFIRM} to apply this plan")
-        recovery.apply(arguments.data, saved_plan, _print_line)
+        recovery.apply(arguments.data, saved_plan, _print_line, Encryption(key_file=arguments.encryption_key_file))
     except decisions.RecoveryRefused as error:
         return _fail(str(error))
     return 0

@@ -20,6 +20,7 @@ not depend on how they work.
     maintenance, index_builder, catalog_cleanup, tasks      background tasks
     descriptors          the file descriptor budget
     reload               configuration reload on SIGHUP
+    encryption           unlocks an encrypted data directory, or converts a plaintext one
     rollback_checkpoint  a copy of a single node's data from before an upgrade
     recovery, writeback  offline disaster recovery
 """

@@ -454,6 +454,7 @@ class Node:
                 instruments=self._instruments,
                 monitors=self._monitors,
                 state=self._stores.state,
+                keyring=self._stores.keyring,
                 cache=self._stores.cache,
                 take_view=self._stores.state.snapshot,
                 hold=self._replication.pending.hold,

@@ -19,6 +19,7 @@ from typing import Final, NamedTuple
 
 from themis_server.admin import join_tokens
 from themis_server.clock import SystemClock
+from themis_server.config import Encryption
 from themis_server.ids import raft_id
 from themis_server.metadata import catalog
 from themis_server.metadata import topology as topologies
@@ -26,6 +27,7 @@ from themis_server.metadata.fencing import NAME as SEEN
 from themis_server.metadata.fencing import Fence
 from themis_server.metadata.recovery import IDS_SKIPPED, GroupPlan, Plan, RecoveryRefused, Survey
 from themis_server.metadata.topology import KEY, Topology
+from themis_server.node.encryption import unlock
 from themis_server.node.stores import DiskMetadataCache
 from themis_server.replication import offline
 from themis_server.replication.log import Log
@@ -47,6 +49,7 @@ from themis_server.storage.engine import DiskFull, EngineError, Overlay, Reader
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
 
+_NO_KEY: Final = Encryption()
 _APPLIED: Final = "recovered"
 
 Output = Callable[[str], None]
@@ -64,32 +67,33 @@ class _OpenDirectory(NamedTuple):
         return raft_id(self.identity.node_id)
 
 
-def survey(path: Path) -> Survey:
-    """Survey the data directory of a stopped node.
+def survey(path: Path, encryption: Encryption = _NO_KEY) -> Survey:
+    """Survey the data directory of a stopped node; `encryption` names the key of an encrypted one.
 
     Raises:
         RecoveryRefused: it is not a data directory, its node is running, a plan is partly applied, or it is damaged.
     """
-    with _open_directory(path) as opened:
+    with _open_directory(path, encryption) as opened:
         pending_plan = opened.log.get(keys.RECOVERY_KEY)
         if pending_plan is not None:
             raise RecoveryRefused(f"plan {pending_plan.decode()} is being applied to {path}: apply it again to resume")
         return _survey_directory(opened)
 
 
-def apply(path: Path, plan: Plan, output: Output) -> None:
+def apply(path: Path, plan: Plan, output: Output, encryption: Encryption = _NO_KEY) -> None:
     """Apply a plan to the data directory of a stopped node. Idempotent, also after a crash.
 
     Args:
         path: The data directory.
         plan: The plan.
         output: Called with each line of output for the operator.
+        encryption: Names the key of an encrypted directory.
 
     Raises:
         RecoveryRefused: as in `survey`, or the plan does not match the directory's current state. Nothing was changed.
     """
     plan.check()
-    with _open_directory(path) as opened:
+    with _open_directory(path, encryption) as opened:
         node_id = opened.identity.node_id
         if not _has_begun(opened, plan):
             if DiskMetadataCache(opened.state).load(_APPLIED) == plan.plan_id.encode():
@@ -104,16 +108,17 @@ def apply(path: Path, plan: Plan, output: Output) -> None:
 
 
 @contextmanager
-def _open_directory(path: Path) -> Iterator[_OpenDirectory]:
+def _open_directory(path: Path, encryption: Encryption) -> Iterator[_OpenDirectory]:
     if not (path / "node.json").exists():
         raise RecoveryRefused(f"{path} is not the data directory of a node")
     try:
         directory = DataDirectory(path)
         try:
             identity = directory.existing()
-            log = RocksEngine(path / "raft", Role.LOG)
+            _, binding = unlock(directory, encryption, SystemClock().unix_ms())
+            log = RocksEngine(path / "raft", Role.LOG, binding=binding)
             try:
-                state = RocksEngine(path / "data", Role.STATE)
+                state = RocksEngine(path / "data", Role.STATE, binding=binding)
                 try:
                     recover(log, state)
                     yield _OpenDirectory(identity, log, state)

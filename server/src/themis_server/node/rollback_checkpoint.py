@@ -14,12 +14,13 @@ from pathlib import Path
 from themis_server import __version__
 from themis_server.metadata import releases
 from themis_server.metadata.topology import Topology
+from themis_server.node.encryption import CHECKPOINT_PREFIX
 from themis_server.node.stores import Stores
 from themis_server.observability.log import get_logger
+from themis_server.security.private_files import write_private
 from themis_server.storage.directory import DataDirectoryError
 from themis_server.storage.engine import EngineError
 
-_PREFIX = "before-"
 _PARTIAL = "before.partial"
 _IDENTITY = "node.json"
 _log = get_logger(__name__)
@@ -38,7 +39,7 @@ def checkpoint_before_upgrade(stores: Stores, seen: Topology | None) -> None:
     if seen is None or len(seen.nodes) > 1 or releases.at_least(seen.release, __version__):
         return
     data_path = stores.directory.path
-    checkpoint = data_path / f"{_PREFIX}{releases.common([__version__])}"
+    checkpoint = data_path / f"{CHECKPOINT_PREFIX}{releases.common([__version__])}"
     if checkpoint.exists() and releases.at_least(seen.nodes[0].version, __version__):
         return  # an earlier start of this release was interrupted, and may have changed the data
     try:
@@ -59,6 +60,8 @@ def _write_checkpoint(stores: Stores, data_path: Path, checkpoint: Path) -> None
     stores.log.checkpoint(partial / "raft")
     shutil.copyfile(data_path / _IDENTITY, partial / _IDENTITY)
     _sync(partial / _IDENTITY)
+    if (keyring := stores.keyring) is not None:
+        write_private(partial / keyring.path.name, keyring.path.read_bytes())
     _sync(partial)
     remove_checkpoints(data_path)
     partial.rename(checkpoint)
@@ -67,7 +70,7 @@ def _write_checkpoint(stores: Stores, data_path: Path, checkpoint: Path) -> None
 
 def remove_checkpoints(data_path: Path) -> None:
     """Remove the rollback checkpoints of a data directory, if any, to free their space."""
-    for checkpoint in data_path.glob(f"{_PREFIX}*"):
+    for checkpoint in data_path.glob(f"{CHECKPOINT_PREFIX}*"):
         shutil.rmtree(checkpoint, ignore_errors=True)
         _log.info("upgrade.way_back.removed", path=str(checkpoint))
 

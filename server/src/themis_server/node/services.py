@@ -93,6 +93,7 @@ from themis_server.observability.monitors import Monitors
 from themis_server.peer import Handler
 from themis_server.replication.views import GroupStatus
 from themis_server.security.client_port import client_port
+from themis_server.security.keyring import Keyring
 from themis_server.security.pem import TlsFilesError
 from themis_server.security.rights import Principal
 from themis_server.shard.write_hold import WriteHold
@@ -128,6 +129,7 @@ class Components:
     instruments: Instruments
     monitors: Monitors
     state: StateDatabase
+    keyring: Keyring | None
     cache: EntityCache
     take_view: Callable[[], ReadView]
     hold: WriteHold
@@ -206,7 +208,10 @@ def build_services(components: Components) -> Services:
     reading = PointReader(gateway, components.shards)
     asking = SeriesExecutor(reading)
     workers = WorkerPool(
-        config.node.data_path, idle_max=config.query.workers_idle_max, keep_bytes_max=_IDLE_WORKER_BYTES_MAX
+        config.node.data_path,
+        idle_max=config.query.workers_idle_max,
+        keep_bytes_max=_IDLE_WORKER_BYTES_MAX,
+        keys=components.keyring.keys if components.keyring else None,
     )
     data = _build_query_data(components, gateway, rules, asking, workers)
     search_status = SearchIndexStatus(me, data.search_indexes, components.standing, components.node_calls)

@@ -7,10 +7,12 @@ from dataclasses import dataclass
 from themis_server.cache.entities import CoherentEngine, EntityCache
 from themis_server.clock import Clock
 from themis_server.config import Config
+from themis_server.node.encryption import unlock
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
+from themis_server.security.keyring import Keyring
 from themis_server.storage import keys
-from themis_server.storage.directory import FORMAT, DataDirectory, DataDirectoryError, Identity
+from themis_server.storage.directory import ENCRYPTED_FORMAT, FORMAT, DataDirectory, DataDirectoryError, Identity
 from themis_server.storage.engine import Engine, EngineError, Overlay
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.space import DiskSpace
@@ -31,6 +33,8 @@ class Stores:
     coherent: CoherentEngine
     """The state database for writers; it keeps the entity cache coherent."""
     space: DiskSpace
+    keyring: Keyring | None
+    """None unless the node is encrypted."""
 
     def close(self, instruments: Instruments) -> None:
         """Sync the state and close everything; errors, such as a full disk, are only logged.
@@ -58,7 +62,17 @@ def open_stores(config: Config, clock: Clock, instruments: Instruments, *, max_o
     """
     max_open_files = max_open_files or config.storage.max_open_files
     directory = DataDirectory(config.node.data_path)
-    configured = Identity(FORMAT, config.node.id, config.node.cluster, config.shards.count, config.shards.virtual_nodes)
+    try:
+        keyring, binding = unlock(directory, config.encryption, clock.unix_ms())
+    except DataDirectoryError:
+        directory.close()
+        raise
+    if keyring is not None and keyring.is_recovering:
+        _log.warning("encryption.recovery_key.used", why="the configured key is the recovery key, not the master key")
+    format_ = FORMAT if keyring is None else ENCRYPTED_FORMAT
+    configured = Identity(
+        format_, config.node.id, config.node.cluster, config.shards.count, config.shards.virtual_nodes
+    )
     identity = directory.identify(configured)
     for name, setting in (("shards", "count"), ("virtual_nodes", "virtual_nodes")):
         if getattr(identity, name) != getattr(configured, name):
@@ -74,6 +88,7 @@ def open_stores(config: Config, clock: Clock, instruments: Instruments, *, max_o
         Role.LOG,
         write_buffer_bytes=storage.write_buffer_bytes,
         max_open_files=max_open_files,
+        binding=binding,
     )
     if log.truncated_bytes:
         _log.warning(
@@ -92,12 +107,13 @@ def open_stores(config: Config, clock: Clock, instruments: Instruments, *, max_o
         block_cache_bytes=storage.block_cache_bytes,
         write_buffer_bytes=storage.write_buffer_bytes,
         max_open_files=max_open_files,
+        binding=binding,
     )
     cache = EntityCache(state, storage.entity_cache_bytes, storage.index_filter_bytes)
     instruments.rocksdb.watch("raft", log.property)
     instruments.rocksdb.watch("data", state.property)
     space = DiskSpace(directory.path, storage.disk_reserve_bytes, clock.monotonic_s)
-    return Stores(directory, identity, log, state, cache, CoherentEngine(state, cache), space)
+    return Stores(directory, identity, log, state, cache, CoherentEngine(state, cache), space, keyring)
 
 
 class DiskMetadataCache:

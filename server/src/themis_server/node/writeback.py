@@ -28,6 +28,7 @@ from themis_server.metadata.local_cache import InMemoryCache
 from themis_server.metadata.store import Put
 from themis_server.metadata.topology import KEY, NODES, Topology
 from themis_server.metadata.writeback import CachedMetadata, Comparison, PeerState, StoreState
+from themis_server.node.encryption import unlock
 from themis_server.node.external_store import check_store_kind, configured_etcd
 from themis_server.node.peer_port import PeerAuthorizer, PeerPort
 from themis_server.node.stores import DiskMetadataCache
@@ -99,7 +100,8 @@ def _read(config: Config) -> _Directory:
         identity = directory.identify(
             Identity(FORMAT, config.node.id, config.node.cluster, shards.count, shards.virtual_nodes)
         )
-        engine = RocksEngine(path / "data", Role.STATE)
+        _, binding = unlock(directory, config.encryption, SystemClock().unix_ms())
+        engine = RocksEngine(path / "data", Role.STATE, binding=binding)
         try:
             cache = DiskMetadataCache(engine)
             check_store_kind(config, Fence(cache).seen, ())

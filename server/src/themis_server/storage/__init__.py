@@ -2,6 +2,5 @@
 
 Stores pairs of byte strings durably and in order, behind the `Engine` protocol (`rocks` on disk, `memory` in tests).
 Invariant: a write batch is applied atomically; nothing is durable until `sync()` has returned.
-Must not know: what a document, a shard or a Raft entry means. Only `rocks`, `read_only_instance` and `tuning` import
-rocksdict.
+Must not know: what a document, a shard or a Raft entry means. Only `binding` imports rocksdict and themis-rocks.
 """

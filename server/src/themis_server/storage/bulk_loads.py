@@ -15,11 +15,12 @@ from pathlib import Path
 
 import msgspec
 
+from themis_server.security.private_files import sync_directory
+from themis_server.storage.binding import Binding
 from themis_server.storage.engine import CorruptionError
 
 _SEALED = "sealed"
 _LINKS = "links"
-_READ_BYTES = 1 << 20
 
 
 class _File(msgspec.Struct, array_like=True, frozen=True):
@@ -34,8 +35,9 @@ _decoder = msgspec.json.Decoder(list[_File])
 class LoadDirectory:
     """The files of one bulk load. Disk failures raise `OSError`."""
 
-    def __init__(self, path: Path) -> None:
+    def __init__(self, path: Path, binding: Binding) -> None:
         self.path = path
+        self.binding = binding
         self._files = 0
 
     def create(self) -> None:
@@ -50,20 +52,20 @@ class LoadDirectory:
 
     def seal(self) -> None:
         """Write the manifest durably. The SST files must already be synced."""
-        files = [_File(file.name, *_size_and_checksum(file)) for file in sorted(self.path.glob("*.sst"))]
+        files = [_File(file.name, *self._size_and_checksum(file)) for file in sorted(self.path.glob("*.sst"))]
         partial = self.path / f"{_SEALED}.partial"
-        with partial.open("wb") as stream:
-            stream.write(msgspec.json.encode(files))
-            stream.flush()
-            os.fsync(stream.fileno())
+        self.binding.write(partial, msgspec.json.encode(files))
         partial.rename(self.path / _SEALED)
         for directory in (self.path, self.path.parent):
-            _sync_directory(directory)
+            sync_directory(directory)
 
-    @property
-    def sealed(self) -> bool:
-        """Whether the load is complete and durable."""
-        return (self.path / _SEALED).exists()
+    def _size_and_checksum(self, file: Path) -> tuple[int, int]:
+        """Describe the content, which stays the same when the file is encrypted later."""
+        size = checksum = 0
+        for piece in self.binding.read_pieces(file):
+            size += len(piece)
+            checksum = zlib.crc32(piece, checksum)
+        return size, checksum
 
     def files(self, *, verify: bool) -> list[Path]:
         """Return the SST files in order; with `verify`, check their checksums.
@@ -71,16 +73,16 @@ class LoadDirectory:
         Raises `CorruptionError` if they do not match the manifest.
         """
         try:
-            sealed = _decoder.decode((self.path / _SEALED).read_bytes())
+            sealed = _decoder.decode(self.binding.read(self.path / _SEALED))
         except FileNotFoundError as error:
             raise CorruptionError(f"{self.path} is missing or was never sealed") from error
         except msgspec.MsgspecError as error:
             raise CorruptionError(f"{self.path / _SEALED} cannot be read: {error}") from error
         for expected in sealed:
             file = self.path / expected.name
-            if not file.exists() or file.stat().st_size != expected.size_bytes:
+            if not file.exists() or self.binding.size(file) != expected.size_bytes:
                 raise CorruptionError(f"{file} is missing or has changed size since it was sealed")
-            if verify and _size_and_checksum(file)[1] != expected.checksum:
+            if verify and self._size_and_checksum(file)[1] != expected.checksum:
                 raise CorruptionError(f"{file} fails its checksum")
         return [self.path / expected.name for expected in sealed]
 
@@ -107,21 +109,4 @@ def list_loads(root: Path) -> dict[str, bool]:
     """Return the loads below `root`, and whether each was sealed."""
     if not root.exists():
         return {}
-    return {path.name: LoadDirectory(path).sealed for path in sorted(root.iterdir()) if path.is_dir()}
-
-
-def _size_and_checksum(file: Path) -> tuple[int, int]:
-    size = checksum = 0
-    with file.open("rb") as stream:
-        while piece := stream.read(_READ_BYTES):
-            size += len(piece)
-            checksum = zlib.crc32(piece, checksum)
-    return size, checksum
-
-
-def _sync_directory(path: Path) -> None:
-    descriptor = os.open(path, os.O_RDONLY | os.O_DIRECTORY)
-    try:
-        os.fsync(descriptor)
-    finally:
-        os.close(descriptor)
+    return {path.name: (path / _SEALED).exists() for path in sorted(root.iterdir()) if path.is_dir()}

@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from typing import Final
 
-from rocksdict import RdictIter, ReadOptions  # type: ignore[attr-defined, unused-ignore]
-
+from themis_server.storage.binding import Binding, RdictIter, ReadOptions
 from themis_server.storage.pages import PAGE_KEYS, Pair
 
 _FIRST_PAIRS: Final = 16
@@ -16,9 +15,9 @@ _TOMBSTONES_MAX: Final = 10_000
 """A step fails rather than skip more deleted keys than this, which takes about a millisecond."""
 
 
-def cursor_options() -> ReadOptions:
+def cursor_options(binding: Binding) -> ReadOptions:
     """Return the options for the iterator: no readahead, and blocks are cached."""
-    options = ReadOptions()
+    options: ReadOptions = binding.api.ReadOptions()
     options.set_total_order_seek(True)
     options.set_max_skippable_internal_keys(_TOMBSTONES_MAX)
     return options

@@ -1,11 +1,12 @@
 """A node's data directory: its identity, format version and exclusive lock.
 
-node.json   identity and format, written once (node.json.partial until the databases exist)
-lock        held (flock) while a process uses the directory
-raft/       the Raft log
-data/       the state
-snapshots/  incoming snapshots; disposable
-queries/    RocksDB's info log of each worker, by process id; disposable
+node.json     identity and format (node.json.partial until the databases exist)
+keyring.json  the data keys of an encrypted node
+lock          held (flock) while a process uses the directory
+raft/         the Raft log
+data/         the state
+snapshots/    incoming snapshots; disposable
+queries/      RocksDB's info log of each worker, by process id; disposable
 """
 
 from __future__ import annotations
@@ -19,7 +20,11 @@ from typing import Final
 
 import msgspec
 
+from themis_server.security.private_files import sync_directory, write_private
+
 FORMAT: Final = 2
+ENCRYPTED_FORMAT: Final = 3
+"""`FORMAT` with encrypted databases; a number of its own, so that releases without encryption refuse it."""
 _IDENTITY = "node.json"
 _DATABASES = ("raft", "data")
 
@@ -67,10 +72,7 @@ class DataDirectory:
         file = self.path / _IDENTITY
         databases = [name for name in _DATABASES if (self.path / name).exists()]
         if not file.exists():
-            if databases and not self._partial.exists():
-                raise DataDirectoryError(
-                    f"{self.path} holds databases but no {_IDENTITY}: it is not a complete data directory"
-                )
+            self.stored_format()  # raises if there are databases of unknown origin
             created = wanted if wanted.instance else msgspec.structs.replace(wanted, instance=secrets.token_hex(16))
             self._write(self._partial, created)
             return created
@@ -79,22 +81,30 @@ class DataDirectory:
             raise DataDirectoryError(
                 f"{self.path} is missing its {missing} database: restore the whole directory, or use an empty one"
             )
-        try:
-            raw = file.read_bytes()
-            known_format = msgspec.json.decode(raw, type=dict[str, object]).get("format")
-            if isinstance(known_format, int) and known_format > FORMAT:
-                raise DataDirectoryError(
-                    f"{self.path} has format {known_format}, but this release reads format {FORMAT}: "
-                    "start the newer release that wrote it"
-                )
-            identity = msgspec.json.decode(raw, type=Identity)
-        except (OSError, msgspec.MsgspecError) as error:
-            raise DataDirectoryError(f"{file} cannot be read: {error}") from error
+        identity = _read(file)
         for name in ("node_id", "cluster"):
             stored, configured = getattr(identity, name), getattr(wanted, name)
             if stored != configured:
                 raise DataDirectoryError(f"{self.path} belongs to {name} {stored!r}, not {configured!r}")
         return identity
+
+    def stored_format(self) -> int | None:
+        """Return the format of the databases; None if there are none yet. Raises `DataDirectoryError`."""
+        if (self.path / _IDENTITY).exists():
+            return _read(self.path / _IDENTITY).format
+        if not any((self.path / name).exists() for name in _DATABASES):
+            return None
+        if not self._partial.exists():
+            raise DataDirectoryError(
+                f"{self.path} holds databases but no {_IDENTITY}: it is not a complete data directory"
+            )
+        with suppress(DataDirectoryError):
+            return _read(self._partial).format
+        return FORMAT  # only releases without encryption could leave it half written
+
+    def raise_format(self, format_: int) -> None:
+        """Record a newer format, atomically; raises `OSError` or `DataDirectoryError`."""
+        write_private(self.path / _IDENTITY, _encode(msgspec.structs.replace(self.existing(), format=format_)))
 
     def existing(self) -> Identity:
         """Return the identity of a previously used directory, whatever its node id.
@@ -109,23 +119,19 @@ class DataDirectory:
 
     def confirm(self) -> None:
         """Record that the databases have been created; from now on a missing one is an error."""
-        if self._partial.exists():
+        if not (self.path / _IDENTITY).exists():
             self._partial.rename(self.path / _IDENTITY)
             self._sync_directory()
 
     def _write(self, file: Path, identity: Identity) -> None:
         try:
-            with file.open("wb") as stream:
-                stream.write(msgspec.json.format(msgspec.json.encode(identity), indent=2) + b"\n")
-                stream.flush()
-                os.fsync(stream.fileno())
+            write_private(file, _encode(identity))
         except OSError as error:
             raise DataDirectoryError(f"the data directory {self.path} cannot be written: {error.strerror}") from error
-        self._sync_directory()
 
     def _sync_directory(self) -> None:
         try:
-            _sync(self.path)
+            sync_directory(self.path)
         except OSError as error:
             raise DataDirectoryError(f"the data directory {self.path} cannot be written: {error.strerror}") from error
 
@@ -149,18 +155,33 @@ def is_in_use(path: Path) -> bool:
     return False
 
 
+def is_encrypted(path: Path) -> bool:
+    """Whether a data directory, which may be in use, is encrypted; raises `DataDirectoryError` if it is none."""
+    return _read(path / _IDENTITY).format == ENCRYPTED_FORMAT
+
+
+def _read(file: Path) -> Identity:
+    try:
+        raw = file.read_bytes()
+        known_format = msgspec.json.decode(raw, type=dict[str, object]).get("format")
+        if isinstance(known_format, int) and known_format > ENCRYPTED_FORMAT:
+            raise DataDirectoryError(
+                f"{file.parent} has format {known_format}, but this release reads format {FORMAT}: "
+                "start the newer release that wrote it"
+            )
+        return msgspec.json.decode(raw, type=Identity)
+    except (OSError, msgspec.MsgspecError) as error:
+        raise DataDirectoryError(f"{file} cannot be read: {error}") from error
+
+
+def _encode(identity: Identity) -> bytes:
+    return msgspec.json.format(msgspec.json.encode(identity), indent=2) + b"\n"
+
+
 def _create_durably(path: Path) -> None:
     """Create a directory and its missing parents durably."""
     missing = [folder for folder in (path, *path.parents) if not folder.exists()]
     path.mkdir(parents=True, exist_ok=True, mode=0o700)
     for folder in missing:
         with suppress(PermissionError):  # a directory that is writable but not readable cannot be synced
-            _sync(folder.parent)  # the directory entry lives in the parent
-
-
-def _sync(directory: Path) -> None:
-    descriptor = os.open(directory, os.O_RDONLY | os.O_DIRECTORY)
-    try:
-        os.fsync(descriptor)
-    finally:
-        os.close(descriptor)
+            sync_directory(folder.parent)  # the directory entry lives in the parent

@@ -25,11 +25,10 @@ from itertools import chain, islice, takewhile
 from pathlib import Path
 from typing import Final
 
-from rocksdict import AccessType, RdictIter, ReadOptions  # type: ignore[attr-defined, unused-ignore]
-
+from themis_server.storage.binding import PLAINTEXT, Binding, Rdict, RdictIter, ReadOptions
 from themis_server.storage.engine import EngineError
 from themis_server.storage.pages import PAGE_KEYS, paged, paged_values
-from themis_server.storage.tuning import Role, open_database, options_for
+from themis_server.storage.tuning import Role, options_for
 
 _CACHE_BYTES: Final = 8 << 20
 _WRITE_BUFFER_BYTES: Final = 64 << 20
@@ -41,10 +40,11 @@ _ATTEMPTS_MAX: Final = 20
 class ReadOnlyInstance:
     """A RocksDB secondary instance on another process's database. Not thread-safe."""
 
-    def __init__(self, path: Path, info_logs: Path) -> None:
+    def __init__(self, path: Path, info_logs: Path, *, binding: Binding = PLAINTEXT) -> None:
         """Open the database at `path`; RocksDB writes its info log below `info_logs`. Raises `EngineError`."""
         self._path = path
         self._info_logs = info_logs
+        self._binding = binding
         self._open()
 
     def _open(self) -> None:
@@ -53,16 +53,17 @@ class ReadOnlyInstance:
         self._read_logs = set(self._logs())
         """The logs that the memtables may have rows of."""
         try:
-            self._db = open_database(
+            self._db = self._binding.open(
                 self._path,
-                options_for(Role.STATE, _CACHE_BYTES, _WRITE_BUFFER_BYTES, _ALL_FILES),
-                AccessType.secondary(str(_own_directory(self._info_logs))),
+                options_for(self._binding, Role.STATE, _CACHE_BYTES, _WRITE_BUFFER_BYTES, _ALL_FILES),
+                access_type=self._binding.api.AccessType.secondary(str(_own_directory(self._info_logs))),
             )
         except Exception as error:
             raise EngineError(f"cannot open {self._path} as a read-only instance: {error}") from error
         self._manifest = manifest
 
     def _current_manifest(self) -> bytes:
+        """Return bytes that change with the manifest; they need no decryption."""
         try:
             return (self._path / "CURRENT").read_bytes()
         except OSError as error:
@@ -104,7 +105,7 @@ class ReadOnlyInstance:
         found = {}
         for file in self._path.glob("*.log"):
             with suppress(FileNotFoundError):
-                found[int(file.stem)] = file.stat().st_size
+                found[int(file.stem)] = self._binding.size(file)
         return found
 
     def multi_get(self, keys: list[bytes]) -> list[bytes | None]:
@@ -117,7 +118,7 @@ class ReadOnlyInstance:
 
     def scan(self, start: bytes, end: bytes) -> Iterator[list[tuple[bytes, bytes]]]:
         """Yield the pairs with start <= key < end in key order, many at a time; raises `EngineError`."""
-        options = _options(end)
+        options = _options(self._binding, end)
         # `items` ends silently on an error, so a second iterator on the same state checks that the end was reached.
         pairs: Iterator[tuple[bytes, bytes]] = iter(self._db.items(from_key=start, read_opt=options))  # type: ignore[arg-type]
         verifier = self._db.iter(options)
@@ -130,7 +131,7 @@ class ReadOnlyInstance:
 
     def scan_values(self, start: bytes, end: bytes) -> Iterator[list[bytes]]:
         """Like `scan`, but yields only values and takes two thirds of the time; raises `EngineError`."""
-        options = _options(end)
+        options = _options(self._binding, end)
         found: Iterator[bytes] = iter(self._db.values(from_key=start, read_opt=options))
         verifier = self._db.iter(options)
         last = None
@@ -145,7 +146,7 @@ class ReadOnlyInstance:
         self, start: bytes, end: bytes, *, descends: bool = False, first: int = PAGE_KEYS
     ) -> Iterator[list[bytes]]:
         """Like `scan`, but yields only keys, optionally in descending order; raises `EngineError`."""
-        options = _options(end, is_bulk=False)
+        options = _options(self._binding, end, is_bulk=False)
         origin, last, size = end if descends else start, None, first
         found: Iterator[bytes] = iter(self._db.keys(descends, origin, options))  # type: ignore[arg-type]
         if descends:  # rocksdict finds nothing if both a lower and an upper bound are set
@@ -187,8 +188,8 @@ def _is_running(pid: int) -> bool:
     return True
 
 
-def _options(end: bytes, *, is_bulk: bool = True) -> ReadOptions:
-    options = ReadOptions()
+def _options(binding: Binding, end: bytes, *, is_bulk: bool = True) -> ReadOptions:
+    options: ReadOptions = binding.api.ReadOptions()
     options.set_iterate_upper_bound(end)
     options.set_total_order_seek(True)
     if is_bulk:  # an index range is usually short, and RocksDB starts to read ahead by itself in a long one

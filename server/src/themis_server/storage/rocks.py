@@ -1,4 +1,4 @@
-"""The RocksDB engine (rocksdict, raw mode).
+"""The RocksDB engine (rocksdict in raw mode, or its encrypting twin; see `binding`).
 
 Much of the design follows from measured GIL behavior: `write()` holds the GIL, even through an fsync or a write stall;
 `flush_wal`, `flush` and `compact_range` release it. So writes are synced separately, and bulk loads bypass the write
@@ -19,20 +19,8 @@ from functools import partial
 from itertools import count
 from pathlib import Path
 
-from rocksdict import (  # type: ignore[attr-defined, unused-ignore]
-    BottommostLevelCompaction,
-    Checkpoint,
-    CompactOptions,
-    DbClosedError,
-    IngestExternalFileOptions,
-    Options,
-    RdictIter,
-    ReadOptions,
-    SstFileWriter,
-    WriteBatch,
-)
-
 from themis_server.storage import bulk_loads, torn_writes
+from themis_server.storage.binding import PLAINTEXT, Binding, Options, Rdict, RdictIter, ReadOptions, SstFileWriter
 from themis_server.storage.bulk_loads import LoadDirectory
 from themis_server.storage.cursor import RocksCursor, cursor_options
 from themis_server.storage.engine import (
@@ -43,7 +31,7 @@ from themis_server.storage.engine import (
     Overlay,
     ViewLost,
 )
-from themis_server.storage.tuning import Role, open_database, options_for
+from themis_server.storage.tuning import Role, options_for
 from themis_server.storage.watch import WriteWatch
 
 _SCAN_READAHEAD_BYTES = 256 << 10
@@ -74,6 +62,7 @@ class RocksEngine:
         write_buffer_bytes: int = 64 << 20,
         max_open_files: int = 512,
         loads_path: Path | None = None,
+        binding: Binding = PLAINTEXT,
     ) -> None:
         """Open or create a database.
 
@@ -84,9 +73,11 @@ class RocksEngine:
             write_buffer_bytes: size at which a memtable is flushed.
             max_open_files: SST files kept open.
             loads_path: where bulk loads are staged, on the same file system; defaults to `snapshots` beside `path`.
+            binding: whether and how its files are encrypted.
         """
         path.mkdir(parents=True, exist_ok=True)
         self._path = path
+        self.binding, self._api = binding, binding.api
         self._loads_path = path.parent / "snapshots" if loads_path is None else loads_path
         self._views: set[RocksView] = set()
         self._settings = (role, block_cache_bytes, write_buffer_bytes, max_open_files)
@@ -95,23 +86,20 @@ class RocksEngine:
         self._watches: tuple[WriteWatch, ...] = ()
         self._writing = 0
         self._closed = False
-        self._in_total_order = ReadOptions()
+        self._in_total_order = self._api.ReadOptions()
         self._in_total_order.set_total_order_seek(True)
-        self._short_reads = cursor_options()
+        self._short_reads = cursor_options(binding)
         self.truncated_bytes = 0
         """Bytes of torn write-ahead log that were truncated on open, after a power failure."""
         self._open()
 
     def _open(self) -> None:
         try:
-            self._db = open_database(self._path, options_for(*self._settings))
+            self._db = self.binding.open(self._path, options_for(self.binding, *self._settings))
         except Exception as error:
             translated = _translate_error(error, f"cannot open {self._path}")
-            cut = (
-                torn_writes.truncate_torn_tail(self._path)
-                if self._settings[0] is Role.LOG and isinstance(translated, CorruptionError)
-                else 0
-            )
+            is_corrupt = isinstance(translated, CorruptionError)
+            cut = is_corrupt and torn_writes.truncate_torn_tail(self._path, self._settings[0], self.binding)
             if not cut:
                 raise translated from error
             self.truncated_bytes += cut
@@ -125,7 +113,7 @@ class RocksEngine:
         try:
             value: bytes | None = self._get(key)
         except Exception as error:
-            if _is_reopened(error):
+            if self.binding.is_closed(error):
                 with self._reopening:  # wait for the other thread to finish reopening
                     return self._get(key)
             raise _translate_error(error, "a read failed") from error
@@ -136,7 +124,7 @@ class RocksEngine:
         try:
             values: list[bytes | None] = self._get(keys)  # type: ignore[assignment, arg-type]
         except Exception as error:
-            if _is_reopened(error):
+            if self.binding.is_closed(error):
                 with self._reopening:
                     return self._get(keys)  # type: ignore[return-value, arg-type]
             raise _translate_error(error, "a read failed") from error
@@ -144,7 +132,7 @@ class RocksEngine:
 
     def scan(self, start: bytes, end: bytes, limit: int | None = None) -> Iterator[tuple[bytes, bytes]]:
         """Yield pairs with start <= key < end in key order, at most `limit`; a consistent view as of the first pair."""
-        options = ReadOptions()
+        options = self._api.ReadOptions()
         options.set_iterate_upper_bound(end)
         options.set_total_order_seek(True)
         if limit is None or limit > 1000:
@@ -163,7 +151,7 @@ class RocksEngine:
         try:
             return self._db.iter(options)
         except Exception as error:
-            if not _is_reopened(error):
+            if not self.binding.is_closed(error):
                 raise
             with self._reopening:
                 return self._db.iter(options)
@@ -187,7 +175,7 @@ class RocksEngine:
     def write(self, overlay: Overlay) -> None:
         """Apply what `overlay` collected in one atomic batch: visible at once, durable after `sync()`."""
         self._check_log()
-        batch = WriteBatch(raw_mode=True)
+        batch = self._api.WriteBatch(raw_mode=True)
         for start, end in overlay.ranges:
             batch.delete_range(start, end)
         put, delete = batch.put, batch.delete
@@ -242,10 +230,10 @@ class RocksEngine:
 
     def snapshot(self) -> RocksView:
         """Return a point-in-time view in about 10 us. It pins the current files and memtables until released."""
-        options = ReadOptions()
+        options = self._api.ReadOptions()
         options.set_total_order_seek(True)
         options.set_readahead_size(_SCAN_READAHEAD_BYTES)
-        options.fill_cache(False)  # type: ignore[call-arg, unused-ignore]
+        options.fill_cache(False)
         with self._reopening:
             view = RocksView(self._db.iter(options), self._views.discard)
             self._views.add(view)
@@ -261,7 +249,9 @@ class RocksEngine:
 
     def bulk_load(self, name: str) -> RocksLoad:
         """Start a bulk load, staged as SST files outside the database."""
-        return RocksLoad(LoadDirectory(self._loads_path / name), options_for(*self._settings))
+        return RocksLoad(
+            LoadDirectory(self._loads_path / name, self.binding), options_for(self.binding, *self._settings)
+        )
 
     def bulk_loads(self) -> dict[str, bool]:
         """Return whether each existing load is sealed, by name."""
@@ -269,11 +259,11 @@ class RocksEngine:
 
     def discard_load(self, name: str) -> None:
         """Remove a load."""
-        LoadDirectory(self._loads_path / name).remove()
+        LoadDirectory(self._loads_path / name, self.binding).remove()
 
     def replace(self, ranges: Sequence[tuple[bytes, bytes]], name: str, *, verify: bool = False) -> Iterator[None]:
         """Delete `ranges`, then ingest the SST files of the load `name`, one per slice."""
-        directory = LoadDirectory(self._loads_path / name)
+        directory = LoadDirectory(self._loads_path / name, self.binding)
         return self._replace(ranges, directory, directory.files(verify=verify))
 
     def _replace(
@@ -286,7 +276,7 @@ class RocksEngine:
             linked = directory.link(files)
         except OSError as error:
             raise _translate_error(error, f"{directory.path} cannot be linked") from error
-        options = IngestExternalFileOptions()
+        options = self._api.IngestExternalFileOptions()
         options.set_move_files(True)
         for file in linked:  # one at a time: each holds the GIL for 2 ms, with its sync
             yield
@@ -346,7 +336,7 @@ class RocksEngine:
     def checkpoint(self, path: Path) -> None:
         """Create a checkpoint of hard links at `path`, which must not exist."""
         try:
-            Checkpoint(self._db).create_checkpoint(str(path))
+            self._api.Checkpoint(self._db).create_checkpoint(str(path))
         except Exception as error:
             raise _translate_error(error, f"cannot create a checkpoint at {path}") from error
 
@@ -358,10 +348,10 @@ class RocksEngine:
 
     def compact(self, start: bytes, end: bytes) -> None:
         """Compact a range to free the space of deleted keys. Slow; releases the GIL."""
-        options = CompactOptions()
+        options = self._api.CompactOptions()
         options.set_exclusive_manual_compaction(False)
         # Otherwise a file of tombstones that overlaps nothing is only moved down a level, and stays.
-        options.set_bottommost_level_compaction(BottommostLevelCompaction.force_optimized())
+        options.set_bottommost_level_compaction(self._api.BottommostLevelCompaction.force_optimized())
         try:
             self._db.compact_range(start, end, options)
         except Exception as error:
@@ -492,7 +482,7 @@ class RocksLoad:
                         raise EngineError("the keys of a load must ascend")
                     self._finish_file()
                     self._file = self._directory.new_file()
-                    self._writer = SstFileWriter(self._options)
+                    self._writer = self._directory.binding.api.SstFileWriter(self._options)
                     self._writer.open(str(self._file))
                 self._writer[key] = value
                 self._last = key
@@ -545,12 +535,6 @@ def _run_in_background(*calls: Callable[[], None]) -> Iterator[None]:
             yield
         for call in futures:
             call.result()
-
-
-def _is_reopened(error: Exception) -> bool:
-    """Whether a read failed because another thread is reopening the store."""
-    # During a close, which releases the GIL, PyO3 rejects access from other threads with this RuntimeError.
-    return isinstance(error, DbClosedError) or (type(error) is RuntimeError and "mutably borrowed" in str(error))
 
 
 def _translate_error(error: Exception, what: str) -> EngineError:

@@ -3,20 +3,8 @@
 from __future__ import annotations
 
 from enum import Enum
-from pathlib import Path
 
-from rocksdict import (  # type: ignore[attr-defined, unused-ignore]
-    AccessType,
-    BlockBasedIndexType,
-    BlockBasedOptions,
-    Cache,
-    DBCompressionType,
-    DBRecoveryMode,
-    Options,
-    Rdict,
-    SliceTransform,
-)
-
+from themis_server.storage.binding import Binding, Options
 from themis_server.storage.keys import ENTITY_PREFIX_BYTES
 
 _COMPACTION_READAHEAD_BYTES = 2 << 20
@@ -31,18 +19,11 @@ class Role(Enum):
     """Its write-ahead log is not synced. After a crash it is a prefix of the applied log, which replays the rest."""
 
 
-def open_database(path: Path, options: Options, access: AccessType | None = None) -> Rdict:
-    """Open or create a database; by default for writing.
-
-    Unless the column family is named, rocksdict takes its options from the files of an existing database, which leaves
-    it with a block cache of 8 MiB and without Bloom filters.
-    """
-    return Rdict(str(path), options, {"default": options}, access or AccessType.read_write())
-
-
-def options_for(role: Role, block_cache_bytes: int, write_buffer_bytes: int, max_open_files: int) -> Options:
+def options_for(
+    binding: Binding, role: Role, block_cache_bytes: int, write_buffer_bytes: int, max_open_files: int
+) -> Options:
     """Return the options for a database; `RocksEngine` documents the arguments."""
-    options = Options(raw_mode=True)
+    api, options = binding.api, binding.options()
     options.create_if_missing(True)
     options.set_max_open_files(max_open_files)
     options.set_keep_log_file_num(3)
@@ -53,25 +34,25 @@ def options_for(role: Role, block_cache_bytes: int, write_buffer_bytes: int, max
     if role is Role.LOG:
         # Entries live for seconds: most are deleted again before a flush, so nothing is spent on filters or
         # compression.
-        options.set_wal_recovery_mode(DBRecoveryMode.tolerate_corrupted_tail_records())
-        options.set_compression_type(DBCompressionType.none())
+        options.set_wal_recovery_mode(api.DBRecoveryMode.tolerate_corrupted_tail_records())
+        options.set_compression_type(api.DBCompressionType.none())
         options.set_max_total_wal_size(4 * write_buffer_bytes)
         return options
 
-    options.set_wal_recovery_mode(DBRecoveryMode.point_in_time())
+    options.set_wal_recovery_mode(api.DBRecoveryMode.point_in_time())
     options.set_compression_per_level(
-        [DBCompressionType.none()] * 2 + [DBCompressionType.lz4()] + [DBCompressionType.zstd()] * 4
+        [api.DBCompressionType.none()] * 2 + [api.DBCompressionType.lz4()] + [api.DBCompressionType.zstd()] * 4
     )
     options.set_level_compaction_dynamic_level_bytes(False)
     options.set_compaction_readahead_size(_COMPACTION_READAHEAD_BYTES)
-    options.set_prefix_extractor(SliceTransform.create_fixed_prefix(ENTITY_PREFIX_BYTES))
+    options.set_prefix_extractor(api.SliceTransform.create_fixed_prefix(ENTITY_PREFIX_BYTES))
     options.set_memtable_prefix_bloom_ratio(0.05)
     options.set_memtable_whole_key_filtering(True)
-    table = BlockBasedOptions()
-    table.set_block_cache(Cache(block_cache_bytes))
+    table = api.BlockBasedOptions()
+    table.set_block_cache(api.Cache(block_cache_bytes))
     table.set_block_size(8 << 10)
     table.set_bloom_filter(10, False)
-    table.set_index_type(BlockBasedIndexType.two_level_index_search())
+    table.set_index_type(api.BlockBasedIndexType.two_level_index_search())
     table.set_partition_filters(True)
     table.set_cache_index_and_filter_blocks(True)
     table.set_pin_top_level_index_and_filter(True)

@@ -1,4 +1,4 @@
-"""`python -m themis_server.worker FD DATA`: the fork server, with control socket FD and data directory DATA."""
+"""`python -m themis_server.worker FD DATA [--encrypted]`: the fork server, with its control socket and data directory."""
 
 from __future__ import annotations
 
@@ -10,7 +10,8 @@ from typing import Final
 
 from themis_server.query import engine
 from themis_server.query.values.patterns import set_match_timeout
-from themis_server.worker.fork_server import ForkServer
+from themis_server.storage.binding import load_extension
+from themis_server.worker.fork_server import ENCRYPTED, ForkServer
 from themis_server.worker.process import run_worker
 
 _RECURSION_LIMIT: Final = 10_000
@@ -22,4 +23,6 @@ if __name__ == "__main__":
     sys.setrecursionlimit(_RECURSION_LIMIT)
     gc.set_threshold(_YOUNG_OBJECTS_MAX)
     set_match_timeout(None)  # a query that times out is killed with its process
+    if ENCRYPTED in sys.argv[3:]:
+        load_extension()
     ForkServer(socket.socket(fileno=int(sys.argv[1])), lambda sock: run_worker(sock, engine, Path(sys.argv[2]))).run()

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections import deque
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Mapping
 from typing import Final, TypeAlias, cast
 
 from themis_server.observability.log import get_logger
@@ -23,6 +23,7 @@ from themis_server.worker.messages import (
     Request,
     RunQuery,
     ToWorker,
+    UseDataKeys,
     VerifyIndex,
     WriteSegment,
     decode_from_worker,
@@ -59,6 +60,7 @@ class WorkerConnection(asyncio.Protocol):
         self.private_bytes = 0
         """The worker's memory growth since it started, as of its last response."""
         self.lost = False
+        self._data_keys: Mapping[int, bytes] = {}
         self.status: asyncio.Future[int | None] = asyncio.get_running_loop().create_future()
         """The exit status of the process."""
         self._transport: asyncio.Transport | None = None
@@ -81,6 +83,12 @@ class WorkerConnection(asyncio.Protocol):
         return max(memory.usage_of(self.pid).anonymous - self._initial_bytes, 0) if self.pid else 0
 
     # Commands
+
+    def use_data_keys(self, keys: Mapping[int, bytes]) -> None:
+        """Send the data keys to an idle worker, unless it has them."""
+        if keys != self._data_keys:
+            self._data_keys = keys
+            self._send(UseDataKeys(dict(keys)))
 
     async def run_query(self, command: RunQuery, serve: RequestHandler) -> Outcome:
         """Start a query; return its first batch or its failure. Raises `WorkerLost`."""

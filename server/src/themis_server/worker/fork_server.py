@@ -31,6 +31,8 @@ FORK: Final = b"F"
 KILL: Final = b"E"
 STARTED: Final = b"B"
 EXITED: Final = b"X"
+ENCRYPTED: Final = "--encrypted"
+"""The flag that has the fork server load the encrypting binding, which would take each worker milliseconds."""
 
 _NICENESS: Final = 5
 """Added to the node's niceness, so that point reads and writes do not wait for scans."""

@@ -112,6 +112,12 @@ class WriteSegment(msgspec.Struct, array_like=True, frozen=True, tag=9):
     job: BuildSegment | FlushKeys | MergeSegments
 
 
+class UseDataKeys(msgspec.Struct, array_like=True, frozen=True, tag=10):
+    """The data keys of an encrypted node, by number. Sent before the first command, and when there are more."""
+
+    keys: dict[int, bytes]
+
+
 class Reply(msgspec.Struct, array_like=True, frozen=True, tag=4):
     """The separately encoded result of request `number`."""
 
@@ -128,7 +134,7 @@ class ErrorReply(msgspec.Struct, array_like=True, frozen=True, tag=5):
     fields: dict[str, Any] = {}
 
 
-Command = RunQuery | NextBatch | CloseQuery | DescribeLanguage | VerifyIndex | WriteSegment
+Command = RunQuery | NextBatch | CloseQuery | DescribeLanguage | VerifyIndex | WriteSegment | UseDataKeys
 ToWorker = Command | Reply | ErrorReply
 
 # Worker -> node: the outcomes of commands.

@@ -12,8 +12,9 @@ from typing import Final
 
 from themis_server.errors import not_ready, shutting_down
 from themis_server.observability.log import get_logger
+from themis_server.security.data_keys import DataKeys
 from themis_server.worker.connection import WorkerConnection
-from themis_server.worker.fork_server import FORK, KILL, RECORD, STARTED, Record
+from themis_server.worker.fork_server import ENCRYPTED, FORK, KILL, RECORD, STARTED, Record
 
 FORK_SERVER: Final = "themis_server.worker"
 """The module that runs as the fork server."""
@@ -43,6 +44,7 @@ class WorkerPool:
         keep_bytes_max: int,
         idle_timeout_s: float = IDLE_TIMEOUT_S,
         fork_server: str = FORK_SERVER,
+        keys: DataKeys | None = None,
     ) -> None:
         """Create the pool without starting a process.
 
@@ -52,10 +54,12 @@ class WorkerPool:
             keep_bytes_max: a worker that holds more memory than this after its query is not reused.
             idle_timeout_s: an idle worker is killed after this time.
             fork_server: the module that forks workers.
+            keys: the data keys of an encrypted node. Workers get them over their sockets.
         """
         self._idle_max = idle_max
         self._keep_bytes_max = keep_bytes_max
         self._data = data
+        self._keys = keys
         self._idle_timeout_s = idle_timeout_s
         self._fork_server = fork_server
         self._process: subprocess.Popen[bytes] | None = None
@@ -97,8 +101,9 @@ class WorkerPool:
         await ended
 
     def _spawn(self, control: socket.socket) -> subprocess.Popen[bytes]:
+        flags = [] if self._keys is None else [ENCRYPTED]
         return subprocess.Popen(
-            [sys.executable, "-P", "-m", self._fork_server, str(control.fileno()), str(self._data)],
+            [sys.executable, "-P", "-m", self._fork_server, str(control.fileno()), str(self._data), *flags],
             stdin=subprocess.DEVNULL,
             stdout=subprocess.DEVNULL,
             pass_fds=[control.fileno()],
@@ -109,12 +114,18 @@ class WorkerPool:
 
     async def acquire(self) -> WorkerConnection:
         """Return an idle or new worker, which the caller owns until `release` or `kill`."""
+        worker = self._take_idle() or await self._fork()
+        if self._keys is not None:
+            worker.use_data_keys(self._keys.by_number)
+        return worker
+
+    def _take_idle(self) -> WorkerConnection | None:
         while self._idle:
             worker, timer = self._idle.popitem()
             timer.cancel()
             if not worker.lost:
                 return worker
-        return await self._fork()
+        return None
 
     async def _fork(self) -> WorkerConnection:
         await self.start()

@@ -25,6 +25,7 @@ from themis_server.query.errors import (
 )
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import Store
+from themis_server.security.data_keys import DataKeys
 from themis_server.worker import memory
 from themis_server.worker.api_models import query_extra, query_plan
 from themis_server.worker.batches import Batcher
@@ -45,6 +46,7 @@ from themis_server.worker.messages import (
     ReserveSpill,
     Rows,
     RunQuery,
+    UseDataKeys,
     VerifyIndex,
     WriteSegment,
 )
@@ -92,6 +94,8 @@ def run_worker(sock: socket.socket, engine: Engine, data: Path) -> NoReturn:
         command = channel.next_command()
         if isinstance(command, RunQuery):
             _Execution(channel, snapshots, columns, indexes, command, process_memory).run(engine, data)
+        elif isinstance(command, UseDataKeys):
+            snapshots.use_keys(DataKeys(command.keys))
         elif isinstance(command, DescribeLanguage):
             channel.send(LanguageDescription(describe_language()))
         elif isinstance(command, VerifyIndex):

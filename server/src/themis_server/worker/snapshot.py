@@ -19,7 +19,9 @@ import msgspec
 
 from themis_server._generated.placement import TokenTable
 from themis_server._generated.urn import uuid_from_bytes
+from themis_server.security.data_keys import DataKeys
 from themis_server.storage import keys, ownership
+from themis_server.storage.binding import PLAINTEXT, Binding
 from themis_server.storage.engine import EngineError
 from themis_server.storage.pages import PagedReader
 from themis_server.storage.read_only_instance import ReadOnlyInstance
@@ -107,9 +109,14 @@ class SnapshotSource:
     def __init__(self, data: Path) -> None:
         """`data` is the data directory of the node."""
         self._data = data
+        self._binding = PLAINTEXT
         self._state: ReadOnlyInstance | None = None
         self._placement: Placement | None = None
         self._decode_ownership = lru_cache(_OWNERSHIPS_MAX)(ownership.decode)
+
+    def use_keys(self, keys: DataKeys) -> None:
+        """Read the files with these data keys from now on."""
+        self._binding, self._state = Binding(keys), None
 
     def snapshot(self, channel: Channel, limit: MemoryLimit) -> Snapshot | None:
         """Return a snapshot of the shards that may be read locally; None if there is none."""
@@ -132,7 +139,7 @@ class SnapshotSource:
 
     def _open(self) -> ReadOnlyInstance:
         if self._state is None:
-            self._state = ReadOnlyInstance(self._data / "data", self._data / "queries")
+            self._state = ReadOnlyInstance(self._data / "data", self._data / "queries", binding=self._binding)
         return self._state
 
     def _placement_at(self, epoch: int, channel: Channel) -> Placement | None:

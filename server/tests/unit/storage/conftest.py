@@ -5,10 +5,22 @@ from pathlib import Path
 
 import pytest
 
+from server.tests.encryption import encrypting_binding
+from themis_server.storage.binding import PLAINTEXT, Binding
 from themis_server.storage.engine import Engine
 from themis_server.storage.memory import MemoryEngine
+from themis_server.storage.read_only_instance import ReadOnlyInstance
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
+
+
+@pytest.fixture(params=["plaintext", "encrypted"])
+def binding(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> Binding:
+    """Make each binding in turn the default of the databases that a test opens."""
+    made = PLAINTEXT if request.param == "plaintext" else encrypting_binding()
+    for opener in (RocksEngine, ReadOnlyInstance):
+        monkeypatch.setitem(opener.__init__.__kwdefaults__, "binding", made)
+    return made
 
 
 @pytest.fixture(params=["memory", "rocks-state", "rocks-log"])

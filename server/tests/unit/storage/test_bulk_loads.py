@@ -14,6 +14,8 @@ from themis_server.storage.memory import MemoryEngine
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
 
+pytestmark = pytest.mark.usefixtures("binding")
+
 ALL = (b"\x00", b"\xff" * 32)
 RANGES = ((b"b", b"c"), (b"d", b"e"))
 OLD = {b"a1": b"other", b"b1": b"old", b"b3": b"old", b"c1": b"other", b"d2": b"old", b"e1": b"other"}

@@ -13,6 +13,8 @@ from themis_server.storage.engine import EngineError, Overlay
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
 
+pytestmark = pytest.mark.usefixtures("binding")
+
 
 def _write(engine: RocksEngine, changes: dict[bytes, bytes | None]) -> None:
     overlay = Overlay(engine)

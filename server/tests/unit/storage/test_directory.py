@@ -92,10 +92,10 @@ def test_databases_without_an_identity_are_an_incomplete_directory(tmp_path: Pat
 
 def test_a_newer_format_names_what_to_do(tmp_path: Path) -> None:
     make_databases(tmp_path)
-    (tmp_path / "node.json").write_text('{"format": 3, "made_of": "what this release does not know"}')
+    (tmp_path / "node.json").write_text('{"format": 4, "made_of": "what this release does not know"}')
     directory = DataDirectory(tmp_path)
 
-    with pytest.raises(DataDirectoryError, match="has format 3, but this release reads format 2"):
+    with pytest.raises(DataDirectoryError, match="has format 4, but this release reads format 2"):
         directory.identify(IDENTITY)
     directory.close()
 

@@ -8,6 +8,8 @@ from themis_server.storage import keys
 from themis_server.storage.engine import Engine, Overlay
 from themis_server.storage.memory import MemoryEngine
 
+pytestmark = pytest.mark.usefixtures("binding")
+
 ALL = (b"\x00", b"\xff" * 32)
 
 

@@ -11,6 +11,8 @@ from themis_server.storage.memory import MemoryEngine
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
 
+pytestmark = pytest.mark.usefixtures("binding")
+
 key = st.binary(max_size=2).map(lambda tail: b"k" + tail)
 value = st.binary(max_size=3)
 operation = st.one_of(

@@ -13,6 +13,8 @@ from themis_server.storage.read_only_instance import ReadOnlyInstance
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
 
+pytestmark = pytest.mark.usefixtures("binding")
+
 
 @pytest.fixture
 def writer(tmp_path: Path) -> Iterator[RocksEngine]:
@@ -135,7 +137,7 @@ class _Removing:
 
 
 def test_a_state_that_may_have_a_hole_is_read_again(tmp_path: Path, reader: ReadOnlyInstance) -> None:
-    (tmp_path / "000001.log").write_bytes(b"something")
+    (tmp_path / "000001.log").write_bytes(b"something" * 1000)
     (tmp_path / "CURRENT").write_bytes((tmp_path / "data" / "CURRENT").read_bytes())
     reader._path, removing = tmp_path, _Removing(tmp_path, times=2)
     reader._db = removing  # type: ignore[assignment]

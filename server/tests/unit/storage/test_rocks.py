@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 import os
-import re
+import shutil
 import threading
 import time
 from collections.abc import Callable, Iterator
@@ -10,9 +10,12 @@ from pathlib import Path
 
 import pytest
 
+from themis_server.storage.binding import Binding
 from themis_server.storage.engine import CorruptionError, DirectoryLocked, DiskFull, EngineError, Overlay
 from themis_server.storage.rocks import RocksEngine, _translate_error
 from themis_server.storage.tuning import Role
+
+pytestmark = pytest.mark.usefixtures("binding")
 
 
 def opened(path: Path, role: Role = Role.STATE) -> RocksEngine:
@@ -39,15 +42,12 @@ def test_writes_survive_a_restart(tmp_path: Path, role: Role) -> None:
     reopened.close()
 
 
-def test_the_block_cache_and_bloom_filters_survive_a_restart(tmp_path: Path) -> None:
+def test_an_existing_database_gets_the_configured_block_cache(tmp_path: Path) -> None:
     opened(tmp_path).close()
-    engine = opened(tmp_path)
-    put(engine, {b"a long enough key": b"1"})
-    engine._db.flush()
 
-    assert engine._db.property_int_value("rocksdb.block-cache-capacity") == 1 << 20
-    tables = engine._db.property_value("rocksdb.aggregated-table-properties")
-    assert re.search("filter block size=[1-9]", tables or "")
+    engine = RocksEngine(tmp_path, Role.STATE, block_cache_bytes=50 << 20)
+
+    assert engine.property("rocksdb.block-cache-capacity") == 50 << 20
     engine.close()
 
 
@@ -89,13 +89,13 @@ def test_reads_of_another_thread_wait_while_it_is_opened_again(tmp_path: Path) -
 
 
 @pytest.mark.parametrize("role", Role)
-def test_a_flipped_byte_in_a_table_file_is_never_served(tmp_path: Path, role: Role) -> None:
+def test_a_flipped_byte_in_a_table_file_is_never_served(tmp_path: Path, role: Role, binding: Binding) -> None:
     engine = opened(tmp_path, role)
     put(engine, {b"key%03d" % number: b"v" * 100 for number in range(100)})
     engine.close()
     (table,) = tmp_path.glob("*.sst")
     damaged = bytearray(table.read_bytes())
-    damaged[100] ^= 0xFF
+    damaged[binding.header_bytes + 100] ^= 0xFF
     table.write_bytes(damaged)
 
     with pytest.raises(CorruptionError):
@@ -125,10 +125,10 @@ def log_after_a_power_failure(tmp_path: Path, *last: dict[bytes, bytes]) -> Path
     return wal
 
 
-def test_damage_before_the_tail_of_the_log_refuses_to_open(tmp_path: Path) -> None:
+def test_damage_before_the_tail_of_the_log_refuses_to_open(tmp_path: Path, binding: Binding) -> None:
     wal = log_after_a_power_failure(tmp_path)
     damaged = bytearray(wal.read_bytes())
-    damaged[5_000] ^= 0xFF
+    damaged[binding.header_bytes + 5_000] ^= 0xFF
     wal.write_bytes(damaged)
 
     with pytest.raises(CorruptionError):
@@ -145,18 +145,21 @@ def test_a_torn_record_at_the_tail_of_the_log_is_cut(tmp_path: Path) -> None:
     recovered.close()
 
 
-def blank(wal: Path, *pages: int, of: bytes = bytes(PAGE)) -> None:
+def blank(wal: Path, binding: Binding, *pages: int, of: bytes = bytes(PAGE)) -> None:
     """Let pages of a file read as if they had never been written."""
     data = bytearray(wal.read_bytes())
     for page in pages:
-        data[page * PAGE : page * PAGE + PAGE] = of[: len(data) - page * PAGE]
+        at = binding.header_bytes + page * PAGE
+        data[at : at + PAGE] = of[: len(data) - at]
     wal.write_bytes(data)
 
 
 @pytest.mark.parametrize("pages", [(13,), (16,), (20,), (24, 25, 26, 31, 40), (61,), tuple(range(14, 62))])
-def test_a_record_at_the_tail_whose_pages_were_not_all_written_is_cut(tmp_path: Path, pages: tuple[int, ...]) -> None:
+def test_a_record_at_the_tail_whose_pages_were_not_all_written_is_cut(
+    tmp_path: Path, pages: tuple[int, ...], binding: Binding
+) -> None:
     wal = log_after_a_power_failure(tmp_path, {b"torn": LARGE})
-    blank(wal, *pages)
+    blank(wal, binding, *pages)
 
     recovered = opened(wal.parent, Role.LOG)
 
@@ -177,16 +180,70 @@ def test_a_record_at_the_tail_whose_pages_were_not_all_written_is_cut(tmp_path: 
     ids=["a small record follows", "a large one follows", "other bytes than zeros", "an earlier record"],
 )
 def test_what_was_synced_and_is_damaged_is_not_cut(
-    tmp_path: Path, last: list[dict[bytes, bytes]], page: int, of: bytes
+    tmp_path: Path, last: list[dict[bytes, bytes]], page: int, of: bytes, binding: Binding
 ) -> None:
     wal = log_after_a_power_failure(tmp_path, *last)
-    blank(wal, page, of=of)
+    blank(wal, binding, page, of=of)
     size = wal.stat().st_size
 
     with pytest.raises(CorruptionError):
         opened(wal.parent, Role.LOG)
 
     assert wal.stat().st_size == size
+
+
+@pytest.mark.parametrize("size", [20, 1000, 5000, 70_000])
+@pytest.mark.parametrize("pattern", ["*.log", "MANIFEST-*"])
+def test_a_file_that_grew_without_its_new_bytes_loses_nothing(tmp_path: Path, pattern: str, size: int) -> None:
+    directory = log_after_a_power_failure(tmp_path).parent
+    with max(directory.glob(pattern)).open("ab") as file:
+        file.write(bytes(size))
+
+    recovered = opened(directory, Role.LOG)
+
+    assert len(list(recovered.scan(b"a", b"z"))) == 50
+    recovered.close()
+
+
+def test_a_record_whose_first_page_kept_its_older_version_is_cut(tmp_path: Path, binding: Binding) -> None:
+    for name in ("before", "after"):
+        (tmp_path / name).mkdir()
+    synced = log_after_a_power_failure(tmp_path / "before").stat().st_size
+    wal = log_after_a_power_failure(tmp_path / "after", {b"torn": LARGE})
+    data = bytearray(wal.read_bytes())
+    data[synced : synced + -synced % PAGE] = bytes(-synced % PAGE)
+    wal.write_bytes(data)
+
+    recovered = opened(wal.parent, Role.LOG)
+
+    assert (recovered.get(b"entry49"), recovered.get(b"torn")) == (b"v" * 1000, None)
+    recovered.close()
+
+
+def test_a_full_disk_is_reported_and_loses_nothing_that_was_synced(small_disk: Path) -> None:
+    engine = opened(small_disk / "db", Role.LOG)
+    ballast = small_disk / "ballast"
+    with ballast.open("wb") as stream:
+        os.posix_fallocate(stream.fileno(), 0, shutil.disk_usage(small_disk).free - 500_000)
+    synced: dict[bytes, bytes] = {}
+
+    def fill() -> None:
+        for number in range(100):
+            pair = {b"a%02d" % number: os.urandom(30_000)}
+            put(engine, pair)
+            engine.sync()
+            synced.update(pair)
+
+    with pytest.raises(DiskFull):
+        fill()
+    assert dict(engine.scan(b"a", b"b")) == synced != {}
+    ballast.unlink()
+    engine.reopen()
+    put(engine, {b"b": b"1"})
+    engine.reopen()
+
+    assert dict(engine.scan(b"a", b"c")) == {**synced, b"b": b"1"}
+    engine.close()
 
 
 class Slow(RocksEngine):

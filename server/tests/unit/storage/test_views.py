@@ -13,6 +13,8 @@ from themis_server.storage.memory import MemoryEngine
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
 
+pytestmark = pytest.mark.usefixtures("binding")
+
 ALL = (b"\x00", b"\xff" * 32)
 
 

@@ -13,6 +13,8 @@ from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
 from themis_server.storage.watch import WriteWatch
 
+pytestmark = pytest.mark.usefixtures("binding")
+
 MINE, OTHER = keys.entity_prefix(1, 7), keys.entity_prefix(1, 8)
 
 

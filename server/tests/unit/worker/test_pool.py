@@ -7,11 +7,16 @@ import ctypes
 import os
 import sys
 from collections.abc import AsyncIterator, Callable
-from contextlib import asynccontextmanager
+from contextlib import asynccontextmanager, closing
 from pathlib import Path
 from typing import Any
 
-from themis_server.worker.messages import LanguageDescription
+import msgspec
+
+from server.tests.encryption import encrypting_binding
+from themis_server.storage.rocks import RocksEngine
+from themis_server.storage.tuning import Role
+from themis_server.worker.messages import IndexReport, LanguageDescription, Reply, Request, SnapshotInfo, VerifyIndex
 from themis_server.worker.pool import WorkerPool
 
 
@@ -40,6 +45,26 @@ async def test_workers_are_reused_up_to_the_idle_limit(tmp_path: Path) -> None:
         await until(lambda: list(pool.all.values()) == [first])
         assert await pool.acquire() is first
         assert isinstance(await first.describe(), LanguageDescription)
+
+
+async def test_a_worker_reads_files_of_a_data_key_that_was_added_since_it_started(tmp_path: Path) -> None:
+    binding = encrypting_binding()
+    assert binding.keys is not None
+    with closing(RocksEngine(tmp_path / "data", Role.STATE, binding=binding)) as engine:
+
+        async def serve(request: Request) -> Reply:
+            return Reply(request.number, msgspec.Raw(msgspec.msgpack.encode(SnapshotInfo(sequence, {1: 0}))))
+
+        async with workers(tmp_path, keys=binding.keys) as pool:
+            for number in (2, 3):
+                binding.keys.add(number, os.urandom(32))
+                engine.reopen()
+                sequence = engine.sequence_number()
+                worker = await pool.acquire()
+                assert isinstance(await worker.verify(VerifyIndex(1, 1, 1 << 30), serve), IndexReport)
+                assert worker.number == 1
+                worker.private_bytes = 0
+                pool.release(worker)
 
 
 async def test_an_idle_worker_times_out(tmp_path: Path) -> None:

@@ -1,0 +1,90 @@
+"""`themis-server keys new|check` and `themis-server encrypt`."""
+
+from __future__ import annotations
+
+import argparse
+import sys
+from pathlib import Path
+from typing import Final
+
+from themis_server.cli.output import print_text
+from themis_server.cli.sources import load_config
+from themis_server.clock import SystemClock
+from themis_server.config import ConfigError
+from themis_server.security.keyring import KEYRING, Keyring, public_key_of
+from themis_server.security.master_keys import EncryptionKeyError, create_key_file, load_master_key, read_key_file
+from themis_server.storage.directory import DataDirectoryError, is_encrypted
+
+__all__ = ["check_keys", "encrypt", "new_key"]
+
+_EXIT_FAILURE: Final = 1
+
+_CREATED: Final = """\
+Wrote a new key to {file}. Keep a copy elsewhere: nobody can read an encrypted node without its key.
+
+As a master key:    themis-server start --encryption-key-file {file}
+As a recovery key:  move the file off this machine, and set
+                    encryption.recovery_public_key = "{public_key}"
+"""
+
+
+def new_key(arguments: argparse.Namespace) -> int:
+    """Write a new key to a file."""
+    try:
+        key = create_key_file(arguments.file)
+    except EncryptionKeyError as error:
+        return _fail(str(error))
+    return print_text(_CREATED.format(file=arguments.file, public_key=public_key_of(key).hex()))
+
+
+def check_keys(arguments: argparse.Namespace) -> int:
+    """Try the master key and the recovery key on a node's keyring. Changes nothing; the node may be running."""
+    try:
+        config = load_config(arguments).config
+        if not is_encrypted(config.node.data_path):
+            return _fail(f"{config.node.data_path} is not encrypted; `themis-server encrypt` converts it")
+    except (ConfigError, DataDirectoryError) as error:
+        return _fail(str(error))
+    path, recovery_file = config.node.data_path / KEYRING, arguments.recovery_key_file
+    if not config.encryption.enabled and recovery_file is None:
+        return _fail("there is no key to check: give --encryption-key-file, --recovery-key-file or both")
+    status = 0
+    for is_recovery in (False, True):
+        name = "recovery key" if is_recovery else "master key"
+        try:
+            key = (
+                (recovery_file and read_key_file(recovery_file)) if is_recovery else load_master_key(config.encryption)
+            )
+            print_text(f"{name}: {'not given' if key is None else _check_key(path, key, is_recovery=is_recovery)}\n")
+        except EncryptionKeyError as error:
+            status = _fail(f"{name}: {error}")
+    return status
+
+
+def _check_key(path: Path, key: bytes, *, is_recovery: bool) -> str:
+    keyring = Keyring.unlock(path, key)
+    if keyring.is_recovering != is_recovery:
+        raise EncryptionKeyError(f"it is the {'master' if is_recovery else 'recovery'} key of {path}")
+    without_recovery = "; the node has no recovery key" if keyring.recovery_public_key is None else ""
+    return f"unlocks {len(keyring.keys.by_number)} data key(s){without_recovery}"
+
+
+def encrypt(arguments: argparse.Namespace) -> int:
+    """Encrypt the data directory of a stopped node."""
+    try:
+        config = load_config(arguments).config
+        from themis_server.node import encryption
+
+        encryption.encrypt(config.node.data_path, config.encryption, SystemClock().unix_ms(), _print_line)
+    except (ConfigError, DataDirectoryError) as error:
+        return _fail(str(error))
+    return 0
+
+
+def _print_line(line: str) -> None:
+    print_text(line + "\n")
+
+
+def _fail(message: str) -> int:
+    print(f"themis-server: {message}", file=sys.stderr)
+    return _EXIT_FAILURE
