@@ -160,6 +160,7 @@ nav:
       - The write and read paths: internals/paths.md
       - Data access: internals/data-access.md
       - Access control: internals/access.md
+      - Encryption at rest: internals/encryption.md
       - Transactions: internals/transactions.md
       - Range moves: internals/moves.md
       - Query execution: internals/queries.md
@@ -224,3 +225,4 @@ nav:
       - 0045 The entity cache protects its hot set: adr/0045-the-second-cache-level-holds-keys.md
       - 0046 Vector indexes keep our own IVF: adr/0046-our-own-vector-segments.md
       - 0047 Full-text search keeps our own index: adr/0047-our-own-inverted-index.md
+      - 0048 A second RocksDB binding encrypts: adr/0048-a-second-rocksdb-binding-encrypts.md
