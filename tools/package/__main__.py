@@ -20,8 +20,8 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parser = argparse.ArgumentParser(
         prog="./themis package",
         description="Build what users install into dist/, which is emptied first: the server's wheel with the Raft "
-        "core in it, themis-rocks for encryption at rest, themis-python, themis-js, and a Maven repository with themis-java. `sha256sum -c` takes its "
-        "SHA256SUMS.",
+        "core in it, themis-rocks for encryption at rest, themis-python, themis-js, and a Maven repository with "
+        "themis-java. `sha256sum -c` takes its SHA256SUMS.",
     )
     parser.add_argument("names", metavar="NAME", nargs="*", help=f"{', '.join(recipes.PACKAGES)} (default: all)")
     options = parser.parse_args(arguments)

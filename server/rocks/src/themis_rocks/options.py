@@ -13,7 +13,9 @@ class _OptionString:
         self._values: dict[str, object] = {}
 
     def __str__(self) -> str:
-        return ";".join(f"{name}={int(value) if type(value) is bool else value}" for name, value in self._values.items())
+        return ";".join(
+            f"{name}={int(value) if type(value) is bool else value}" for name, value in self._values.items()
+        )
 
 
 def _setter(name: str) -> Callable[[_OptionString, object], None]:

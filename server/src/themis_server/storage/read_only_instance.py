@@ -25,7 +25,7 @@ from itertools import chain, islice, takewhile
 from pathlib import Path
 from typing import Final
 
-from themis_server.storage.binding import PLAINTEXT, Binding, Rdict, RdictIter, ReadOptions
+from themis_server.storage.binding import PLAINTEXT, Binding, RdictIter, ReadOptions
 from themis_server.storage.engine import EngineError
 from themis_server.storage.pages import PAGE_KEYS, paged, paged_values
 from themis_server.storage.tuning import Role, options_for

@@ -20,7 +20,7 @@ from itertools import count
 from pathlib import Path
 
 from themis_server.storage import bulk_loads, torn_writes
-from themis_server.storage.binding import PLAINTEXT, Binding, Options, Rdict, RdictIter, ReadOptions, SstFileWriter
+from themis_server.storage.binding import PLAINTEXT, Binding, Options, RdictIter, ReadOptions, SstFileWriter
 from themis_server.storage.bulk_loads import LoadDirectory
 from themis_server.storage.cursor import RocksCursor, cursor_options
 from themis_server.storage.engine import (

@@ -1,4 +1,4 @@
-"""`python -m themis_server.worker FD DATA [--encrypted]`: the fork server, with its control socket and data directory."""
+"""`python -m themis_server.worker FD DATA [--encrypted]`: the fork server; FD is its control socket."""
 
 from __future__ import annotations
 

@@ -7,6 +7,7 @@ import os
 import shutil
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -180,13 +181,13 @@ def test_a_kill_at_any_step_of_a_conversion_loses_nothing(
 ) -> None:
     path = populate(tmp_path / "node", NO_KEY)
     copies: list[Path] = []
+
+    def copy_first(call: Callable[..., None], *arguments: object, **options: object) -> None:
+        copies.append(shutil.copytree(path, tmp_path / f"killed-{len(copies)}"))
+        call(*arguments, **options)
+
     for name in ("fsync", "replace", "unlink"):
-
-        def copy_first(*arguments: object, call: Callable[..., None] = getattr(os, name), **options: object) -> None:
-            copies.append(shutil.copytree(path, tmp_path / f"killed-{len(copies)}"))
-            call(*arguments, **options)
-
-        monkeypatch.setattr(os, name, copy_first)
+        monkeypatch.setattr(os, name, partial(copy_first, getattr(os, name)))
     encrypt(path, key)
     monkeypatch.undo()
     monkeypatch.setattr(os, "fsync", lambda _: None)  # for speed
