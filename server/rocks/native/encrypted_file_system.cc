@@ -28,7 +28,8 @@ constexpr std::string_view kMagic = "THEMISE1";
 constexpr size_t kNumberAt = 8, kNumberBytes = 4;
 constexpr size_t kSaltAt = 12, kSaltBytes = 32;
 constexpr size_t kCheckAt = 44, kCheckBytes = 16;
-constexpr size_t kHeaderBytes = 4096;
+constexpr size_t kPageBytes = 4096;
+constexpr size_t kHeaderBytes = kPageBytes;
 constexpr size_t kBlockBytes = 16;
 constexpr size_t kPieceBytes = 1 << 20;
 
@@ -124,6 +125,17 @@ class FileCipher {
   unsigned char derived_[sizeof(Key) + kCheckBytes] = {};
 };
 
+// Returns how many of a page's stored bytes to decrypt. The rest are zeros that a power failure left unwritten, and must
+// stay zeros: RocksDB expects those in a log, whereas some noise in a record's header makes it loop forever.
+size_t WrittenBytes(const char* page, size_t size) {
+  constexpr size_t kRecordHeaderBytes = 7, kChecksumBytes = 4;
+  size_t end = size;
+  while (end > 0 && page[end - 1] == 0) --end;
+  if (size - end < kRecordHeaderBytes) return size;
+  // Ciphertext may itself end in a zero or two. The margin is the checksum, which RocksDB ignores in a zeroed header.
+  return end == 0 ? 0 : end + kChecksumBytes;
+}
+
 // Reads the content of a file at any offset. It is empty until `ReadHeader` has found content.
 class RandomAccessFile final : public FSRandomAccessFile {
  public:
@@ -144,14 +156,18 @@ class RandomAccessFile final : public FSRandomAccessFile {
 
   IOStatus Read(uint64_t offset, size_t size, const IOOptions& options, Slice* result, char* scratch,
                 IODebugContext* debug) const override {
-    *result = Slice(scratch, 0);
-    if (!has_content_) return IOStatus::OK();
-    Slice found;
-    IOStatus status = raw_->Read(kHeaderBytes + offset, size, options, &found, scratch, debug);
-    if (status.ok()) status = cipher_.Apply(offset, found.data(), scratch, found.size());
-    if (status.ok()) *result = Slice(scratch, found.size());
-    return status;
+    IOStatus status = ReadStored(offset, size, options, result, scratch, debug);
+    return status.ok() ? Decrypt(offset, scratch, result->size()) : status;
   }
+
+  // Reads ciphertext. The plain file is not memory-mapped, so the result is in `scratch`.
+  IOStatus ReadStored(uint64_t offset, size_t size, const IOOptions& options, Slice* result, char* scratch,
+                      IODebugContext* debug) const {
+    *result = Slice(scratch, 0);
+    return has_content_ ? raw_->Read(kHeaderBytes + offset, size, options, result, scratch, debug) : IOStatus::OK();
+  }
+
+  IOStatus Decrypt(uint64_t offset, char* data, size_t size) const { return cipher_.Apply(offset, data, data, size); }
 
   IOStatus Prefetch(uint64_t offset, size_t size, const IOOptions& options, IODebugContext* debug) override {
     return raw_->Prefetch(kHeaderBytes + offset, size, options, debug);
@@ -175,8 +191,14 @@ class SequentialFile final : public rocksdb::FSSequentialFile {
   IOStatus Read(size_t size, const IOOptions& options, Slice* result, char* scratch, IODebugContext* debug) override {
     *result = Slice(scratch, 0);
     IOStatus status = file_->ReadHeader();
-    if (status.ok()) status = file_->Read(offset_, size, options, result, scratch, debug);
-    offset_ += result->size();
+    if (status.ok()) status = file_->ReadStored(offset_, size, options, result, scratch, debug);
+    for (size_t at = 0; status.ok() && at < result->size();) {
+      const size_t in_page = std::min<size_t>(kPageBytes - offset_ % kPageBytes, result->size() - at);
+      status = file_->Decrypt(offset_, scratch + at, WrittenBytes(scratch + at, in_page));
+      at += in_page;
+      offset_ += in_page;
+    }
+    if (!status.ok()) *result = Slice(scratch, 0);
     return status;
   }
 

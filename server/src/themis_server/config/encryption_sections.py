@@ -27,7 +27,6 @@ class Encryption(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     key_command: Annotated[
         str,
         Meta(
-            extra={"secret": True},
             description="Instead of key_file: a command that prints the master key, 32 bytes in base64 or hex. It is "
             "split like a shell's command line, and run without a shell.",
         ),

@@ -58,7 +58,7 @@ def read_key_file(path: Path) -> bytes:
 
 def _run_key_command(settings: Encryption) -> bytes:
     command, timeout_s = shlex.split(settings.key_command), settings.key_command_timeout_s
-    name = f"encryption.key_command ({command[0]})"  # its arguments may be secret
+    name = f"encryption.key_command ({command[0]})"  # its arguments do not belong in a log
     try:
         done = subprocess.run(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, timeout=timeout_s, check=False)
     except OSError as error:

@@ -98,8 +98,8 @@ class RocksEngine:
             self._db = self.binding.open(self._path, options_for(self.binding, *self._settings))
         except Exception as error:
             translated = _translate_error(error, f"cannot open {self._path}")
-            is_corrupt = isinstance(translated, CorruptionError)
-            cut = is_corrupt and torn_writes.truncate_torn_tail(self._path, self._settings[0], self.binding)
+            may_be_torn = self._settings[0] is Role.LOG and isinstance(translated, CorruptionError)
+            cut = torn_writes.truncate_torn_tail(self._path, self.binding) if may_be_torn else 0
             if not cut:
                 raise translated from error
             self.truncated_bytes += cut

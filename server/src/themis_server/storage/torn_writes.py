@@ -7,8 +7,7 @@ record was never acknowledged, because its sync had not returned.
 Real corruption leaves no page of zeros, or is followed by records written after this one was synced. In both cases
 nothing is truncated. RocksDB verifies the remaining log when it reopens.
 
-In an encrypted file zeros decrypt to noise, so they are looked for in the stored bytes. That includes the zeros that
-RocksDB skips by itself in plaintext: those from the start of a record on, in a log or in the manifest.
+In an encrypted file zeros decrypt to noise, so they are looked for in the stored bytes.
 
 The format: https://github.com/facebook/rocksdb/wiki/Write-Ahead-Log-File-Format
 """
@@ -16,12 +15,10 @@ The format: https://github.com/facebook/rocksdb/wiki/Write-Ahead-Log-File-Format
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Iterable
 from pathlib import Path
 from typing import Final
 
 from themis_server.storage.binding import Binding
-from themis_server.storage.tuning import Role
 
 _PAGE_BYTES: Final = 4096
 _BLOCK_BYTES: Final = 32 << 10
@@ -30,27 +27,18 @@ _HEADER_BYTES: Final = 7
 _NONE, _FULL, _FIRST, _MIDDLE, _LAST = range(5)
 
 
-def truncate_torn_tail(directory: Path, role: Role, binding: Binding) -> int:
-    """Truncate a torn record from a closed database; return the number of bytes removed."""
-    # The state drops the rest of its write-ahead log at any damage, so only its manifest matters.
-    cut = _truncate_newest(directory.glob("*.log"), _torn_log_record, binding) if role is Role.LOG else 0
-    return cut or _truncate_newest(directory.glob("MANIFEST-*"), _unwritten_tail, binding)
-
-
-def _truncate_newest(files: Iterable[Path], find: Callable[[bytes, bytes], int | None], binding: Binding) -> int:
-    """Truncate the newest file with content at the offset that `find` returns for its stored bytes and its content."""
-    newest = max(filter(binding.size, files), key=lambda file: (len(file.name), file.name), default=None)
-    if newest is None:
+def truncate_torn_tail(directory: Path, binding: Binding) -> int:
+    """Truncate a torn record from the newest log of a closed database; return the number of bytes removed."""
+    logs = sorted(filter(binding.size, directory.glob("*.log")))
+    if not logs:
         return 0
-    stored = newest.read_bytes()[binding.header_bytes :]
-    data = bytearray(binding.read(newest))
-    for page in range(0, len(stored), _PAGE_BYTES):
-        if stored.startswith(bytes(_PAGE_BYTES), page):
-            data[page : page + _PAGE_BYTES] = bytes(_PAGE_BYTES)
-    begins = find(stored, bytes(data))
+    stored = logs[-1].read_bytes()[binding.header_bytes :]
+    data = _with_zero_pages(binding.read(logs[-1]), stored)
+    holes = [hole for hole in (_find_hole(stored), _unwritten_fragment(stored, data)) if hole is not None]
+    begins = _torn_record(data, min(holes)) if holes else None
     if begins is None:
         return 0
-    descriptor = os.open(newest, os.O_RDWR)
+    descriptor = os.open(logs[-1], os.O_RDWR)
     try:
         os.ftruncate(descriptor, binding.header_bytes + begins)
         os.fsync(descriptor)
@@ -59,14 +47,13 @@ def _truncate_newest(files: Iterable[Path], find: Callable[[bytes, bytes], int |
     return len(stored) - begins
 
 
-def _torn_log_record(stored: bytes, data: bytes) -> int | None:
-    holes = [hole for hole in (_find_hole(stored), _unwritten_fragment(stored, data)) if hole is not None]
-    return _torn_record(data, min(holes)) if holes else None
-
-
-def _unwritten_tail(stored: bytes, data: bytes) -> int | None:
-    at = _unwritten_fragment(stored, data)
-    return None if at is None or any(stored[at:]) else at
+def _with_zero_pages(content: bytes, stored: bytes) -> bytes:
+    """Return a file's content with zeros in the pages that are stored as zeros."""
+    data = bytearray(content)
+    for at in range(0, len(stored), _PAGE_BYTES):
+        if not any(page := stored[at : at + _PAGE_BYTES]):
+            data[at : at + _PAGE_BYTES] = page
+    return bytes(data)
 
 
 def _unwritten_fragment(stored: bytes, data: bytes) -> int | None:

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import faulthandler
 import os
 import re
 import shutil
+import sys
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
@@ -155,6 +157,32 @@ def test_content_behind_a_damaged_header_is_not_dropped(
 
     with pytest.raises(EngineError, match=r"header is damaged|not in the keyring"):
         RocksEngine(tmp_path / "copy", role, binding=encrypted)
+
+
+@pytest.mark.parametrize("role", Role)
+@pytest.mark.parametrize("awkward", ["the noise is a recyclable record", "the ciphertext ends in a zero"])
+def test_unwritten_zeros_are_told_from_ciphertext(
+    tmp_path: Path, encrypted: Binding, monkeypatch: pytest.MonkeyPatch, role: Role, awkward: str
+) -> None:
+    with closing(RocksEngine(tmp_path / "db", role, binding=encrypted)) as engine:
+        put(engine, b"a")
+        shutil.copytree(tmp_path / "db", tmp_path / "copy")
+    log = max((tmp_path / "copy").glob("*.log"))
+    content = encrypted.read(log)
+    monkeypatch.setattr(os, "fsync", lambda _: None)  # for speed
+    while True:  # one salt in 256 does it
+        encrypted.write(log, content)
+        stored = log.read_bytes()
+        log.write_bytes(stored + bytes(100))
+        if encrypted.read(log)[len(content) + 6] == 5 if "noise" in awkward else stored[-1] == 0:
+            break
+
+    faulthandler.dump_traceback_later(120, exit=True, file=sys.__stderr__)  # RocksDB would loop with the GIL held
+    try:
+        with closing(RocksEngine(tmp_path / "copy", role, binding=encrypted)) as engine:
+            assert engine.get(b"a") == b"value"
+    finally:
+        faulthandler.cancel_dump_traceback_later()
 
 
 def test_no_key_and_offset_is_used_twice(tmp_path: Path, encrypted: Binding) -> None:
