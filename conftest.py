@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import os
 import signal
 
+import pytest
 from hypothesis import HealthCheck, settings
 
+from tools import node_keys
 from tools.matrices import is_sampled
 
 # No property is refuted by a machine that is busy with something else.
@@ -17,3 +20,14 @@ settings.load_profile("repository")
 # A shell starts what it sends to the background deaf to Ctrl-C, and so would be all that the tests start and interrupt.
 if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
     signal.signal(signal.SIGINT, signal.default_int_handler)
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    """Add the options that all tests have."""
+    parser.getgroup("themis").addoption("--encrypted", action="store_true", help="encrypt the nodes that tests start")
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    """Apply them."""
+    if config.getoption("--encrypted"):
+        os.environ[node_keys.VARIABLE] = "1"

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 import datetime
+import os
 import shutil
 import sys
 import tempfile
@@ -62,7 +63,7 @@ from benchmarks.scenarios import (
     vectors,
 )
 from benchmarks.servers import ServerError
-from tools import tree
+from tools import node_keys, tree
 from tools.cluster.state import ClusterError
 
 _SCENARIOS: dict[str, Scenario] = {
@@ -148,6 +149,10 @@ def main(arguments: Sequence[str]) -> int:
     scratch_root.mkdir(parents=True, exist_ok=True)
     machine = examine(scratch_root)
     folder = scratch_root if options.quick else tree.ROOT / "benchmarks" / "results"
+    if options.encrypted:
+        os.environ[node_keys.VARIABLE] = "1"
+    if node_keys.is_default():
+        folder /= "encrypted"
     outcomes: list[Outcome] = []
     for name in names:
         outcomes.append(_run(name, options, scratch_root))
@@ -171,6 +176,9 @@ def _parser() -> argparse.ArgumentParser:
     parser.add_argument("--peers", action="store_true", help="compare with other databases too; installs them")
     parser.add_argument(
         "--quick", action="store_true", help="short rounds, for trying out; results stay in .cache/bench"
+    )
+    parser.add_argument(
+        "--encrypted", action="store_true", help="encrypt all nodes; results go to a folder of that name"
     )
     parser.add_argument("--documents", type=int, metavar="N", help=f"the size of `large` (default: {_DOCUMENTS:,})")
     parser.add_argument("--keep", type=Path, metavar="DIR", help="keep the data of `large` there, and reuse it")

@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from tools import ports, tree
+from tools import node_keys, ports, tree
 
 HOST = "127.0.0.1"
 _POLL_S = 0.01
@@ -122,6 +122,7 @@ def themis(data: Path, **settings: str) -> Iterator[RunningServer]:
     """
     port = ports.single()
     command = [str(tree.VENV / "bin" / "themis-server"), "start", "--data", str(data), "--port", str(port)]
+    command += node_keys.default_flags()
     for name, value in settings.items():
         command += ["--set", f"{name.replace('__', '.')}={value}"]
     with running(command, port, answers("/health/ready"), log=data.with_suffix(".log")) as server:

@@ -38,7 +38,7 @@ from robustness.suites.keys import KeySuite
 from robustness.suites.transactions import TransactionSuite
 from robustness.timeline import Timeline, watch
 from robustness.undo import Undo
-from tools import ports, tree
+from tools import node_keys, ports, tree
 from tools.cluster import forming, state
 from tools.cluster.state import ClusterError
 from tools.progress import Step
@@ -67,6 +67,9 @@ def main(arguments: list[str] | None = None) -> int:
         return 2
     if options.suite != "moves" and (options.moves or options.no_crashes or options.length):
         print("--moves, --no-crashes and --length need --suite moves.", file=sys.stderr)
+        return 2
+    if options.encrypted and options.data:
+        print("--encrypted is for a new cluster, not for the one in --data.", file=sys.stderr)
         return 2
     try:
         found = _run_moves(options) if options.suite == "moves" else _run_faults(options)
@@ -102,6 +105,7 @@ def parser() -> argparse.ArgumentParser:
         "--nodes", metavar="N", type=int, default=3, help="nodes of the cluster that is made (default: 3)"
     )
     made.add_argument("--shards", metavar="N", type=int, default=6, help="its shards (default: 6)")
+    made.add_argument("--encrypted", action="store_true", help="encrypt its nodes at rest")
     made.add_argument("--data", metavar="DIR", type=Path, help="work on the cluster in DIR instead, which must run")
     made.add_argument(
         "--seed", metavar="N", type=int, default=0, help="what chance is drawn from (default: of the time)"
@@ -180,6 +184,7 @@ def _cluster(
             shards=options.shards,
             base_port=_BASE_PORT,
             hosts="each",
+            encrypted=options.encrypted or node_keys.is_default(),
             settings=dict(setting.split("=", 1) for setting in options.settings),
         )
         step = Step("forming the cluster", number=1, total=2)

@@ -288,6 +288,8 @@ def _program(name: str, arguments: Sequence[str]) -> int:
         extent = "tests"  # the driver of etcd is an extra that a node without it does not need
     try:
         bootstrap.ensure(extent)
+        if "--encrypted" in arguments:
+            bootstrap.ensure("encryption")
     except bootstrap.BootstrapError as error:
         print(f"\n{error}", file=sys.stderr)
         return 1
@@ -375,6 +377,8 @@ def _fmt(_options: argparse.Namespace, _rest: list[str]) -> int:
 
 def _bench(_options: argparse.Namespace, rest: list[str]) -> int:
     bootstrap.ensure("tests")
+    if {"--encrypted", "encryption"} & set(rest):
+        bootstrap.ensure("encryption")
     return _module("benchmarks", rest)
 
 

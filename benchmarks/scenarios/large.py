@@ -27,6 +27,7 @@ from benchmarks.load.orders import NAMESPACE, Index
 from benchmarks.load.rows import fill
 from benchmarks.peers.peer import PeerContext, PeerMissingError
 from benchmarks.peers.postgres import postgres
+from tools import node_keys
 
 BAR: Final = Threshold(3, at_least=False)
 _SMALLER: Final = 10
@@ -158,7 +159,7 @@ def _compare(bench: Bench, size: int) -> dict[str, _Result]:
 @contextlib.contextmanager
 def _loaded(bench: Bench, folder: Path, size: int, load: Callable[[int], None]) -> Iterator[Node]:
     """Run a node on a copy of the kept data, which is loaded first if there is none."""
-    kept = (bench.kept or folder) / f"large-{size}"
+    kept = (bench.kept or folder) / f"large-{size}{'-encrypted' if node_keys.is_default() else ''}"
     if not kept.exists():
         kept.parent.mkdir(parents=True, exist_ok=True)
         with servers.themis(folder / "loading") as node:

@@ -10,6 +10,7 @@ import pytest
 
 from robustness.cluster import Cluster
 from robustness.undo import Undo
+from tools import node_keys
 from tools.cluster.state import ClusterState, NodeState
 
 HOST = "127.77.1.1"
@@ -39,6 +40,7 @@ def cluster(tmp_path: Path, undo: Undo) -> Iterator[Cluster]:
             "http.port": str(port),
             "log.format": "json",
             "shards.count": "2",
+            **node_keys.default_settings(),
         },
     )
     state = ClusterState(dir=str(tmp_path), nodes=[node], replicas=1)

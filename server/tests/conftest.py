@@ -9,24 +9,23 @@ from pathlib import Path
 
 import pytest
 
-from server.tests.process import COMMON_SETTINGS, Fleet
-from themis_server.security.master_keys import create_key_file
+from server.tests.encryption import need_extension
+from server.tests.process import Fleet
+from tools import node_keys
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     group = parser.getgroup("themis")
     group.addoption("--kills", type=int, default=8, help="how often the crash test kills the node (8)")
-    group.addoption("--encrypted", action="store_true", help="give every node that a `Fleet` starts a master key")
     group.addoption("--fuzz-requests", type=int, default=1500, help="how many requests the API fuzzer makes (1500)")
     group.addoption("--fuzz-seed", type=int, default=20261123, help="seed of the fuzzers")
 
 
-@pytest.fixture(scope="session", autouse=True)
-def _encrypt_all_nodes(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> None:
-    if request.config.getoption("--encrypted", False):
-        key_file = tmp_path_factory.mktemp("keys") / "master.key"
-        create_key_file(key_file)
-        COMMON_SETTINGS["encryption.key_file"] = key_file
+@pytest.fixture
+def encrypted_nodes(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Encrypts the nodes and clusters that a test makes from now on, as `--encrypted` does for all tests."""
+    need_extension()
+    monkeypatch.setenv(node_keys.VARIABLE, "1")
 
 
 @pytest.fixture

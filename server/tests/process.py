@@ -17,10 +17,9 @@ from pathlib import Path
 from typing import Any, TypeVar
 
 from robustness import processes
+from tools import node_keys
 
 SERVER = Path(sys.executable).parent / "themis-server"
-COMMON_SETTINGS: dict[str, object] = {}
-"""Settings of all nodes, from the options of the test run."""
 _POLL_S = 0.01
 _T = TypeVar("_T")
 
@@ -72,7 +71,7 @@ class Node:
         """
         self.data = data
         self.log = log
-        self.settings = {**COMMON_SETTINGS, **(settings or {})}
+        self.settings = {**(node_keys.default_settings() if program == SERVER else {}), **(settings or {})}
         self.environment = dict(environment or {})
         self.wrapper = list(wrapper)
         self.config = config

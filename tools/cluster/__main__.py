@@ -61,6 +61,9 @@ def parser() -> argparse.ArgumentParser:
     )
     up.add_argument("--hosts", choices=("one", "each"), default="one", help="one address for all, or one for each")
     up.add_argument(
+        "--encrypted", action="store_true", help="encrypt each node of a new cluster, with keys in DIR/keys"
+    )
+    up.add_argument(
         "--set",
         dest="settings",
         metavar="SECTION.KEY=VALUE",
@@ -86,7 +89,7 @@ def _absolute(text: str) -> Path:
 
 
 def _up(options: argparse.Namespace) -> int:
-    _refuse_other_size(options)
+    _refuse_other_cluster(options)
     plan = forming.Plan(
         directory=options.data,
         nodes=3 if options.nodes is None else options.nodes,
@@ -96,6 +99,7 @@ def _up(options: argparse.Namespace) -> int:
         hosts=options.hosts,
         metadata=options.metadata,
         etcd_members=options.etcd_members,
+        encrypted=options.encrypted,
         settings=dict(_setting(text) for text in options.settings),
     )
     if plan.nodes < 1 or plan.read_replicas < 0:
@@ -106,23 +110,26 @@ def _up(options: argparse.Namespace) -> int:
     return 0
 
 
-def _refuse_other_size(options: argparse.Namespace) -> None:
-    """Refuse numbers of nodes that the cluster which is there does not have: it is started as it was made."""
+def _refuse_other_cluster(options: argparse.Namespace) -> None:
+    """Refuse what the cluster which is there does not have: it is started as it was made."""
     if not (options.data / state.FILE).exists():
         return
     known = state.load(options.data)
     if not known.whole:  # it never came about, and is made anew
         return
+    remedy = (
+        "and `up` only starts it again. "
+        "Make another one: --data DIR; or remove this one first: ./themis cluster down --delete"
+    )
+    if options.encrypted and not all("encryption.key_file" in node.settings for node in known.nodes):
+        raise ClusterError(f"The cluster in {options.data} is not encrypted, {remedy}")
     kinds = [node.settings["node.kind"] for node in known.nodes]
     for asked, has, what in (
         (options.nodes, kinds.count("data"), "nodes that hold data"),
         (options.read_replicas, kinds.count("read_replica"), "read replicas"),
     ):
         if asked not in (None, has):
-            raise ClusterError(
-                f"The cluster in {options.data} has {has} {what}, not {asked}, and `up` only starts it again. "
-                "Make another one: --data DIR; or remove this one first: ./themis cluster down --delete"
-            )
+            raise ClusterError(f"The cluster in {options.data} has {has} {what}, not {asked}, {remedy}")
 
 
 def _setting(text: str) -> tuple[str, str]:

@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import Literal
 
 from themis_server.security import certificates
+from tools import node_keys
 from tools.cluster import etcd, process
 from tools.cluster.state import FILE, ClusterError, ClusterState, EtcdState, NodeState, Program, load
 
@@ -24,6 +25,7 @@ _SETTLED_TIMEOUT_S = 120.0
 PEER_OFFSET = 1000
 _TOKEN_TTL_S = 3600
 _CLUSTER = "themis"
+_KEYS = "keys"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -48,6 +50,8 @@ class Plan:
     """Further settings, for all nodes."""
     program: str = ""
     """The `themis-server` that they are; empty: this tree's."""
+    encrypted: bool = field(default_factory=node_keys.is_default)
+    """Whether each node gets a master key of its own, in the folder `keys`."""
 
 
 def up(plan: Plan, say: Callable[[str], None]) -> ClusterState:
@@ -100,6 +104,9 @@ def form(plan: Plan, say: Callable[[str], None]) -> ClusterState:
     plan.directory.mkdir(parents=True, exist_ok=True, mode=0o700)
     state.save()  # first of all, so that whatever is cut off is known for what it is
     _issue(plan.directory / "certs", state.nodes)
+    if plan.encrypted:
+        for node in state.nodes:
+            give_key(state, node)
     if members:
         etcd.issue(members)
     first, *others = state.nodes
@@ -266,8 +273,13 @@ def _issue(directory: Path, nodes: list[NodeState]) -> None:
         certificates.issue_node(authority, node.id, [node.client_host], directory, now=now)
 
 
+def give_key(cluster: ClusterState, node: NodeState) -> None:
+    """Configure a master key for a node, which must be new or converted before its next start."""
+    node.settings |= node_keys.settings(Path(cluster.dir) / _KEYS, node.id)
+
+
 def newcomer(cluster: ClusterState, name: str, token: str, settings: Mapping[str, str]) -> NodeState:
-    """Describe a node that joins a cluster, with a certificate of its CA."""
+    """Describe a node that joins a cluster, with a certificate of its CA, and its own key if the first node has one."""
     directory = Path(cluster.dir)
     first = cluster.nodes[0]
     port = 1 + max(node.client_port for node in cluster.nodes)
@@ -296,6 +308,8 @@ def newcomer(cluster: ClusterState, name: str, token: str, settings: Mapping[str
             **settings,
         },
     )
+    if "encryption.key_file" in first.settings.keys() - settings.keys():
+        give_key(cluster, node)
     Path(node.log).unlink(missing_ok=True)
     return node
 

@@ -16,7 +16,7 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
-from tools import credentials, tree
+from tools import credentials, node_keys, tree
 
 HOST = "127.0.0.1"
 _READY_TIMEOUT_S = 60.0
@@ -61,6 +61,7 @@ def running(
     log = log or log_file()
     log.parent.mkdir(parents=True, exist_ok=True)
     command = [str(program or tree.VENV / "bin" / "themis-server"), "start", "--data", str(data), "--port", str(port)]
+    command += [] if program else node_keys.default_flags()
     with log.open("wb") as output:
         # A session of its own: Ctrl-C reaches the demo alone, which then stops the node in order.
         process = subprocess.Popen(
