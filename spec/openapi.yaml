@@ -4131,6 +4131,49 @@ paths:
               examples:
                 set:
                   value: {replicas: 3, epoch: 58}
+  /api/admin/encryption:
+    get:
+      operationId: adminEncryptionStatus
+      tags: [Administration]
+      summary: Report how much of each node's disk is encrypted.
+      description: |
+        Each node walks its data directory and reads the header of every file. A file that it does not know counts as
+        plaintext. Every node is listed, also one that does not respond.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: operator, scope: cluster}
+      x-themis-errors: [$every]
+      responses:
+        '200':
+          description: The coverage and the keys of each node.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/EncryptionStatus'}
+              examples:
+                rotating:
+                  value:
+                    complete: false
+                    warnings: ['The coverage of node-2 is unknown.']
+                    items:
+                      - node_id: node-1
+                        state: encrypted
+                        coverage:
+                          percent: 100
+                          total_bytes: 73400320
+                          encrypted_bytes: 73400320
+                          plaintext_file_count: 0
+                          plaintext_files: []
+                          readable_files: [{path: node.json, size_bytes: 152, reason: 'the identity and format of the node'}]
+                        keys:
+                          master_key_since: '2026-11-23T08:00:00Z'
+                          has_recovery_key: true
+                          is_recovering: false
+                          data_keys:
+                            - {number: 1, created_at: '2026-11-23T08:00:00Z', files: 3, size_bytes: 20971520}
+                            - {number: 2, created_at: '2026-12-23T08:00:00Z', files: 21, size_bytes: 52428800}
+                          rotation: {percent: 71.4, remaining_files: 3, remaining_bytes: 20971520, activity: 'rewriting files'}
+                      - {node_id: node-2, state: unreachable, problem: 'the node node-2 cannot be reached: connection refused'}
   /api/admin/backups:
     get:
       operationId: adminBackupSchedule
@@ -8215,6 +8258,93 @@ components:
           type: array
           description: 'The nodes that did not respond.'
           items: {$ref: '#/components/schemas/NodeId'}
+    EncryptionStatus:
+      type: object
+      description: Encryption at rest in a cluster.
+      required: [complete, warnings, items]
+      properties:
+        complete: {type: boolean, description: 'Whether the state of every node is `encrypted`.'}
+        warnings:
+          type: array
+          description: 'What needs attention, such as a cluster of encrypted and plaintext nodes.'
+          items: {type: string, description: A sentence that names the nodes.}
+        items:
+          type: array
+          description: 'All nodes, by id.'
+          items: {$ref: '#/components/schemas/NodeEncryption'}
+    NodeEncryption:
+      type: object
+      description: Encryption at rest on one node.
+      required: [node_id, state]
+      properties:
+        node_id: {$ref: '#/components/schemas/NodeId'}
+        state: {$ref: '#/components/schemas/EncryptionState'}
+        problem: {type: string, description: 'Why the node has no `coverage`.'}
+        coverage: {$ref: '#/components/schemas/EncryptionCoverage'}
+        keys: {$ref: '#/components/schemas/EncryptionKeys'}
+    EncryptionState:
+      type: string
+      description: |
+        `encrypted`: every file but the `readable_files` is. `partial`: the node has a key, and also plaintext files. `plaintext`: it has
+        no key. `unsupported`: its release cannot encrypt. `unreachable`: it did not report.
+      enum: [encrypted, partial, plaintext, unsupported, unreachable]
+    EncryptionCoverage:
+      type: object
+      description: The files in a node's data directory. Hard links count once.
+      required: [percent, total_bytes, encrypted_bytes, plaintext_file_count, plaintext_files, readable_files]
+      properties:
+        percent: {type: number, format: double, minimum: 0, maximum: 100, description: 'The encrypted share, rounded down to a tenth; 100 only without any plaintext file.'}
+        total_bytes: {$ref: '#/components/schemas/Count', description: 'The size of all files but the `readable_files`.'}
+        encrypted_bytes: {$ref: '#/components/schemas/Count', description: 'The size of the encrypted files.'}
+        plaintext_file_count: {$ref: '#/components/schemas/Count', description: 'How many files count as plaintext.'}
+        plaintext_files:
+          type: array
+          description: The 20 largest of them.
+          items: {$ref: '#/components/schemas/UnencryptedFile'}
+        readable_files:
+          type: array
+          description: The files that stay readable by design. They hold no data of users.
+          items: {$ref: '#/components/schemas/UnencryptedFile'}
+    UnencryptedFile:
+      type: object
+      description: A file that is not encrypted.
+      required: [path, size_bytes, reason]
+      properties:
+        path: {type: string, description: 'Its path, relative to the data directory.'}
+        size_bytes: {$ref: '#/components/schemas/Count', description: 'Its size.'}
+        reason: {type: string, description: 'Why it stays readable, or counts as plaintext.'}
+    EncryptionKeys:
+      type: object
+      description: The keys of an encrypted node, without any key material.
+      required: [master_key_since, has_recovery_key, is_recovering, data_keys]
+      properties:
+        master_key_since: {type: string, format: date-time, description: When the master key was set.}
+        has_recovery_key: {type: boolean, description: Whether a recovery key also unlocks the node.}
+        is_recovering: {type: boolean, description: 'Whether the node was started with its recovery key, and needs a new master key.'}
+        data_keys:
+          type: array
+          description: 'The data keys, oldest first. The last one encrypts new files.'
+          items: {$ref: '#/components/schemas/DataKeyUsage'}
+        rotation: {$ref: '#/components/schemas/DataKeyRotation'}
+    DataKeyUsage:
+      type: object
+      description: A data key, and the files that it encrypts.
+      required: [number, created_at, files, size_bytes]
+      properties:
+        number: {$ref: '#/components/schemas/Count', description: 'Its number on this node, starting at 1.'}
+        created_at: {type: string, format: date-time, description: When it was created.}
+        files: {$ref: '#/components/schemas/Count', description: 'How many files it encrypts.'}
+        size_bytes: {$ref: '#/components/schemas/Count', description: 'Their size.'}
+    DataKeyRotation:
+      type: object
+      description: The progress of a data key rotation; present until the older keys have left the keyring.
+      required: [percent, remaining_files, remaining_bytes, activity]
+      properties:
+        percent: {type: number, format: double, minimum: 0, maximum: 100, description: 'The share of the encrypted bytes under the newest key, rounded down to a tenth.'}
+        remaining_files: {$ref: '#/components/schemas/Count', description: 'How many files still use an older key.'}
+        remaining_bytes: {$ref: '#/components/schemas/Count', description: 'Their size.'}
+        activity: {type: string, description: 'What the node is doing, or waiting for.'}
+        failure: {type: string, description: 'Why the last attempt failed; the node keeps trying.'}
     JoinTokenCreate:
       type: object
       description: A join token to create.

@@ -119,6 +119,7 @@ ACCESS_CASES = [
     Case("listAuditEvents", "invalid_parameter", lambda _: call(query="operation=dropEverything")),
     Case("listAuditEvents", "invalid_parameter", lambda _: call(query="kind=gossip")),
     Case("listAuditEvents", "invalid_cursor", lambda _: call(query="page=abc")),
+    Case("adminEncryptionStatus", 200, lambda _: call()),
     Case("verifyAuditLog", 200, lambda _: call()),
     Case("verifyAuditLog", "invalid_parameter", lambda _: call(query="heads=abc")),
 ]

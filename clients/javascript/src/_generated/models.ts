@@ -407,6 +407,32 @@ export const AuditLogName = {
 /** One of the four hash chains of a node. Each has its own size limit. */
 export type AuditLogName = (typeof AuditLogName)[keyof typeof AuditLogName];
 
+/**
+ * `encrypted`: every file but the `readable_files` is. `partial`: the node has
+ * a key, and also plaintext files. `plaintext`: it has no key. `unsupported`:
+ * its release cannot encrypt. `unreachable`: it did not report.
+ */
+export const EncryptionState = {
+  /** `encrypted`. */
+  ENCRYPTED: "encrypted",
+  /** `partial`. */
+  PARTIAL: "partial",
+  /** `plaintext`. */
+  PLAINTEXT: "plaintext",
+  /** `unsupported`. */
+  UNSUPPORTED: "unsupported",
+  /** `unreachable`. */
+  UNREACHABLE: "unreachable",
+} as const;
+
+// prettier-ignore
+/**
+ * `encrypted`: every file but the `readable_files` is. `partial`: the node has
+ * a key, and also plaintext files. `plaintext`: it has no key. `unsupported`:
+ * its release cannot encrypt. `unreachable`: it did not report.
+ */
+export type EncryptionState = (typeof EncryptionState)[keyof typeof EncryptionState];
+
 /** The outcome of a write. */
 export interface WriteResult {
   /** The URN, normalized. */
@@ -3827,6 +3853,142 @@ export interface AuditVerification {
 
   /** The nodes that did not respond. */
   readonly missing: readonly string[];
+}
+
+/** A file that is not encrypted. */
+export interface UnencryptedFile {
+  /** Its path, relative to the data directory. */
+  readonly path: string;
+
+  /** Its size. */
+  readonly size_bytes: number;
+
+  /** Why it stays readable, or counts as plaintext. */
+  readonly reason: string;
+}
+
+/** The files in a node's data directory. Hard links count once. */
+export interface EncryptionCoverage {
+  /**
+   * The encrypted share, rounded down to a tenth; 100 only without any
+   * plaintext file.
+   */
+  readonly percent: number;
+
+  /** The size of all files but the `readable_files`. */
+  readonly total_bytes: number;
+
+  /** The size of the encrypted files. */
+  readonly encrypted_bytes: number;
+
+  /** How many files count as plaintext. */
+  readonly plaintext_file_count: number;
+
+  /** The 20 largest of them. */
+  readonly plaintext_files: readonly UnencryptedFile[];
+
+  /** The files that stay readable by design. They hold no data of users. */
+  readonly readable_files: readonly UnencryptedFile[];
+}
+
+/** A data key, and the files that it encrypts. */
+export interface DataKeyUsage {
+  /** Its number on this node, starting at 1. */
+  readonly number: number;
+
+  /** When it was created. */
+  readonly created_at: string;
+
+  /** How many files it encrypts. */
+  readonly files: number;
+
+  /** Their size. */
+  readonly size_bytes: number;
+}
+
+/**
+ * The progress of a data key rotation; present until the older keys have left
+ * the keyring.
+ */
+export interface DataKeyRotation {
+  /**
+   * The share of the encrypted bytes under the newest key, rounded down to a
+   * tenth.
+   */
+  readonly percent: number;
+
+  /** How many files still use an older key. */
+  readonly remaining_files: number;
+
+  /** Their size. */
+  readonly remaining_bytes: number;
+
+  /** What the node is doing, or waiting for. */
+  readonly activity: string;
+
+  /** Why the last attempt failed; the node keeps trying. */
+  readonly failure?: string;
+}
+
+/** The keys of an encrypted node, without any key material. */
+export interface EncryptionKeys {
+  /** When the master key was set. */
+  readonly master_key_since: string;
+
+  /** Whether a recovery key also unlocks the node. */
+  readonly has_recovery_key: boolean;
+
+  /**
+   * Whether the node was started with its recovery key, and needs a new master
+   * key.
+   */
+  readonly is_recovering: boolean;
+
+  /** The data keys, oldest first. The last one encrypts new files. */
+  readonly data_keys: readonly DataKeyUsage[];
+
+  /**
+   * The progress of a data key rotation; present until the older keys have left
+   * the keyring.
+   */
+  readonly rotation?: DataKeyRotation;
+}
+
+/** Encryption at rest on one node. */
+export interface NodeEncryption {
+  /** The id of a node. Case-sensitive. */
+  readonly node_id: string;
+
+  /**
+   * `encrypted`: every file but the `readable_files` is. `partial`: the node
+   * has a key, and also plaintext files. `plaintext`: it has no key.
+   * `unsupported`: its release cannot encrypt. `unreachable`: it did not
+   * report.
+   */
+  readonly state: string;
+
+  /** Why the node has no `coverage`. */
+  readonly problem?: string;
+
+  /** The files in a node's data directory. Hard links count once. */
+  readonly coverage?: EncryptionCoverage;
+
+  /** The keys of an encrypted node, without any key material. */
+  readonly keys?: EncryptionKeys;
+}
+
+/** Encryption at rest in a cluster. */
+export interface EncryptionStatus {
+  /** Whether the state of every node is `encrypted`. */
+  readonly complete: boolean;
+
+  /**
+   * What needs attention, such as a cluster of encrypted and plaintext nodes.
+   */
+  readonly warnings: readonly string[];
+
+  /** All nodes, by id. */
+  readonly items: readonly NodeEncryption[];
 }
 
 /** A join token to create. */

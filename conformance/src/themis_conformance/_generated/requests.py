@@ -118,6 +118,7 @@ REQUESTS: Final[dict[str, tuple[str, str]]] = {
     "adminCancelRebalance": ("POST", "/api/admin/rebalance/cancel"),
     "adminRollBackRebalance": ("POST", "/api/admin/rebalance/rollback"),
     "adminSetReplicas": ("PUT", "/api/admin/replicas"),
+    "adminEncryptionStatus": ("GET", "/api/admin/encryption"),
     "adminBackupSchedule": ("GET", "/api/admin/backups"),
     "adminBackUp": ("POST", "/api/admin/backups"),
     "adminRequestBackup": ("POST", "/api/admin/backups/request"),

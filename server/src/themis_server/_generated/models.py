@@ -61,6 +61,8 @@ __all__ = [
     "CollectionOptionsChange",
     "CollectionSchema",
     "CollectionSchemaChange",
+    "DataKeyRotation",
+    "DataKeyUsage",
     "DeleteItem",
     "DiskStatus",
     "Document",
@@ -68,6 +70,10 @@ __all__ = [
     "Duplicate",
     "EdgeDefinition",
     "EdgeDirection",
+    "EncryptionCoverage",
+    "EncryptionKeys",
+    "EncryptionState",
+    "EncryptionStatus",
     "EntityList",
     "ExportFormat",
     "ExportRequest",
@@ -137,6 +143,7 @@ __all__ = [
     "Node",
     "NodeChanged",
     "NodeDetails",
+    "NodeEncryption",
     "NodeGroup",
     "NodeHistory",
     "NodeRemoved",
@@ -224,6 +231,7 @@ __all__ = [
     "TransactionRequest",
     "TransactionResponse",
     "TransactionResult",
+    "UnencryptedFile",
     "UnreachableNode",
     "User",
     "UserCreate",
@@ -331,6 +339,11 @@ itself: events were dropped, old ones were deleted, or a line was torn.
 
 AuditLogName: TypeAlias = Literal["administration", "logins", "refusals", "data"]
 """One of the four hash chains of a node. Each has its own size limit."""
+
+EncryptionState: TypeAlias = Literal["encrypted", "partial", "plaintext", "unsupported", "unreachable"]
+"""`encrypted`: every file but the `readable_files` is. `partial`: the node has a key, and also plaintext files.
+`plaintext`: it has no key. `unsupported`: its release cannot encrypt. `unreachable`: it did not report.
+"""
 
 
 class WriteResult(msgspec.Struct, kw_only=True, frozen=True, gc=False):
@@ -3721,6 +3734,129 @@ class AuditVerification(msgspec.Struct, kw_only=True, frozen=True):
 
     missing: list[str]
     """The nodes that did not respond."""
+
+
+class UnencryptedFile(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """A file that is not encrypted."""
+
+    path: str
+    """Its path, relative to the data directory."""
+
+    size_bytes: int
+    """Its size."""
+
+    reason: str
+    """Why it stays readable, or counts as plaintext."""
+
+
+class EncryptionCoverage(msgspec.Struct, kw_only=True, frozen=True):
+    """The files in a node's data directory. Hard links count once."""
+
+    percent: float
+    """The encrypted share, rounded down to a tenth; 100 only without any plaintext file."""
+
+    total_bytes: int
+    """The size of all files but the `readable_files`."""
+
+    encrypted_bytes: int
+    """The size of the encrypted files."""
+
+    plaintext_file_count: int
+    """How many files count as plaintext."""
+
+    plaintext_files: list[UnencryptedFile]
+    """The 20 largest of them."""
+
+    readable_files: list[UnencryptedFile]
+    """The files that stay readable by design. They hold no data of users."""
+
+
+class DataKeyUsage(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """A data key, and the files that it encrypts."""
+
+    number: int
+    """Its number on this node, starting at 1."""
+
+    created_at: datetime.datetime
+    """When it was created."""
+
+    files: int
+    """How many files it encrypts."""
+
+    size_bytes: int
+    """Their size."""
+
+
+class DataKeyRotation(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
+    """The progress of a data key rotation; present until the older keys have left the keyring."""
+
+    percent: float
+    """The share of the encrypted bytes under the newest key, rounded down to a tenth."""
+
+    remaining_files: int
+    """How many files still use an older key."""
+
+    remaining_bytes: int
+    """Their size."""
+
+    activity: str
+    """What the node is doing, or waiting for."""
+
+    failure: str | None = None
+    """Why the last attempt failed; the node keeps trying."""
+
+
+class EncryptionKeys(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """The keys of an encrypted node, without any key material."""
+
+    master_key_since: datetime.datetime
+    """When the master key was set."""
+
+    has_recovery_key: bool
+    """Whether a recovery key also unlocks the node."""
+
+    is_recovering: bool
+    """Whether the node was started with its recovery key, and needs a new master key."""
+
+    data_keys: list[DataKeyUsage]
+    """The data keys, oldest first. The last one encrypts new files."""
+
+    rotation: DataKeyRotation | None = None
+    """The progress of a data key rotation; present until the older keys have left the keyring."""
+
+
+class NodeEncryption(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """Encryption at rest on one node."""
+
+    node_id: str
+    """The id of a node. Case-sensitive."""
+
+    state: EncryptionState
+    """`encrypted`: every file but the `readable_files` is. `partial`: the node has a key, and also plaintext files.
+    `plaintext`: it has no key. `unsupported`: its release cannot encrypt. `unreachable`: it did not report.
+    """
+
+    problem: str | None = None
+    """Why the node has no `coverage`."""
+
+    coverage: EncryptionCoverage | None = None
+    """The files in a node's data directory. Hard links count once."""
+
+    keys: EncryptionKeys | None = None
+    """The keys of an encrypted node, without any key material."""
+
+
+class EncryptionStatus(msgspec.Struct, kw_only=True, frozen=True):
+    """Encryption at rest in a cluster."""
+
+    complete: bool
+    """Whether the state of every node is `encrypted`."""
+
+    warnings: list[str]
+    """What needs attention, such as a cluster of encrypted and plaintext nodes."""
+
+    items: list[NodeEncryption]
+    """All nodes, by id."""
 
 
 class JoinTokenCreate(

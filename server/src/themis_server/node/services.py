@@ -84,6 +84,7 @@ from themis_server.metadata.topology import TopologyView
 from themis_server.metadata.topology_manager import TopologyManager
 from themis_server.node.access import AccessServices, build_access
 from themis_server.node.governance import build_governance
+from themis_server.node.key_management import build_key_management
 from themis_server.node.moves import move_service
 from themis_server.node.resharding import build_resharding
 from themis_server.node.transaction_metrics import watch_transactions
@@ -245,7 +246,9 @@ def build_services(components: Components) -> Services:
     resharding = build_resharding(components, gateway, moves)
     access = build_access(config, gateway, components.node_calls, clock)
     governance = build_governance(components, gateway, changes)
+    key_management = build_key_management(components)
     families = (
+        key_management.handlers,
         *governance.handlers,
         resharding.handlers,
         access.handlers,
@@ -308,6 +311,7 @@ def build_services(components: Components) -> Services:
         **resharding.methods,
         **access.refusals.handlers(),
         **governance.methods,
+        **key_management.methods,
     }
     jobs: dict[str, Callable[[], Awaitable[None]]] = {
         "foreign-key-validation": gateway.references.run,

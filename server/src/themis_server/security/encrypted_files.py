@@ -31,7 +31,14 @@ from themis_server.security.data_keys import KEY_BYTES, DataKeys
 if TYPE_CHECKING:
     from _typeshed import WriteableBuffer
 
-__all__ = ["HEADER_BYTES", "EncryptedReader", "EncryptedWriter", "HeaderError", "data_key_number"]
+__all__ = [
+    "HEADER_BYTES",
+    "EncryptedReader",
+    "EncryptedWriter",
+    "HeaderError",
+    "data_key_number",
+    "verified_key_number",
+]
 
 HEADER_BYTES: Final = 4096
 _MAGIC: Final = b"THEMISE1"
@@ -149,6 +156,13 @@ def data_key_number(path: Path) -> int | None:
     with path.open("rb", buffering=0) as file:
         head = file.read(_FIELDS.size)
     return _FIELDS.unpack(head)[1] if len(head) == _FIELDS.size and head.startswith(_MAGIC) else None
+
+
+def verified_key_number(path: Path, head: bytes, keys: DataKeys) -> int:
+    """Return which of `keys` encrypts the file that starts with `head`; raises `HeaderError` if none does."""
+    head = head.ljust(_FIELDS.size, b"\0")
+    _file_key(path, head, keys)
+    return int(_FIELDS.unpack_from(head)[1])
 
 
 def _file_key(path: Path, head: bytes, keys: DataKeys) -> bytes:

@@ -1562,6 +1562,20 @@ public enum Operation {
       Routing.LEADER,
       true),
 
+  /** Report how much of each node's disk is encrypted. */
+  ADMIN_ENCRYPTION_STATUS(
+      "adminEncryptionStatus",
+      "GET",
+      "/api/admin/encryption",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
   /** Describe the backup schedule. */
   ADMIN_BACKUP_SCHEDULE(
       "adminBackupSchedule",
