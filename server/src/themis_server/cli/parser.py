@@ -7,7 +7,18 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Final
 
-from themis_server.cli import certs, configuration, encryption, health, metadata, recover, reset_admin, start, version
+from themis_server.cli import (
+    audit,
+    certs,
+    configuration,
+    encryption,
+    health,
+    metadata,
+    recover,
+    reset_admin,
+    start,
+    version,
+)
 
 __all__ = ["main"]
 
@@ -39,6 +50,7 @@ def _parser() -> argparse.ArgumentParser:
     _add_certs(commands)
     _add_keys(commands)
     _add_encrypt(commands)
+    _add_print_audit(commands)
     _add_reset_admin(commands)
     _add_metadata(commands)
     _add_recover(commands)
@@ -118,6 +130,14 @@ def _add_encrypt(commands: argparse._SubParsersAction[argparse.ArgumentParser]) 
     command = commands.add_parser("encrypt", help=summary, description=summary, epilog=_EPILOG, allow_abbrev=False)
     _add_source_flags(command)
     command.set_defaults(verb=encryption.encrypt)
+
+
+def _add_print_audit(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
+    summary = "print one of a node's audit logs as JSON lines, decrypted if need be; the node may be running"
+    command = commands.add_parser("print-audit", help=summary, description=summary, epilog=_EPILOG, allow_abbrev=False)
+    command.add_argument("log", choices=("administration", "logins", "refusals", "data"), help="the log to print")
+    _add_source_flags(command)
+    command.set_defaults(verb=audit.print_log)
 
 
 def _add_reset_admin(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:

@@ -32,8 +32,8 @@ CHECKPOINT_PREFIX: Final = "before-"
 """Rollback checkpoints are complete data directories inside the node's own."""
 _MARKER: Final = "encrypting"
 _PARTIAL_SUFFIX: Final = ".encrypting"
-_CONVERTED: Final = ("raft", "data", "snapshots")
-_DISPOSABLE: Final = ("queries", "before.partial")
+_CONVERTED: Final = ("raft", "data", "snapshots", "audit")
+_DISPOSABLE: Final = ("queries", "spool", "before.partial")
 _HOW_TO_GIVE_A_KEY: Final = "--encryption-key-file, encryption.key_file or encryption.key_command"
 
 
@@ -60,7 +60,7 @@ def unlock(directory: DataDirectory, settings: Encryption, now_ms: int) -> tuple
 
 
 def encrypt(path: Path, settings: Encryption, now_ms: int, output: Callable[[str], None]) -> None:
-    """Encrypt the databases of a stopped node. Idempotent, also after a crash; raises `DataDirectoryError`."""
+    """Encrypt the files of a stopped node. Idempotent, also after a crash; raises `DataDirectoryError`."""
     if not settings.enabled:
         raise DataDirectoryError(f"give the master key with {_HOW_TO_GIVE_A_KEY}; `themis-server keys new` creates one")
     if not (path / "node.json").exists():
@@ -101,7 +101,11 @@ def _convert(directory: DataDirectory, keys: DataKeys) -> int:
         if (path / disposable).exists():
             shutil.rmtree(path / disposable)
     for name in _CONVERTED:
-        count += _convert_tree(path / name, keys)
+        if (path / name).exists():
+            count += _convert_tree(path / name, keys)
+    (path / "history.partial").unlink(missing_ok=True)
+    if (path / "history").exists():
+        count += _convert_file(path / "history", keys)
     for checkpoint in sorted(path.glob(f"{CHECKPOINT_PREFIX}*")):
         write_private(checkpoint / KEYRING, (path / KEYRING).read_bytes())
         with closing(DataDirectory(checkpoint)) as nested:
@@ -117,18 +121,22 @@ def _convert_tree(folder: Path, keys: DataKeys) -> int:
     for partial in folder.glob(f"*{_PARTIAL_SUFFIX}"):
         partial.unlink()
     for file in sorted(folder.iterdir()):
-        if file.is_dir():
-            count += _convert_tree(file, keys)
-        elif file.stat().st_size and data_key_number(file) is None:
-            partial = file.with_name(file.name + _PARTIAL_SUFFIX)
-            with EncryptedWriter(partial, keys) as writer:
-                for piece in PLAINTEXT.read_pieces(file):
-                    writer.write(piece)
-                writer.sync()
-            partial.replace(file)
-            count += 1
+        count += _convert_tree(file, keys) if file.is_dir() else _convert_file(file, keys)
     sync_directory(folder)
     return count
+
+
+def _convert_file(file: Path, keys: DataKeys) -> int:
+    if not file.stat().st_size or data_key_number(file) is not None:
+        return 0
+    partial = file.with_name(file.name + _PARTIAL_SUFFIX)
+    partial.unlink(missing_ok=True)
+    with EncryptedWriter(partial, keys) as writer:
+        for piece in PLAINTEXT.read_pieces(file):
+            writer.write(piece)
+        writer.sync()
+    partial.replace(file)
+    return 1
 
 
 @contextmanager

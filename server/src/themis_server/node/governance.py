@@ -39,7 +39,8 @@ def build_governance(components: Components, gateway: Gateway, changes: CatalogC
     points = PointSizes(components.take_view, clock)
     usage = QuotaMeter(gateway.routing, components.catalog, gateway.request_quotas, points, components.standing, calls)
     gateway.storage_quotas.measure = usage.stored_bytes
-    recorder = Recorder(config.node.data_path / "audit", config.audit.log_bytes_max, clock, components.instruments)
+    directory, keys = config.node.data_path / "audit", components.keyring.keys if components.keyring else None
+    recorder = Recorder(directory, config.audit.log_bytes_max, clock, components.instruments, keys)
     audit = ClusterAudit(config.node.id, recorder, components.topology, calls)
     return Governance(
         Meter(gateway.request_quotas, components.instruments.quota_refusals),

@@ -53,6 +53,7 @@ from themis_server.node.first_start import FirstStart, renew_certificate
 from themis_server.node.gauges import Gauges
 from themis_server.node.group_stats import GroupStatsCollector
 from themis_server.node.health import HealthMonitor
+from themis_server.node.history_file import HistoryFile
 from themis_server.node.index_builder import build_indexes
 from themis_server.node.join import join, receive_metadata
 from themis_server.node.leaders import LeaderTracker
@@ -103,7 +104,7 @@ class Node:
         self._me = raft_id(config.node.id)
         self._clock = SystemClock()
         self._instruments = Instruments(__version__)
-        self._monitors = Monitors(self._instruments, self._clock, config.node.data_path / "history")
+        self._monitors = Monitors(self._instruments, self._clock)
         self._handed_over = False
         self._why_not_ready: str | None = "the node is starting"
         self._tasks: list[asyncio.Task[None]] = []
@@ -149,7 +150,7 @@ class Node:
             raise
         self._housekeeper = PeriodicTask("housekeeping", _HOUSEKEEPING_S, self._housekeep)
         self._housekeeper.start()
-        self._monitors.start()
+        self._monitors.start(HistoryFile(self._stores.directory.path, self._stores.keys))
         self._watchdog.start()
         self._why_not_ready = None
         self._instruments.ready.set(1)

@@ -10,6 +10,7 @@ from themis_server.config import Config
 from themis_server.node.encryption import unlock
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
+from themis_server.security.data_keys import DataKeys
 from themis_server.security.keyring import Keyring
 from themis_server.storage import keys
 from themis_server.storage.directory import ENCRYPTED_FORMAT, FORMAT, DataDirectory, DataDirectoryError, Identity
@@ -35,6 +36,11 @@ class Stores:
     space: DiskSpace
     keyring: Keyring | None
     """None unless the node is encrypted."""
+
+    @property
+    def keys(self) -> DataKeys | None:
+        """The data keys of an encrypted node."""
+        return None if self.keyring is None else self.keyring.keys
 
     def close(self, instruments: Instruments) -> None:
         """Sync the state and close everything; errors, such as a full disk, are only logged.

@@ -12,7 +12,6 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable, Sequence
-from pathlib import Path
 from typing import Final
 
 import msgspec
@@ -85,9 +84,9 @@ class History:
             _Stored(list(HISTORY_METRICS), {step: list(rows) for step, rows in self._rows.items()})
         )
 
-    def load(self, path: Path) -> None:
-        """Load the history saved by an earlier run; raises `OSError` and `msgspec.MsgspecError`."""
-        stored = msgspec.msgpack.decode(path.read_bytes(), type=_Stored)
+    def load(self, encoded: bytes) -> None:
+        """Load the history saved by an earlier run; raises `msgspec.MsgspecError`."""
+        stored = msgspec.msgpack.decode(encoded, type=_Stored)
         for step_ms, rows in self._rows.items():
             rows.extend(remap_columns(stored.rows.get(step_ms, []), stored.names, list(HISTORY_METRICS)))
 

@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 import asyncio
-from pathlib import Path
 from threading import Lock
-from typing import Final
+from typing import Final, Protocol
 
 import msgspec
 
@@ -17,19 +16,28 @@ from themis_server.observability.looplag import LoopLagMonitor, PeriodicTask
 from themis_server.observability.process import GcMonitor
 from themis_server.observability.sampling import Sampler
 
-__all__ = ["Monitors"]
+__all__ = ["HistoryStore", "Monitors"]
 
 _SAVED_EVERY_S: Final = 60.0
 _log = get_logger(__name__).limited()
 
 
+class HistoryStore(Protocol):
+    """Keeps the metrics history across restarts. Calls block, and raise `OSError`."""
+
+    def read(self) -> bytes:
+        """Return what was stored last; raises `FileNotFoundError` if nothing was."""
+
+    def replace(self, content: bytes) -> None:
+        """Store `content` instead."""
+
+
 class Monitors:
     """The event loop lag monitor, the garbage collection monitor and the metrics history."""
 
-    def __init__(self, instruments: Instruments, clock: Clock, path: Path) -> None:
-        """Create the monitors; `path` is the file that holds the history across restarts."""
+    def __init__(self, instruments: Instruments, clock: Clock) -> None:
         self.history = History()
-        self._path = path
+        self._store: HistoryStore | None = None
         self._save_lock = Lock()
         self._instruments = instruments
         self._clock = clock
@@ -37,10 +45,11 @@ class Monitors:
         self._gc = GcMonitor(instruments.gc_collections, instruments.gc_pause_seconds)
         self._periodic: list[PeriodicTask] = []
 
-    def start(self) -> None:
+    def start(self, store: HistoryStore) -> None:
         """Start on the running loop."""
+        self._store = store
         try:
-            self.history.load(self._path)
+            self.history.load(store.read())
         except FileNotFoundError:
             pass
         except (OSError, msgspec.MsgspecError) as error:
@@ -60,11 +69,10 @@ class Monitors:
 
     def _save(self, stored: bytes) -> None:
         """Write the history file. It is not essential, so an error such as a full disk is only logged."""
-        partial = self._path.with_suffix(".partial")
+        assert self._store is not None
         with self._save_lock:  # the final save may overlap a periodic one
             try:
-                partial.write_bytes(stored)
-                partial.replace(self._path)
+                self._store.replace(stored)
             except OSError as error:
                 _log.warning("history.unsaved", why=str(error))
 

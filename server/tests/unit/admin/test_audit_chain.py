@@ -16,6 +16,8 @@ from themis_server.admin.audit.recorder import Recorder
 from themis_server.admin.audit.records import Record, decode_line, encode_line, time_of
 from themis_server.clock import ManualClock
 from themis_server.observability.instruments import Instruments
+from themis_server.security.data_keys import DataKeys
+from themis_server.security.encrypted_files import HEADER_BYTES, EncryptedWriter, data_key_number
 
 BYTES_MAX = 1 << 16
 TIME = time_of(1_700_000_000_123)
@@ -32,6 +34,10 @@ class SmallDisk(AuditFiles):
         super().append(number, taken)
         if taken != data:
             raise OSError(errno.ENOSPC, "No space left on device")
+
+
+def _keys() -> DataKeys:
+    return DataKeys({1: bytes(32)})
 
 
 def _chain(files: AuditFiles, users: range = range(0)) -> Chain:
@@ -100,13 +106,14 @@ def test_a_log_that_was_cut_while_the_node_was_stopped_lacks_a_kept_head(tmp_pat
     assert "lacks the given head 6" in verify(files, [kept], chain.head).problems[0]
 
 
-def test_rotation_keeps_the_limit_and_explains_every_deletion(tmp_path: Path) -> None:
-    files = AuditFiles(tmp_path, "log")
+@pytest.mark.parametrize("is_encrypted", [False, True])
+def test_rotation_keeps_the_limit_and_explains_every_deletion(tmp_path: Path, is_encrypted: bool) -> None:
+    files, header = AuditFiles(tmp_path, "log", _keys() if is_encrypted else None), HEADER_BYTES * is_encrypted
     chain = _chain(files)
     for start in range(0, 1500, 50):
         chain = _chain(files) if start % 200 == 0 else chain  # a restart
         _add(chain, range(start, start + 50))
-        assert sum([path.stat().st_size for path in tmp_path.iterdir()]) <= BYTES_MAX
+        assert sum([path.stat().st_size - header for path in tmp_path.iterdir()]) <= BYTES_MAX
         assert not _verify(chain).problems
     users = _users(files)
     assert users == list(range(users[0], 1500))
@@ -117,6 +124,7 @@ def test_rotation_keeps_the_limit_and_explains_every_deletion(tmp_path: Path) ->
         path.unlink()
         assert _verify(chain).problems, path
         path.write_bytes(content)
+    chain.close()
 
 
 @pytest.mark.parametrize("before", [0, 30, 260])
@@ -135,6 +143,81 @@ def test_a_disk_that_fills_anywhere_loses_and_repeats_nothing(tmp_path: Path, be
         assert (chain.failure, verdict.problems) == ("", [])
         assert users == list(range(users[0] if before > 100 else 0, before + 62))
         assert any("torn line of 3 bytes" in note for note in verdict.notes)
+
+
+def test_restarts_do_not_shorten_an_encrypted_log(tmp_path: Path) -> None:
+    for user in range(40):  # their headers alone exceed the limit
+        _chain(AuditFiles(tmp_path, "log", _keys()), range(user, user + 1)).close()
+    assert _users(AuditFiles(tmp_path, "log", _keys())) == list(range(40))
+
+
+@pytest.mark.parametrize("before", [0, 3])
+def test_an_encrypted_log_loses_nothing_wherever_a_write_fails(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, before: int
+) -> None:
+    append, free = EncryptedWriter._append, 0
+
+    def append_while_free(writer: EncryptedWriter, raw: bytes) -> None:
+        nonlocal free
+        taken = raw[:free]
+        free -= len(taken)
+        append(writer, taken)
+        if taken != raw:
+            raise OSError(errno.ENOSPC, "No space left on device")
+
+    monkeypatch.setattr(EncryptedWriter, "_append", append_while_free)
+    line = len(encode_line(Record(TIME, "login", user="0"), 1, "0" * 64 if before else "")[0])
+    header = 0 if before else HEADER_BYTES
+    for room in {0, 1, header, header + 1, header + line - 1, header + line, header + line + 1}:
+        free = 1 << 40
+        chain = _chain(AuditFiles(tmp_path / str(room), "log", _keys()), range(before))
+        free = room
+        _add(chain, range(before, 8))
+        assert chain.failure == "No space left on device"
+        free = 1 << 40
+        _add(chain, range(8, 10))
+        assert (chain.failure, _verify(chain).problems, _users(chain.files)) == ("", [], list(range(10)))
+        chain.close()
+
+
+def test_zeros_from_a_power_failure_are_a_torn_line_also_under_a_new_key(tmp_path: Path) -> None:
+    keys = _keys()
+    _chain(AuditFiles(tmp_path, "log", keys), range(3)).close()
+    (path,) = tmp_path.iterdir()
+    path.write_bytes(path.read_bytes() + bytes(8192))  # some of them decrypt to line breaks
+    chain = _chain(AuditFiles(tmp_path, "log", keys), range(3, 5))
+    verdict = _verify(chain)
+    assert (verdict.problems, _users(chain.files)) == ([], list(range(5)))
+    assert "torn line of 8192 bytes" in verdict.notes[0]
+    keys.add(2, b"2" * 32)
+    chain.reencrypt(1)
+    assert _verify(chain) == verdict
+    chain.close()
+
+
+def test_a_new_data_key_ends_the_open_file_and_replaces_the_old_one(tmp_path: Path) -> None:
+    keys = _keys()
+    chain = _chain(AuditFiles(tmp_path, "log", keys), range(3))
+    keys.add(2, b"2" * 32)
+    _add(chain, range(3, 6))
+    assert [data_key_number(path) for path in sorted(tmp_path.iterdir())] == [1, 2]
+    keys.add(3, b"3" * 32)
+    for number in (1, 2, 3):  # closed, open, and missing
+        chain.reencrypt(number)
+    _add(chain, range(6, 9))
+    chain.close()
+    files = AuditFiles(tmp_path, "log", DataKeys({3: b"3" * 32}))
+    assert (verify(files, [], chain.head).problems, _users(files)) == ([], list(range(9)))
+
+
+def test_a_damaged_header_is_reported_and_does_not_stop_the_log(tmp_path: Path) -> None:
+    _chain(AuditFiles(tmp_path, "log", _keys()), range(3)).close()
+    (path,) = tmp_path.iterdir()
+    path.write_bytes(b"X" + path.read_bytes()[1:])
+    chain = _chain(AuditFiles(tmp_path, "log", _keys()), range(3, 5))
+    chain.close()
+    assert (chain.failure, _users(chain.files)) == ("", [3, 4])
+    assert path.name in _verify(chain).problems[0]
 
 
 def test_events_wait_while_their_file_cannot_be_opened(tmp_path: Path) -> None:

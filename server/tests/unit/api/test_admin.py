@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from pathlib import Path
 from typing import Any
 
 import msgspec
@@ -45,7 +44,7 @@ class Console:
         async def groups() -> list[GroupStatus]:
             return list(self.cluster.machines["node-1"].groups.values())
 
-        self.monitors = Monitors(instruments, self.cluster.clock, Path("never made"))
+        self.monitors = Monitors(instruments, self.cluster.clock)
         self.handlers = AdminHandlers(
             "node-1",
             self.cluster.view,

@@ -14,9 +14,13 @@ import pytest
 
 from server.tests.encryption import contents, files_below, files_with, need_extension
 from themis_server import cli
+from themis_server.admin.audit.chain import Chain
+from themis_server.admin.audit.files import AuditFiles
+from themis_server.admin.audit.records import Record, time_of
 from themis_server.clock import SystemClock
 from themis_server.config import Config, Encryption, Node
 from themis_server.node import encryption, rollback_checkpoint
+from themis_server.node.history_file import HistoryFile
 from themis_server.node.stores import Stores, open_stores
 from themis_server.observability.instruments import Instruments
 from themis_server.security.encrypted_files import data_key_number
@@ -54,7 +58,7 @@ def started(path: Path, key: Encryption, *, confirm: bool = True) -> Iterator[St
 
 
 def populate(path: Path, key: Encryption) -> Path:
-    """Make a directory with both databases, a sealed load and a rollback checkpoint."""
+    """Make a directory with both databases, a sealed load, a rollback checkpoint, an audit log and a history."""
     with started(path, key) as stores:
         for engine in (stores.log, stores.state):
             overlay = Overlay(engine)
@@ -64,6 +68,11 @@ def populate(path: Path, key: Encryption) -> Path:
         load.add([(b"z2", MARKER)])
         load.seal()
         rollback_checkpoint._write_checkpoint(stores, path, path / "before-0.4")
+        chain = Chain(AuditFiles(path / "audit", "logins", stores.keys), 1 << 20, SystemClock())
+        chain.queue.append(Record(time_of(0), "login", user=MARKER.decode()))
+        chain.write()
+        chain.close()
+        HistoryFile(path, stores.keys).replace(MARKER)
     return path
 
 
@@ -74,6 +83,8 @@ def check_whole(path: Path, key: Encryption) -> None:
             if directory == path:
                 list(stores.state.replace([(b"z2", b"z3")], "load", verify=True))
                 assert stores.state.get(b"z2") == MARKER
+                assert HistoryFile(path, stores.keys).read() == MARKER
+                assert MARKER in AuditFiles(path / "audit", "logins", stores.keys).read(1)
 
 
 def encrypt(path: Path, key: Encryption) -> str:
@@ -140,9 +151,11 @@ def test_a_recovery_key_is_checked_and_starts_the_node(
         assert stores.state.get(b"z1") == MARKER
 
 
-def test_conversion_encrypts_every_database_file_once(tmp_path: Path, key: Encryption) -> None:
+def test_conversion_encrypts_every_file_once(tmp_path: Path, key: Encryption) -> None:
     path = populate(tmp_path / "node", NO_KEY)
-    assert len(files_with(MARKER, path)) >= 5
+    (path / "spool").mkdir()
+    (path / "spool" / "upload").write_bytes(MARKER)
+    assert len(files_with(MARKER, path)) >= 8
     recovery_key = Encryption(key_file=key.key_file, recovery_public_key=public_key_of(b"r" * 32).hex())
 
     assert "Encrypted" in encrypt(path, recovery_key)
@@ -152,6 +165,21 @@ def test_conversion_encrypts_every_database_file_once(tmp_path: Path, key: Encry
     assert "already encrypted" in encrypt(path, key)
     assert contents(path) == before
     check_whole(path, Encryption(key_command=f"echo {(b'r' * 32).hex()}"))
+
+
+def test_the_audit_log_prints_alike_before_and_after_a_conversion(
+    tmp_path: Path, key: Encryption, capsys: pytest.CaptureFixture[str]
+) -> None:
+    path = populate(tmp_path / "node", NO_KEY)
+    (file,) = (path / "audit").iterdir()
+    lines, command = file.read_text(), ["print-audit", "logins", "--data", str(path)]
+    assert (cli.main(command), capsys.readouterr().out) == (0, lines)
+    encrypt(path, key)
+    assert (cli.main(command), "give its master key" in capsys.readouterr().err) == (1, True)
+    command += ["--encryption-key-file", key.key_file]
+    assert (cli.main(command), capsys.readouterr().out) == (0, lines)
+    file.write_bytes(b"X" + file.read_bytes()[1:])
+    assert (cli.main(command), "is damaged" in capsys.readouterr().err) == (1, True)
 
 
 def test_a_running_node_is_not_converted(tmp_path: Path, key: Encryption) -> None:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from contextlib import AsyncExitStack
 from itertools import pairwise
-from pathlib import Path
 
 import msgspec
 import pytest
@@ -47,20 +46,16 @@ def test_older_rows_have_a_coarser_resolution(history: History) -> None:
     assert set(figure(history.rows(10_080, now_ms), "rss_bytes")) == {None}
 
 
-def test_the_history_survives_a_restart(history: History, tmp_path: Path) -> None:
-    path = tmp_path / "history"
-    path.write_bytes(history.encode())
+def test_the_history_survives_a_restart(history: History) -> None:
     again = History()
-    again.load(path)
+    again.load(history.encode())
     for minutes in (15, 360, 10_080):
         assert again.rows(minutes, 8 * 86_400_000) == history.rows(minutes, 8 * 86_400_000)
-    path.write_bytes(msgspec.msgpack.encode([["p99_ms", "of_another_release"], {INTERVAL_MS: [[1, [2.5, 3.5]]]}]))
     other = History()
-    other.load(path)
+    other.load(msgspec.msgpack.encode([["p99_ms", "of_another_release"], {INTERVAL_MS: [[1, [2.5, 3.5]]]}]))
     assert other.rows(1, 2) == (row(1, p99_ms=2.5),)
-    path.write_bytes(b"damaged")
     with pytest.raises(msgspec.MsgspecError):
-        other.load(path)
+        other.load(b"damaged")
 
 
 def test_a_row_holds_the_change_since_the_previous_one() -> None:

@@ -61,6 +61,16 @@ class Chain:
             except OSError as error:
                 self.failure = error.strerror or str(error)
 
+    def reencrypt(self, number: int) -> None:
+        """Put a file under the newest data key, with no append or deletion in between; see `AuditFiles.reencrypt`."""
+        with self._lock:
+            self.files.reencrypt(number)
+
+    def close(self) -> None:
+        """Release the open file."""
+        with self._lock:
+            self.files.close()
+
     def _open(self) -> None:
         self._sizes = {number: self.files.size(number) for number in self.files.numbers()}
         notices = []
@@ -84,7 +94,8 @@ class Chain:
 
     def _write_all(self) -> None:
         while self._unwritten:
-            if self._sizes.get(self._number, 0) >= self._file_bytes_max:
+            size = self._sizes.get(self._number, 0)
+            if size >= self._file_bytes_max or (size and not self.files.can_continue(self._number)):
                 self._number += 1
             if self._number not in self._sizes and not self._doomed:
                 self._plan_rotation()

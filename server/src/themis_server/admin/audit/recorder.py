@@ -15,6 +15,7 @@ from themis_server.admin.audit.records import LOGS, LogName, Record, notice, tim
 from themis_server.clock import Clock
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
+from themis_server.security.data_keys import DataKeys
 
 QUEUED_MAX: Final = 10_000
 """Per log."""
@@ -29,8 +30,10 @@ _log = get_logger(__name__)
 class Recorder:
     """The audit log of this node. Event loop only."""
 
-    def __init__(self, directory: Path, bytes_max: int, clock: Clock, instruments: Instruments) -> None:
-        self.chains = {name: Chain(AuditFiles(directory, name), bytes_max, clock) for name in LOGS}
+    def __init__(
+        self, directory: Path, bytes_max: int, clock: Clock, instruments: Instruments, keys: DataKeys | None = None
+    ) -> None:
+        self.chains = {name: Chain(AuditFiles(directory, name, keys), bytes_max, clock) for name in LOGS}
         self._clock = clock
         self._instruments = instruments
         self._thread = ThreadPoolExecutor(1, "audit")
@@ -86,7 +89,9 @@ class Recorder:
                         async with asyncio.timeout(_RETRY_S if self._dropped else None):
                             await self._has_events.wait()
         finally:
-            await asyncio.shield(self._start_write())
+            written = self._start_write()
+            closed = asyncio.get_running_loop().run_in_executor(self._thread, self._close)
+            await asyncio.shield(asyncio.gather(written, closed))
 
     async def flush(self, *, with_notices: bool = True) -> None:
         """Write what is queued, as far as the disk allows, and `with_notices` how many events were dropped."""
@@ -109,6 +114,10 @@ class Recorder:
     def _write(self) -> None:
         for chain in self.chains.values():
             chain.write()
+
+    def _close(self) -> None:
+        for chain in self.chains.values():
+            chain.close()
 
 
 def _log_of(record: Record) -> LogName:
