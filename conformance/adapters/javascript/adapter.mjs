@@ -34,6 +34,7 @@ const FEATURES = [
   "sessions",
   "names",
   "indexes",
+  "search",
   "points",
   "schemas",
   "graphs",
@@ -94,7 +95,11 @@ const OPS = {
   count_collection: { first: ["name"], options: READ },
   create_index: {
     first: ["collection", "fields"],
-    options: [...WRITE, "name", "type", "sparse", "unique", "expire_after_s", "wait"],
+    options: [...WRITE, "name", "type", "sparse", "unique", "expire_after_s", "dimensions", "analyzer", "wait"],
+  },
+  vector_search: {
+    first: ["embedding"],
+    options: [...ASK, "k", "filter", "collection", "metric", "text", "text_attribute", "text_attributes", "analyzer"],
   },
   get_index: { first: ["collection", "index"], options: ASK },
   list_indexes: { first: ["collection"], options: ASK },

@@ -32,6 +32,7 @@ _FEATURES = (
     *("packing", "logins"),
     *("administration", "replicas", "sessions", "names", "queries", "indexes", "schemas", "points", "console"),
     "graphs",
+    "search",
     "files",
     "transactions",
     "changes",

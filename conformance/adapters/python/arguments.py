@@ -36,7 +36,15 @@ _OTHER_OPS: dict[str, tuple[tuple[str, ...], set[str]]] = {
     "list_collections": ((), _ASK),
     "drop_collection": (("name",), _WRITE),
     "count_collection": (("name",), _READ),
-    "create_index": (("collection", "fields"), _WRITE | {"name", "type", "sparse", "unique", "expire_after_s", "wait"}),
+    "create_index": (
+        ("collection", "fields"),
+        _WRITE | {"name", "type", "sparse", "unique", "expire_after_s", "dimensions", "analyzer", "wait"},
+    ),
+    "vector_search": (
+        ("embedding",),
+        _ASK
+        | {"top_k", "metadata_filter", "collection", "metric", "text", "text_attribute", "text_attributes", "analyzer"},
+    ),
     "get_index": (("collection", "index"), _ASK),
     "list_indexes": (("collection",), _ASK),
     "drop_index": (("collection", "index"), _WRITE),
@@ -100,6 +108,10 @@ _OTHER_OPS: dict[str, tuple[tuple[str, ...], set[str]]] = {
     "merge_session": (("token",), set()),
     "forget_session": ((), set()),
 }
+_RENAMED = {
+    "query_points": {"from": "start", "to": "end"},  # `from` is a word of Python's own
+    "vector_search": {"k": "top_k", "filter": "metadata_filter"},
+}
 _RECORDS: dict[str, Any] = {"foreign_keys": list[ForeignKeyDefinition], "edge_definitions": list[EdgeDefinition]}
 _ITERATE = {"page_size", "include_docs", "cursor"} | _READ
 _AS_THEY_ARE = {
@@ -157,8 +169,7 @@ def _in_seconds(name: str, value: float) -> tuple[str, float]:
 def bind(op: str, args: JSON) -> tuple[str, list[Any], JSON]:
     """The method of the clients that an op is, with its arguments."""
     given = _with_timeout(args)
-    if op == "query_points":  # `from` is a word of Python's own
-        given = {{"from": "start", "to": "end"}.get(name, name): value for name, value in given.items()}
+    given = {_RENAMED.get(op, {}).get(name, name): value for name, value in given.items()}
     for name in _RECORDS.keys() & given.keys():
         given[name] = msgspec.convert(given[name], _RECORDS[name])
     if op in _ENTITY_OPS:

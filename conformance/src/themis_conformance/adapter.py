@@ -40,6 +40,7 @@ FEATURES: Final = (
     "names",
     "queries",
     "indexes",
+    "search",
     "points",
     "schemas",
     "graphs",

@@ -225,6 +225,7 @@ CALL_FEATURES = {
     "get_index": "indexes",
     "list_indexes": "indexes",
     "drop_index": "indexes",
+    "vector_search": "search",
     "verify_index": "console",
     "sample_fields": "console",
     "save_query": "console",

@@ -55,6 +55,7 @@ public final class Adapter {
     "names",
     "queries",
     "indexes",
+    "search",
     "schemas",
     "graphs",
     "points",

@@ -23,11 +23,13 @@ import dev.themisdb.client.SampleFieldsOptions;
 import dev.themisdb.client.SaveQueryOptions;
 import dev.themisdb.client.SetSchemaOptions;
 import dev.themisdb.client.StartImportOptions;
+import dev.themisdb.client.VectorSearchOptions;
 import dev.themisdb.client.VersionMatch;
 import dev.themisdb.client.WriteOptions;
 import dev.themisdb.client.generated.ExportFormat;
 import dev.themisdb.client.generated.IndexType;
 import dev.themisdb.client.generated.QueryView;
+import dev.themisdb.client.generated.VectorMetric;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -254,6 +256,27 @@ final class Arguments {
     take("unique", value -> builder.unique(value.booleanValue()));
     take("wait", value -> builder.waitUntilReady(value.booleanValue()));
     take("expire_after_s", value -> builder.expireAfter(Duration.ofSeconds(value.longValue())));
+    take("dimensions", value -> builder.dimensions(value.intValue()));
+    take("analyzer", value -> builder.analyzer(value.textValue()));
+    return builder.build();
+  }
+
+  List<Double> numbers(String name) {
+    return StreamSupport.stream(node(name).spliterator(), false)
+        .map(JsonNode::doubleValue)
+        .toList();
+  }
+
+  VectorSearchOptions searchOptions() {
+    VectorSearchOptions.Builder builder = VectorSearchOptions.builder();
+    take("k", value -> builder.k(value.intValue()));
+    take("filter", value -> builder.filter((ObjectNode) value));
+    take("collection", value -> builder.collection(value.textValue()));
+    take("metric", value -> builder.metric(VectorMetric.of(value.textValue())));
+    take("text", value -> builder.text(value.textValue()));
+    take("text_attribute", value -> builder.textAttribute(value.textValue()));
+    take("text_attributes", value -> builder.textAttributes(texts(value)));
+    take("analyzer", value -> builder.analyzer(value.textValue()));
     return builder.build();
   }
 

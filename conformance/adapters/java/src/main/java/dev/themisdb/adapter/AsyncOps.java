@@ -170,6 +170,12 @@ final class AsyncOps {
     if (op.endsWith("_index") || op.endsWith("_indexes")) {
       return indexes(client, op, args, options);
     }
+    if (op.equals("vector_search")) {
+      var embedding = args.numbers("embedding");
+      var more = args.searchOptions();
+      args.done();
+      return client.vectorSearch(embedding, more, options);
+    }
     if (op.equals("create_graph")) {
       String name = args.text("name");
       var edges = args.edgeDefinitions();
