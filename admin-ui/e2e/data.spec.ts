@@ -2,6 +2,49 @@ import { expect } from "@playwright/test";
 import { entity, test } from "./fixtures";
 import { PEOPLE, SCENES } from "./scenes";
 
+test("vector and full-text indexes are declared, show their build, and are dropped", async ({
+  user,
+  page,
+  cluster,
+  namespace,
+}) => {
+  await cluster.ask("PUT", entity(namespace, "articles", "fox"), {
+    title: "Foxes",
+    body: "Füchse",
+    embedding: [1, 0, 0],
+  });
+  await user.visit(`data/${namespace}/articles/indexes`);
+  await user.press("New index");
+  await user.fill("Fields", "embedding");
+  await user.choose("Type", "vector");
+  await expect(user.the("button", "Create")).toBeDisabled();
+  await user.fill("Dimensions", "3");
+  await user.confirm("Create");
+  await expect(user.cells("Indexes")).toContainText(["embedding", "vector, 3 dimensions", "ready"]);
+  await expect(user.the("button", "Verify embedding")).toBeHidden();
+  await user.press("Drop embedding");
+  await user.confirm("Drop");
+
+  // The build of one document is too short to be seen.
+  await page.route("**/indexes", async (route) => {
+    if (route.request().method() !== "GET") return route.fallback();
+    const { items } = (await (await route.fetch()).json()) as { items: object[] };
+    return route.fulfill({ json: { items: items.map((index) => ({ ...index, state: "building", progress: 0.42 })) } });
+  });
+  await user.press("New index");
+  await user.fill("Fields", "title, body");
+  await user.choose("Type", "fulltext");
+  await user.fill("Analyzer", "german");
+  await user.press("Create");
+  await user.sees(/'german' is not a text analyzer: use one of text_de/);
+  await user.fill("Analyzer", "text_de");
+  await user.confirm("Create");
+  await expect(user.the("progressbar", "Build of title_body")).toHaveAttribute("aria-valuenow", "42");
+  expect(await user.barriers()).toEqual([]);
+  await page.unrouteAll({ behavior: "wait" });
+  await expect(user.cells("Indexes")).toContainText(["title, body", "fulltext, text_de", "ready"]);
+});
+
 test("a collection from its making to its end: documents, an index, a schema", async ({ user, cluster, namespace }) => {
   const key = "a b%20#?ü";
   await user.visit(`data/${namespace}`);

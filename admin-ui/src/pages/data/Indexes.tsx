@@ -10,15 +10,29 @@ import { Check, Choice, Input } from "@/ui/controls";
 import { type Column, DataTable, figures } from "@/ui/DataTable";
 import { ActionDialog, type Closable, DialogButton, Sheet } from "@/ui/dialogs";
 import { Health } from "@/ui/Health";
+import { Row } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
-import { abbreviate, count, duration, listed, percent } from "@/values/format";
+import { Progress } from "@/ui/Progress";
+import { abbreviate, count, counted, duration, listed } from "@/values/format";
 
 const INDEXES = "/namespaces/{namespace}/collections/{collection}/indexes";
 const TYPES = [
     ["persistent", "persistent: finds values and ranges"],
     ["geo", "geo: finds places"],
     ["ttl", "ttl: deletes documents when they expire"],
+    ["vector", "vector: finds nearest neighbors"],
+    ["fulltext", "fulltext: finds words in texts"],
 ] as const;
+
+const FIELDS: Record<Api["IndexType"], string> = {
+    persistent: "With commas between: origin, address.city, tags[*]",
+    geo: "One with GeoJSON or [longitude, latitude], or two: lat, lon",
+    ttl: "The one that holds the timestamp",
+    vector: "The top-level field that holds the vectors: embedding",
+    fulltext: "Top-level fields, with commas between: title, body",
+};
+
+const isWhole = (text: string) => /^\d+$/.test(text);
 
 function NewIndex({ place, onClose }: Closable & { place: Place }) {
     const [fields, setFields] = useState("");
@@ -26,7 +40,10 @@ function NewIndex({ place, onClose }: Closable & { place: Place }) {
     const [sparse, setSparse] = useState(false);
     const [unique, setUnique] = useState(false);
     const [seconds, setSeconds] = useState("");
+    const [dimensions, setDimensions] = useState("");
+    const [analyzer, setAnalyzer] = useState("text_en");
     const expires = type === "ttl";
+    const isComplete = (!expires || isWhole(seconds)) && (type !== "vector" || isWhole(dimensions));
     async function create() {
         const body = {
             fields: listed(fields),
@@ -34,6 +51,8 @@ function NewIndex({ place, onClose }: Closable & { place: Place }) {
             sparse: type === "persistent" ? sparse : undefined,
             unique: type === "persistent" ? unique : undefined,
             expire_after_s: expires ? Number(seconds) : undefined,
+            dimensions: type === "vector" ? Number(dimensions) : undefined,
+            analyzer: type === "fulltext" ? analyzer.trim() : undefined,
         };
         const { name } = await call("post", INDEXES, { path: place, body, once: true });
         return body.unique ? `The index ${name} is unique once it is ready.` : `The index ${name} is created.`;
@@ -43,17 +62,11 @@ function NewIndex({ place, onClose }: Closable & { place: Place }) {
             title="New index"
             verb="Create"
             danger={expires}
-            ready={listed(fields).length > 0 && (!expires || /^\d+$/.test(seconds))}
+            ready={listed(fields).length > 0 && isComplete}
             act={create}
             onClose={onClose}
         >
-            <Input
-                autoFocus
-                label="Fields"
-                helperText="With commas between: origin, address.city, tags[*]"
-                value={fields}
-                onChange={setFields}
-            />
+            <Input autoFocus label="Fields" helperText={FIELDS[type]} value={fields} onChange={setFields} />
             <Choice label="Type" value={type} options={TYPES} onChange={setType} />
             {type === "persistent" && (
                 <>
@@ -67,6 +80,22 @@ function NewIndex({ place, onClose }: Closable & { place: Place }) {
                     helperText="Documents that have already expired are deleted at once."
                     value={seconds}
                     onChange={setSeconds}
+                />
+            )}
+            {type === "vector" && (
+                <Input
+                    label="Dimensions"
+                    helperText="The number of elements of each vector. One index serves all metrics."
+                    value={dimensions}
+                    onChange={setDimensions}
+                />
+            )}
+            {type === "fulltext" && (
+                <Input
+                    label="Analyzer"
+                    helperText="The one that your searches name: text_en for English, text_de for German, and so on."
+                    value={analyzer}
+                    onChange={setAnalyzer}
                 />
             )}
         </ActionDialog>
@@ -128,14 +157,34 @@ function Failure({ index, onClose }: Closable & { index: Api["Index"] }) {
     );
 }
 
-function State({ index: { state, progress } }: { index: Api["Index"] }) {
-    if (state === "building") return `building, ${percent(progress)}`;
+function described({ type, unique, sparse, expire_after_s: after, dimensions, analyzer }: Api["Index"]): string {
+    const expiry = after !== undefined && `after ${duration(after)}`;
+    return [
+        type,
+        unique && "unique",
+        sparse && "sparse",
+        expiry,
+        dimensions && counted(dimensions, "dimension"),
+        analyzer,
+    ]
+        .filter(Boolean)
+        .join(", ");
+}
+
+function State({ index: { name, state, progress } }: { index: Api["Index"] }) {
+    if (state === "building")
+        return (
+            <Row sx={{ flexWrap: "nowrap" }}>
+                building <Progress label={`Build of ${name}`} share={progress} />
+            </Row>
+        );
     return <Health is={state === "ready" ? "healthy" : "down"}>{state}</Health>;
 }
 
 function Actions({ place, index }: { place: Place; index: Api["Index"] }) {
     const path = { ...place, index: index.name };
     const manages = useRights().manage(place.namespace);
+    const isSearch = index.type === "vector" || index.type === "fulltext";
     async function drop() {
         await call("delete", `${INDEXES}/{index}`, { path, once: true });
         return `The index ${path.index} is dropped.`;
@@ -151,7 +200,8 @@ function Actions({ place, index }: { place: Place; index: Api["Index"] }) {
                     Details
                 </DialogButton>
             ) : (
-                manages && (
+                manages &&
+                !isSearch && (
                     <DialogButton
                         reads
                         aria-label={`Verify ${path.index}`}
@@ -173,7 +223,10 @@ function Actions({ place, index }: { place: Place; index: Api["Index"] }) {
                             act={drop}
                             onClose={close}
                         >
-                            The documents stay. Queries that use the index become slower.
+                            The documents stay.{" "}
+                            {isSearch
+                                ? "Searches still work, but may have to wait for an index to be built."
+                                : "Queries that use the index become slower."}
                             {index.unique && " Its values no longer have to be unique."}
                         </ActionDialog>
                     )}
@@ -196,13 +249,7 @@ export function Indexes({ place }: { place: Place }) {
         { name: "Name", value: ({ name }) => name },
         { name: "Fields", value: ({ fields }) => fields.join(", ") },
         { name: "Stored values", value: ({ stored }) => stored?.join(", ") },
-        {
-            name: "Type",
-            value: ({ type, unique, sparse, expire_after_s: after }) =>
-                [type, unique && "unique", sparse && "sparse", after !== undefined && `after ${duration(after)}`]
-                    .filter(Boolean)
-                    .join(", "),
-        },
+        { name: "Type", value: described },
         { name: "State", cell: (index) => <State index={index} /> },
     ];
     if (manages || query.data?.some(({ state }) => state === "failed"))

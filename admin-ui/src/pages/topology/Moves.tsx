@@ -1,9 +1,9 @@
 /** The moves of a rebalance: as a plan, and with their progress. */
 
-import { Box, LinearProgress } from "@mui/material";
 import type { Api } from "@/api/call";
 import { type Column, DataTable, figures } from "@/ui/DataTable";
-import { bytes, counted, duration, percent, portion } from "@/values/format";
+import { Progress } from "@/ui/Progress";
+import { bytes, counted, duration, portion } from "@/values/format";
 
 type Move = Api["RebalanceMove"];
 type Job = Api["Rebalance"];
@@ -16,20 +16,6 @@ export function completion({ state, copied_bytes, total_bytes }: Move | Job): nu
 }
 
 export const copied = ({ copied_bytes, total_bytes }: Move | Job) => `${bytes(copied_bytes)} of ${bytes(total_bytes)}`;
-
-export function Progress({ label, share }: { label: string; share: number }) {
-    return (
-        <Box sx={{ display: "flex", alignItems: "center", gap: 1, minWidth: 110 }}>
-            <LinearProgress
-                aria-label={label}
-                variant="determinate"
-                value={Math.floor(share * 100)}
-                sx={{ flex: 1, height: 8, borderRadius: 1, bgcolor: "divider" }}
-            />
-            <Box sx={{ minWidth: 46, textAlign: "right", whiteSpace: "nowrap" }}>{percent(share)}</Box>
-        </Box>
-    );
-}
 
 function described({ state, phase, waiting_for, error }: Move, job: Job): string {
     if (error) return `${state}: ${error}`;

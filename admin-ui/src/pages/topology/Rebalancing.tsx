@@ -7,9 +7,10 @@ import { useRights } from "@/api/rights";
 import { WriteButton } from "@/ui/controls";
 import { Hint, Row } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
+import { Progress } from "@/ui/Progress";
 import { RemoteData } from "@/ui/RemoteData";
 import { abbreviate, bytes, count, counted, duration, moment } from "@/values/format";
-import { completion, copied, Moves, Progress } from "./Moves";
+import { completion, copied, Moves } from "./Moves";
 import { AddDialog, MergeDialog, RebalanceDialog, RemoveDialog, RollbackDialog, SplitDialog } from "./resharding";
 import { CancelDialog, PaceDialog, PauseDialog, ResumeDialog } from "./steering";
 
