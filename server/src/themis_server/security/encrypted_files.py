@@ -36,6 +36,7 @@ __all__ = [
     "EncryptedReader",
     "EncryptedWriter",
     "HeaderError",
+    "cipher_at",
     "data_key_number",
     "verified_key_number",
 ]
@@ -63,7 +64,7 @@ class EncryptedWriter:
         number, salt = keys.newest, secrets.token_bytes(_SALT_BYTES)
         key, check = _derive(keys.by_number[number], number, salt)
         self._header = _FIELDS.pack(_MAGIC, number, salt, check).ljust(HEADER_BYTES, b"\0")
-        self._cipher = _cipher_at(key, 0)
+        self._cipher = cipher_at(key, 0)
         self._file = io.FileIO(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "w")
 
     def write(self, content: bytes) -> None:
@@ -128,7 +129,7 @@ class EncryptedReader(io.RawIOBase):
             return 0
         view = memoryview(buffer).cast("B")
         raw = os.pread(self._descriptor, len(view), HEADER_BYTES + self._offset)
-        view[: len(raw)] = _cipher_at(self._key, self._offset).update(raw)
+        view[: len(raw)] = cipher_at(self._key, self._offset).update(raw)
         self._offset += len(raw)
         return len(raw)
 
@@ -183,7 +184,8 @@ def _derive(data_key: bytes, number: int, salt: bytes) -> tuple[bytes, bytes]:
     return derived[:KEY_BYTES], derived[KEY_BYTES:]
 
 
-def _cipher_at(key: bytes, offset: int) -> CipherContext:
+def cipher_at(key: bytes, offset: int) -> CipherContext:
+    """Return AES-256-CTR at an offset in the content; it encrypts and decrypts."""
     block, within = divmod(offset, _BLOCK_BYTES)
     cipher = Cipher(algorithms.AES(key), modes.CTR(block.to_bytes(_BLOCK_BYTES))).encryptor()
     cipher.update(bytes(within))

@@ -4,15 +4,20 @@ from __future__ import annotations
 
 import errno
 import os
+import secrets
 import tempfile
 import weakref
 from array import array
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from themis_server.query.errors import Number, QueryError
+from themis_server.security.data_keys import KEY_BYTES
+from themis_server.security.encrypted_files import cipher_at
 
 if TYPE_CHECKING:
     from themis_server.query.spill.space import SpillSpace
+
+_CIPHER_SLACK_BYTES: Final = 15
 
 
 class SpillFile:
@@ -24,6 +29,7 @@ class SpillFile:
 
     def __init__(self, space: SpillSpace) -> None:
         self._space = space
+        self._key = secrets.token_bytes(KEY_BYTES) if space.is_encrypted else None
         self._offsets = offsets = array("q", [0])
         try:
             self._file = file = tempfile.TemporaryFile(dir=space.directory, buffering=0)  # noqa: SIM115
@@ -43,8 +49,9 @@ class SpillFile:
     def append(self, block: bytes) -> None:
         """Write the next block."""
         self._space.charge(len(block))
-        offset, rest = self._offsets[-1], memoryview(block)
-        self._offsets.append(offset + len(block))
+        offset = self._offsets[-1]
+        self._offsets.append(offset + len(block))  # first, so that no offset is used again after a failure
+        rest = self._crypt(block, offset)
         try:
             while rest:
                 written = os.pwrite(self._file.fileno(), rest, offset)
@@ -52,13 +59,21 @@ class SpillFile:
         except OSError as error:
             raise _failure(error) from None
 
-    def read(self, number: int) -> bytes:
+    def read(self, number: int) -> memoryview:
         """Return a block."""
         offset = self._offsets[number]
         try:
-            return os.pread(self._file.fileno(), self._offsets[number + 1] - offset, offset)
+            return self._crypt(os.pread(self._file.fileno(), self._offsets[number + 1] - offset, offset), offset)
         except OSError as error:
             raise _failure(error) from None
+
+    def _crypt(self, block: bytes, offset: int) -> memoryview:
+        """Encrypt or decrypt a block, if the file has a key."""
+        if self._key is None:
+            return memoryview(block)
+        # Allocated here: at the query's memory limit Python raises MemoryError, while the library would abort.
+        result = bytearray(len(block) + _CIPHER_SLACK_BYTES)
+        return memoryview(result)[: cipher_at(self._key, offset).update_into(block, result)]
 
 
 def _failure(error: OSError) -> QueryError:

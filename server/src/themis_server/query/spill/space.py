@@ -33,6 +33,8 @@ class SpillSpace:
         memory_bytes_max: int,
         memory_bytes: Callable[[], int],
         reserve: Callable[[int, int], object],
+        *,
+        is_encrypted: bool = False,
     ) -> None:
         """Create the space, without touching the disk.
 
@@ -42,8 +44,10 @@ class SpillSpace:
             memory_bytes: returns how much of it is in use.
             reserve: asks for disk space, and raises an error if there is none. It takes the bytes that the query may
                 then hold, and those that it may then have written in all.
+            is_encrypted: whether each file is encrypted, with a random key that only this process has.
         """
         self.directory = directory
+        self.is_encrypted = is_encrypted
         self.memory_bytes_max = memory_bytes_max
         self.memory_bytes = memory_bytes
         self.files: WeakSet[SpillFile] = WeakSet()
