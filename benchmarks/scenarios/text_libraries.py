@@ -17,6 +17,7 @@ from benchmarks.figures import Figure, Grid, number
 from benchmarks.load.texts import SEARCHES, draw, texts
 from benchmarks.peers.peer import PeerMissingError, install
 from themis_server.indexes import segments
+from themis_server.indexes.derived_files import PLAINTEXT_FILES
 from themis_server.indexes.fulltext.inverted_index import Field, TextFormat, field_names
 from themis_server.query.store import TermMatch, TermWeight
 from themis_server.query.values.relevance import RelevanceFormula
@@ -88,10 +89,10 @@ def _ours(stored: list[str], folder: Path) -> Built:
 
     names, path, entities = field_names([_BODY]), folder / "segment", _Entities(map(pair, range(len(stored)), stored))
     with path.open("wb") as file:
-        out = segments.FileWriter(file, folder)
+        out = segments.FileWriter(file, PLAINTEXT_FILES, folder)
         segments.build(TextFormat(names), paged(entities.items()), segments.NO_KEYS, out)
         out.finish()
-    reader, cursor = SegmentReader(TextFormat(names), 1, [0]), LogCursor("", 0, 0)
+    reader, cursor = SegmentReader(TextFormat(names), 1, [0], PLAINTEXT_FILES), LogCursor("", 0, 0)
     parts = reader.update(IndexState("", names, cursor, False, [str(path)], []), entities)
 
     def search(words: list[str]) -> object:

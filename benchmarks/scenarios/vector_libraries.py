@@ -19,6 +19,7 @@ from benchmarks.load import sentences
 from benchmarks.load.embeddings import NEAREST, Embeddings, Floats
 from benchmarks.peers.peer import PeerMissingError, install
 from themis_server.indexes import segments
+from themis_server.indexes.derived_files import PLAINTEXT_FILES
 from themis_server.indexes.vector.vector_segment import VectorFormat, vector_name
 from themis_server.query.store import VectorQuery
 from themis_server.storage import values
@@ -101,10 +102,10 @@ def _ours(vectors: Floats, path: Path) -> Built:
     ]
     form, before_s = VectorFormat([vector_name("v", vectors.shape[1])]), time.process_time()
     with path.open("wb") as file:
-        out = segments.FileWriter(file, path.parent)
+        out = segments.FileWriter(file, PLAINTEXT_FILES, path.parent)
         segments.build(form, paged(pairs), segments.NO_KEYS, out)
         out.finish()
-    cpu_s, segment = time.process_time() - before_s, segments.open_file(form, path)
+    cpu_s, segment = time.process_time() - before_s, segments.open_file(form, PLAINTEXT_FILES, path)
     with patch.object(neighbor_search, "EXACT_MAX", 0):
         searcher = neighbor_search.NeighborSearch([segments.Part(segment)])
     numbers = np.argsort(segment.rows)

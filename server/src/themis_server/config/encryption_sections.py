@@ -41,6 +41,16 @@ class Encryption(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
             "unlocks the node. If empty, the node keeps the recovery key that it has."
         ),
     ] = ""
+    memory_bytes_max: Annotated[
+        int,
+        Meta(
+            ge=0,
+            le=1 << 44,
+            description="Memory for the column, vector and full-text files in use, which are decrypted whole. Merging "
+            "an index needs twice its size. Beyond it files are evicted; if that is not enough, queries scan and "
+            "builds fail. 0: half of the memory of the machine or container.",
+        ),
+    ] = 0
 
     @property
     def enabled(self) -> bool:

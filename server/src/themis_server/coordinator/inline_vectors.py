@@ -8,13 +8,12 @@ from typing import Final
 from themis_server.derived.registry import DerivedFileRegistry, ShardInstalls
 from themis_server.derived.search_indexes import SearchIndexes
 from themis_server.gateway.local_state import LocalView
-from themis_server.indexes.columnar.column_file import ColumnFile
 from themis_server.indexes.vector.vector_segment import vector_name
 from themis_server.query.store import VectorQuery
 from themis_server.storage.pages import KeyReader, Pair
 from themis_server.worker.columns import MergedColumns, Passing
 from themis_server.worker.neighbor_search import NeighborSearch
-from themis_server.worker.open_files import OpenFiles
+from themis_server.worker.open_files import OpenColumnFiles
 
 _NUMBERS_MAX: Final = 16_000_000
 """The budget of multiplications: about two milliseconds, which is what handing a search to a worker costs."""
@@ -30,7 +29,7 @@ class InlineVectorSearch:
     def __init__(self, indexes: SearchIndexes, columns: DerivedFileRegistry) -> None:
         self._indexes = indexes
         self._column_registry = columns
-        self._columns = OpenFiles(ColumnFile)
+        self._columns = OpenColumnFiles(columns.derived_files)
 
     def nearest(self, collection: int, near: VectorQuery, local: LocalView) -> Iterator[Iterator[Pair]] | None:
         """Return pages of entities, nearest first and read lazily; raises `BudgetExceeded`.

@@ -19,6 +19,7 @@ from typing import Final, NamedTuple, TypeVar
 import msgspec
 
 from themis_server.derived.feed_position import FeedPosition
+from themis_server.indexes.derived_files import DerivedFiles, partial_path
 
 _CHECKSUM_BYTES: Final = 4
 _READ_BYTES: Final = 4 << 20
@@ -62,30 +63,28 @@ class IndexManifest(msgspec.Struct, frozen=True):
 M = TypeVar("M", Manifest, IndexManifest)
 
 
-def read(file: Path) -> Manifest | None:
+def read(files: DerivedFiles, file: Path) -> Manifest | None:
     """Return the manifest of a column file; None if it is missing or corrupt."""
-    return _read(file, Manifest)
+    return _read(files, file, Manifest)
 
 
-def _read(file: Path, kind: type[M]) -> M | None:
+def _read(files: DerivedFiles, file: Path, kind: type[M]) -> M | None:
     try:
-        stored = _manifest_path(file).read_bytes()
+        with files.open(_manifest_path(file)) as stream:
+            stored = stream.read()
         checksum, encoded = stored[:_CHECKSUM_BYTES], stored[_CHECKSUM_BYTES:]
         return msgspec.msgpack.decode(encoded, type=kind) if int.from_bytes(checksum) == zlib.crc32(encoded) else None
     except (OSError, msgspec.MsgspecError):
         return None
 
 
-def write(file: Path, manifest: Manifest | IndexManifest) -> None:
+def write(files: DerivedFiles, file: Path, manifest: Manifest | IndexManifest) -> None:
     """Atomically and durably write a manifest; raises `OSError`."""
-    encoded, partial = msgspec.msgpack.encode(manifest), file.with_suffix(".partial")
-    try:
-        with partial.open("wb") as stream:
-            stream.write(zlib.crc32(encoded).to_bytes(_CHECKSUM_BYTES) + encoded)
-        sync(partial)
-        partial.replace(_manifest_path(file))
-    finally:
-        partial.unlink(missing_ok=True)
+    encoded, path = msgspec.msgpack.encode(manifest), _manifest_path(file)
+    with files.create(path) as stream:
+        stream.write(zlib.crc32(encoded).to_bytes(_CHECKSUM_BYTES) + encoded)
+        stream.flush()
+        sync(partial_path(path))
     if isinstance(manifest, Manifest) and not file.exists():  # it was removed meanwhile
         remove(file)
     sync(file.parent)
@@ -102,42 +101,49 @@ def remove_index(path: Path) -> None:
 
 
 def unlink(paths: Iterable[Path]) -> None:
-    """Remove files. A leftover only wastes space, until the next start."""
+    """Remove files, finished or not. A leftover only wastes space, until the next start."""
     for path in paths:
-        with suppress(OSError):
-            path.unlink()
+        for name in (partial_path(path), path):
+            with suppress(OSError):
+                name.unlink()
 
 
-def scan_indexes(folder: Path, form: str) -> dict[Path, IndexManifest]:
+def scan_indexes(files: DerivedFiles, folder: Path, form: str) -> dict[Path, IndexManifest]:
     """Return the search indexes with a valid manifest of format `form`, and delete everything else."""
     paths = set(folder.glob("*"))
     found = {
         path.with_suffix(""): manifest
         for path in paths
-        if path == _manifest_path(path) and (manifest := _read(path, IndexManifest)) and manifest.form == form
+        if path == _manifest_path(path) and (manifest := _read(files, path, IndexManifest)) and manifest.form == form
     }
     segments = {folder / file.name for manifest in found.values() for file in manifest.segments}
     unlink(paths - {*map(_manifest_path, found), *segments})
     return found
 
 
-def scan_directory(folder: Path, form: str) -> dict[Path, Manifest]:
+def scan_directory(files: DerivedFiles, folder: Path, form: str) -> dict[Path, Manifest]:
     """Return the column files with a valid manifest of format `form`, oldest first, and delete everything else."""
     found, modified_ns = dict[Path, Manifest](), dict[Path, int]()
     paths = list(folder.glob("*"))
     for file in paths:
-        manifest = None if file.suffix else read(file)
+        manifest = None if file.suffix else read(files, file)
         with suppress(OSError):
-            if manifest is not None and manifest.form == form and (status := file.stat()).st_size == manifest.size:
-                found[file], modified_ns[file] = manifest, status.st_mtime_ns
+            if manifest is not None and manifest.form == form and files.size(file) == manifest.size:
+                found[file], modified_ns[file] = manifest, file.stat().st_mtime_ns
     unlink(set(paths) - {*found, *map(_manifest_path, found)})
     return {file: found[file] for file in sorted(found, key=modified_ns.__getitem__)}
 
 
-def checksum_of(file: Path) -> int:
-    """Return the checksum of a file; raises `OSError`."""
+def seal(files: DerivedFiles, file: Path) -> int:
+    """Fsync a new file and return its checksum; raises `OSError`."""
+    sync(file)
+    return checksum_of(files, file)
+
+
+def checksum_of(files: DerivedFiles, file: Path) -> int:
+    """Return the checksum of a file's content; raises `OSError`."""
     checksum = 0
-    with file.open("rb", buffering=0) as stream:
+    with files.open(file) as stream:
         while part := stream.read(_READ_BYTES):
             checksum = zlib.crc32(part, checksum)
     return checksum

@@ -55,6 +55,7 @@ class DerivedFileRecovery:
             renew_s: the interval between checkpoints.
         """
         self._registry = registry
+        self._files = registry.derived_files
         self._state = state
         self._installs = installs
         self._format = f"{FORMAT} {__version__}"
@@ -63,7 +64,7 @@ class DerivedFileRecovery:
         """For each file with a manifest, its checksum and checkpointed positions."""
         self._is_closing = False
         local_shards, pending = installs(), list[tuple[Path, Manifest, WriteWatch]]()
-        for path, saved in manifest.scan_directory(registry.folder, self._format).items():
+        for path, saved in manifest.scan_directory(self._files, registry.folder, self._format).items():
             shards = tuple(
                 [
                     (position.shard, local_shards[position.shard])
@@ -126,7 +127,7 @@ class DerivedFileRecovery:
             found |= await keys_written_since(self._state, position, saved.collection, KEYS_MAX - len(found), until_s)
         if len(found) > KEYS_MAX:
             raise StaleFileError("too many writes since the checkpoint")
-        if await asyncio.to_thread(manifest.checksum_of, path) != saved.checksum:
+        if await asyncio.to_thread(manifest.checksum_of, self._files, path) != saved.checksum:
             raise StaleFileError("its checksum does not match")
         return found
 
@@ -151,7 +152,10 @@ class DerivedFileRecovery:
             await asyncio.sleep(0)
 
     async def _checkpoint(self, file: DerivedFile) -> None:
-        checksum, checkpointed = self._checkpoints.get(file.path) or (await asyncio.to_thread(_seal, file.path), ())
+        checksum, checkpointed = self._checkpoints.get(file.path) or (
+            await asyncio.to_thread(manifest.seal, self._files, file.path),
+            (),
+        )
         self._checkpoints[file.path] = checksum, checkpointed
         # The order matters: the watch gets a key before its write is visible, and installs are counted before they
         # apply.
@@ -164,11 +168,5 @@ class DerivedFileRecovery:
             saved = Manifest(
                 self._format, file.collection, file.names, file.rows, file.size, checksum, positions, frozenset(changed)
             )
-            await asyncio.to_thread(manifest.write, file.path, saved)
+            await asyncio.to_thread(manifest.write, self._files, file.path, saved)
             self._checkpoints[file.path] = checksum, positions
-
-
-def _seal(path: Path) -> int:
-    """Fsync a file and return its checksum."""
-    manifest.sync(path)
-    return manifest.checksum_of(path)

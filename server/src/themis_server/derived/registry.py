@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import Final, NamedTuple, Protocol
 
 from themis_server.derived import manifest
+from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.lru import LruCache
 from themis_server.observability.log import get_logger
 from themis_server.storage import keys
@@ -99,9 +100,10 @@ class _Entry:
 class DerivedFileRegistry:
     """Decides which file a query reads or builds, and evicts the least recently used. Event loop only."""
 
-    def __init__(self, state: WatchableEngine, folder: Path, bytes_max: int) -> None:
+    def __init__(self, state: WatchableEngine, derived_files: DerivedFiles, folder: Path, bytes_max: int) -> None:
         """`bytes_max` limits the total size of the files."""
         self._state = state
+        self.derived_files = derived_files
         self.folder = folder
         self._bytes_max = bytes_max
         self._entries = LruCache[FileKey, _Entry](_COLLECTIONS_MAX, on_evict=lambda _, entry: self._release(entry))

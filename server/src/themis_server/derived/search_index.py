@@ -23,6 +23,7 @@ from themis_server.derived.feed_position import FeedPosition, StaleFileError, cu
 from themis_server.derived.manifest import IndexManifest, SegmentFile
 from themis_server.derived.registry import WatchableReader
 from themis_server.derived.segment_jobs import JobError, JobRunner, LocalShards, ShardsUnreadableError
+from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.indexes.formats import FORMATS, IndexKind
 from themis_server.indexes.segments import Part, merge_start
 from themis_server.observability.log import get_logger
@@ -81,6 +82,7 @@ class IndexServices(NamedTuple):
     state: WatchableReader
     local: LocalShards
     jobs: JobRunner
+    files: DerivedFiles
     folder: Path
     form: str
     """Identifies the format and the software that writes the files."""
@@ -186,7 +188,8 @@ class SearchIndex:
         if mark is None or mark - self._flushed > _BACKLOG_MAX:
             return None
         if self._reader is None or self._reader[0] != shards:
-            self._reader = shards, SegmentReader(FORMATS[self.key.kind](self.key.names), self.key.collection, shards)
+            form = FORMATS[self.key.kind](self.key.names)
+            self._reader = shards, SegmentReader(form, self.key.collection, shards, self._services.files)
         reader = self._reader[1]
         state = self.state(mark, [reader.cursor] if reader.cursor else [], _INLINE_KEYS_MAX)
         if state is None or len(state.keys) > 2 * _INLINE_KEYS_MAX:  # a large write is in progress
@@ -308,7 +311,9 @@ class SearchIndex:
                 return
             if len(current[1]) == len(found):  # otherwise writes may leave no events, and a restart rebuilds it
                 saved = IndexManifest(services.form, collection, names, current[1], list(self.segments), changed)
-                self._writing = asyncio.ensure_future(asyncio.to_thread(manifest.write, self._path, saved))
+                self._writing = asyncio.ensure_future(
+                    asyncio.to_thread(manifest.write, services.files, self._path, saved)
+                )
                 await asyncio.shield(self._writing)
         except (OSError, EngineError) as error:
             _log.warning("query.note.failed", path=str(self._path), why=str(error))
@@ -327,7 +332,8 @@ class SearchIndex:
                 if len(missed) > LOG_KEYS_MAX // 2:
                     raise StaleFileError("too many writes since the checkpoint")
             for file in saved.segments:
-                if await asyncio.to_thread(manifest.checksum_of, self._path.with_name(file.name)) != file.checksum:
+                path = self._path.with_name(file.name)
+                if await asyncio.to_thread(manifest.checksum_of, self._services.files, path) != file.checksum:
                     raise StaleFileError("a checksum does not match")
         except (StaleFileError, OSError, EngineError, UnreadableEvent) as why:
             _log.info("query.file.discarded", path=str(self._path), why=str(why))

@@ -17,6 +17,7 @@ from themis_server.derived.recovery import FORMAT
 from themis_server.derived.registry import ShardInstalls, WatchableReader
 from themis_server.derived.search_index import IndexKey, IndexServices, Schedule, SearchIndex
 from themis_server.derived.segment_jobs import JobRunner, LocalShards, ShardsUnreadableError
+from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.indexes.formats import IndexKind
 from themis_server.indexes.segments import Part
 from themis_server.storage.pages import KeyReader
@@ -59,6 +60,7 @@ class SearchIndexes:
         state: WatchableReader,
         local: LocalShards,
         jobs: JobRunner,
+        files: DerivedFiles,
         data: Path,
         kinds: Mapping[IndexKind, KindSettings],
         declared: Callable[[], Set[IndexKey]],
@@ -70,6 +72,7 @@ class SearchIndexes:
             state: the node's storage.
             local: its replicas.
             jobs: writes segments.
+            files: reads them, and writes manifests.
             data: the data directory, in which each kind has a directory.
             kinds: the settings of each kind.
             declared: returns the indexes in the catalog.
@@ -81,7 +84,7 @@ class SearchIndexes:
         self._schedule = schedule or Schedule()
         self._services = {
             kind: IndexServices(
-                state, local, jobs, data / kind, f"{FORMAT} {__version__} {one.made_by}", self._schedule
+                state, local, jobs, files, data / kind, f"{FORMAT} {__version__} {one.made_by}", self._schedule
             )
             for kind, one in kinds.items()
         }
@@ -90,7 +93,7 @@ class SearchIndexes:
         self._is_closing = False
         shards = local.generations()
         for kind, services in self._services.items():
-            for path, saved in manifest.scan_indexes(services.folder, services.form).items():
+            for path, saved in manifest.scan_indexes(files, services.folder, services.form).items():
                 key = IndexKey(kind, saved.collection, saved.names)
                 has_same_shards = {position.shard for position in saved.positions} == shards.keys()
                 if has_same_shards and kinds[kind].bytes_max and key not in self._indexes:

@@ -90,7 +90,7 @@ class WorkerJobRunner:
                 worker.private_bytes = outcome.private_bytes
                 self._workers.release(worker)
                 path = Path(command.path)
-                checksum = await asyncio.to_thread(manifest.checksum_of, path)
+                checksum = await asyncio.to_thread(manifest.seal, self._workers.files, path)
                 return SegmentFile(path.name, outcome.rows, outcome.deleted, outcome.size, checksum)
         except (WorkerLost, ThemisServerError, OSError) as error:
             raise JobError(str(error)) from error

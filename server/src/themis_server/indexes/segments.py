@@ -14,17 +14,16 @@ older segments. An update is a deletion and a new row. A `SegmentFormat` decides
 
 from __future__ import annotations
 
-import mmap
 from collections.abc import Iterable, Iterator, Sequence
 from hashlib import sha256
 from pathlib import Path
-from tempfile import TemporaryFile
 from typing import Any, BinaryIO, Final, Generic, NamedTuple, Protocol, TypeVar
 
 import msgspec
 import numpy as np
 import numpy.typing as npt
 
+from themis_server.indexes.derived_files import Buffer, DerivedFiles
 from themis_server.storage import keys as layout
 from themis_server.storage.attributes import text_reader
 from themis_server.storage.pages import Pair
@@ -33,7 +32,6 @@ T = TypeVar("T")
 Keys = npt.NDArray[np.bytes_]
 Rows = npt.NDArray[np.integer[Any]]
 RowMask = npt.NDArray[np.bool_]
-Buffer = bytes | memoryview
 
 KEY_BYTES: Final = len(layout.entity_prefix(0, 0)) + 16
 _KEY: Final = np.dtype(f"S{KEY_BYTES}")
@@ -259,9 +257,10 @@ class MemoryWriter:
 class FileWriter:
     """A `SectionWriter` for a segment file."""
 
-    def __init__(self, file: BinaryIO, folder: Path) -> None:
-        """`folder` takes the spooled data."""
+    def __init__(self, file: BinaryIO, files: DerivedFiles, folder: Path) -> None:
+        """`files` and `folder` take the spooled data."""
         self._file = file
+        self._files = files
         self._folder = folder
         self._sections: list[tuple[int, int]] = []
 
@@ -273,22 +272,20 @@ class FileWriter:
         self._sections.append((start, self._file.tell() - start))
 
     def spool(self, chunks: Iterable[Buffer]) -> Buffer:
-        """Write the chunks to a file without a name, which a failure cannot leave behind, and map it."""
-        with TemporaryFile(dir=self._folder) as file:
-            file.writelines(chunks)
-            file.flush()
-            return memoryview(mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_READ)) if file.tell() else b""
+        """Store the chunks outside the heap."""
+        return self._files.spool(chunks, self._folder)
 
-    def finish(self) -> None:
-        """Write the footer."""
+    def finish(self) -> tuple[int, int]:
+        """Write the footer, and return the numbers of rows and of deleted keys."""
         footer = msgspec.msgpack.encode(self._sections)
         self._file.write(footer + len(footer).to_bytes(_LENGTH_BYTES))
+        *_, keys, _rows, _positions, _digests, deleted = [size for _, size in self._sections]
+        return keys // KEY_BYTES, deleted // KEY_BYTES
 
 
-def open_file(form: SegmentFormat[T], path: Path) -> Segment[T]:
+def open_file(form: SegmentFormat[T], files: DerivedFiles, path: Path) -> Segment[T]:
     """Memory-map a segment file; raises `OSError`."""
-    with path.open("rb") as file:
-        content = memoryview(mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_READ))
+    content = memoryview(files.map(path))
     footer = content[-_LENGTH_BYTES - int.from_bytes(content[-_LENGTH_BYTES:]) : -_LENGTH_BYTES]
     sections = msgspec.msgpack.decode(footer, type=list[tuple[int, int]])
     return Segment(form, [content[start : start + size] for start, size in sections])

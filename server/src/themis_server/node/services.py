@@ -99,6 +99,7 @@ from themis_server.security.pem import TlsFilesError
 from themis_server.security.rights import Principal
 from themis_server.shard.write_hold import WriteHold
 from themis_server.storage.engine import ReadView
+from themis_server.worker.decrypted_copies import DecryptedCopies, default_budget
 from themis_server.worker.pool import WorkerPool
 
 _log = get_logger(__name__).limited()
@@ -212,7 +213,7 @@ def build_services(components: Components) -> Services:
         config.node.data_path,
         idle_max=config.query.workers_idle_max,
         keep_bytes_max=_IDLE_WORKER_BYTES_MAX,
-        keys=components.keyring.keys if components.keyring else None,
+        copies=_decrypted_copies(components),
     )
     data = _build_query_data(components, gateway, rules, asking, workers)
     search_status = SearchIndexStatus(me, data.search_indexes, components.standing, components.node_calls)
@@ -371,6 +372,15 @@ def _endpoint(components: Components) -> str:
     return components.config.http.endpoint() if node is None else node.endpoint
 
 
+def _decrypted_copies(components: Components) -> DecryptedCopies | None:
+    """Build the memory for the derived files of an encrypted node."""
+    if components.keyring is None:
+        return None
+    copies = DecryptedCopies(components.keyring.keys, components.config.encryption.memory_bytes_max or default_budget())
+    components.instruments.decrypted_bytes.follow(copies.used_bytes)
+    return copies
+
+
 def _build_query_data(
     components: Components, gateway: Gateway, rules: DocumentRules, asking: SeriesExecutor, workers: WorkerPool
 ) -> DataServices:
@@ -382,6 +392,7 @@ def _build_query_data(
         components.state,
         local,
         WorkerJobRunner(workers, local),
+        workers.files,
         data_path,
         {
             "vectors": KindSettings(query.vectors_bytes_max),
@@ -394,7 +405,7 @@ def _build_query_data(
         QueryWriter(gateway, lambda document: check_document(document, rules)),
         local_state,
         components.cache,
-        DerivedFileRegistry(components.state, data_path / "columns", query.columns_bytes_max),
+        DerivedFileRegistry(components.state, workers.files, data_path / "columns", query.columns_bytes_max),
         search_indexes,
         asking,
         limits.request_timeout_s,

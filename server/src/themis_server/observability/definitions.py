@@ -160,6 +160,11 @@ QUERY_MEMORY: Final = MetricSpec(
     Kind.GAUGE,
     "Total memory of all queries; above query.memory_total_bytes_max, the largest query is aborted.",
 )
+DECRYPTED_BYTES: Final = MetricSpec(
+    "themis_decrypted_bytes",
+    Kind.GAUGE,
+    "Memory of an encrypted node for column, vector and full-text files; at most encryption.memory_bytes_max.",
+)
 QUERY_SPILL_BYTES: Final = MetricSpec(
     "themis_query_spill_bytes",
     Kind.GAUGE,

@@ -108,6 +108,7 @@ class Instruments:
         """Returns the most concurrent queries since the previous call. `queries_now` is current only at a scrape."""
         self.query_workers: Final = gauge(definitions.QUERY_WORKERS).labels()
         self.query_memory_bytes: Final = gauge(definitions.QUERY_MEMORY).labels()
+        self.decrypted_bytes: Final = gauge(definitions.DECRYPTED_BYTES).labels()
         self.query_spill_bytes: Final = gauge(definitions.QUERY_SPILL_BYTES).labels()
         self.query_spilled_bytes: Final = counter(definitions.QUERY_SPILLED_BYTES).labels()
         self.query_spills: Final = counter(definitions.QUERY_SPILLS).labels()

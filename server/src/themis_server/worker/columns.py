@@ -39,7 +39,7 @@ from themis_server.worker.messages import (
     ReportColumnsBuilt,
     ReportScan,
 )
-from themis_server.worker.open_files import OpenFiles
+from themis_server.worker.open_files import OpenColumnFiles
 from themis_server.worker.snapshot import Snapshot
 
 _BATCH_ROWS: Final = 65_536
@@ -69,7 +69,7 @@ Passing = Callable[[Segment[VectorSegment]], PreFilterSpec]
 class ColumnProvider:
     """Finds or builds the column files of one query, as of its snapshot."""
 
-    def __init__(self, files: OpenFiles[ColumnFile], channel: Channel, limit: MemoryLimit) -> None:
+    def __init__(self, files: OpenColumnFiles, channel: Channel, limit: MemoryLimit) -> None:
         self._files = files
         self._channel = channel
         self._limit = limit
@@ -91,7 +91,9 @@ class ColumnProvider:
                 columns = self._files.open(found.path)
         except OSError as error:
             if found.build_attributes:
-                channel.send(LogWarning(f"cannot write the column file: {error}"))
+                channel.send(LogWarning(f"cannot build the column file: {error}"))
+            elif not isinstance(error, FileNotFoundError):
+                channel.send(LogWarning(f"cannot read the column file: {error}"))
             return None  # or a newer file has replaced it
         changed = () if found.build_attributes else found.changed
         return MergedColumns(columns, wanted, changed, collection, snapshot, self._limit)
@@ -118,7 +120,7 @@ class ColumnProvider:
                 MergedColumns(
                     old, wanted.build_attributes, wanted.changed, collection, snapshot, self._limit
                 ).merge_into(builder)
-            size = builder.write(Path(wanted.path))
+            size = builder.write(self._files.files, Path(wanted.path))
         except CardinalityExceeded:
             pass
         except OSError:

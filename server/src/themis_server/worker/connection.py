@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import asyncio
 from collections import deque
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Collection, Mapping
 from typing import Final, TypeAlias, cast
 
 from themis_server.observability.log import get_logger
 from themis_server.worker import memory
+from themis_server.worker.decrypted_copies import DecryptedCopies
+from themis_server.worker.memory_messages import MemoryRequest, UnmapFiles
 from themis_server.worker.messages import (
     LENGTH_BYTES,
     CloseQuery,
@@ -28,6 +30,7 @@ from themis_server.worker.messages import (
     WriteSegment,
     decode_from_worker,
     encode_frame,
+    make_reply,
 )
 
 RequestHandler: TypeAlias = Callable[[Request], Awaitable[Reply | ErrorReply]]
@@ -52,8 +55,12 @@ class WorkerLost(Exception):
 class WorkerConnection(asyncio.Protocol):
     """The node's end of the socket to one worker. Event loop only."""
 
-    def __init__(self, number: int) -> None:
+    def __init__(self, number: int, copies: DecryptedCopies | None) -> None:
+        """`copies` are those of an encrypted node."""
         self.number = number
+        self._copies = copies
+        self.is_idle = False
+        """Whether it waits in the pool."""
         self.pid = 0
         """0 until the process has started."""
         self._initial_bytes = 0
@@ -89,6 +96,10 @@ class WorkerConnection(asyncio.Protocol):
         if keys != self._data_keys:
             self._data_keys = keys
             self._send(UseDataKeys(dict(keys)))
+
+    def unmap(self, paths: Collection[str]) -> None:
+        """Have a worker that runs no command unmap the decrypted copies of some files."""
+        self._send(UnmapFiles(list(paths)))
 
     async def run_query(self, command: RunQuery, serve: RequestHandler) -> Outcome:
         """Start a query; return its first batch or its failure. Raises `WorkerLost`."""
@@ -155,6 +166,8 @@ class WorkerConnection(asyncio.Protocol):
         """Mark the worker as lost and wake the waiting caller."""
         self._transport, self.lost = None, True
         self._requests.clear()
+        if self._copies is not None:
+            self._copies.on_exit(self)
         self._wake()
 
     def data_received(self, data: bytes) -> None:
@@ -181,9 +194,14 @@ class WorkerConnection(asyncio.Protocol):
             self._wake()
             return
         assert self._serve is not None, "a worker sends requests only during a query"
-        self._requests.append((self._serve, message))
+        self._requests.append((self._serve_memory if isinstance(message, MemoryRequest) else self._serve, message))
         if self._serving is None:
             self._serving = asyncio.create_task(self._serve_all(), name=f"query-data-{self.number}")
+
+    async def _serve_memory(self, request: Request) -> Reply:
+        assert self._copies is not None, "only the workers of an encrypted node ask"
+        assert isinstance(request, MemoryRequest)
+        return make_reply(request.number, await self._copies.serve(request, self))
 
     def _wake(self) -> None:
         if self._outcome is not None and not self._outcome.done():

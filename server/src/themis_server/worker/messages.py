@@ -14,6 +14,7 @@ from themis_server.indexes.formats import IndexKind
 from themis_server.indexes.secondary.entries import Span
 from themis_server.query.run import WARNINGS_MAX
 from themis_server.query.store import Collection, Mutation, Operation, Receipt, SeriesQuery, TransactionLimits
+from themis_server.worker.memory_messages import MemoryRequest, UnmapFiles
 
 LENGTH_BYTES: Final = 4
 MESSAGE_BYTES_MAX: Final = 1 << 30
@@ -134,7 +135,7 @@ class ErrorReply(msgspec.Struct, array_like=True, frozen=True, tag=5):
     fields: dict[str, Any] = {}
 
 
-Command = RunQuery | NextBatch | CloseQuery | DescribeLanguage | VerifyIndex | WriteSegment | UseDataKeys
+Command = RunQuery | NextBatch | CloseQuery | DescribeLanguage | VerifyIndex | WriteSegment | UseDataKeys | UnmapFiles
 ToWorker = Command | Reply | ErrorReply
 
 # Worker -> node: the outcomes of commands.
@@ -574,6 +575,7 @@ Request = (
     | ApplySchema
     | LockDocuments
     | ReserveSpill
+    | MemoryRequest
 )
 FromWorker = Outcome | Request | LogWarning
 

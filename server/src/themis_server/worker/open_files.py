@@ -2,28 +2,34 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Collection
 from pathlib import Path
-from typing import Final, Generic, TypeVar
+from typing import Final
 
+from themis_server.indexes.columnar.column_file import ColumnFile
+from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.lru import LruCache
-
-T = TypeVar("T")
 
 _OPEN_MAX: Final = 8
 
 
-class OpenFiles(Generic[T]):
-    """The most recently used files of one kind."""
+class OpenColumnFiles:
+    """The most recently used column files."""
 
-    def __init__(self, open_file: Callable[[Path], T]) -> None:
-        self._open_file = open_file
-        self._files = LruCache[str, T](_OPEN_MAX)
+    def __init__(self, files: DerivedFiles) -> None:
+        self.files = files
+        self._open = LruCache[str, ColumnFile](_OPEN_MAX)
+        files.register(self)
 
-    def open(self, path: str) -> T:
+    def open(self, path: str) -> ColumnFile:
         """Return a file, opening it if necessary; raises `OSError`."""
-        file = self._files.get(path)
+        file = self._open.get(path)
         if file is None:
-            file = self._open_file(Path(path))
-            self._files.put(path, file)
+            file = ColumnFile(self.files.map(Path(path)))
+            self._open.put(path, file)
         return file
+
+    def unmap(self, paths: Collection[str]) -> None:
+        """Close some files."""
+        for path in paths:
+            self._open.pop(path)

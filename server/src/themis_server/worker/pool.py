@@ -11,9 +11,10 @@ from pathlib import Path
 from typing import Final
 
 from themis_server.errors import not_ready, shutting_down
+from themis_server.indexes.derived_files import PLAINTEXT_FILES, DerivedFiles
 from themis_server.observability.log import get_logger
-from themis_server.security.data_keys import DataKeys
 from themis_server.worker.connection import WorkerConnection
+from themis_server.worker.decrypted_copies import DecryptedCopies
 from themis_server.worker.fork_server import ENCRYPTED, FORK, KILL, RECORD, STARTED, Record
 
 FORK_SERVER: Final = "themis_server.worker"
@@ -44,7 +45,7 @@ class WorkerPool:
         keep_bytes_max: int,
         idle_timeout_s: float = IDLE_TIMEOUT_S,
         fork_server: str = FORK_SERVER,
-        keys: DataKeys | None = None,
+        copies: DecryptedCopies | None = None,
     ) -> None:
         """Create the pool without starting a process.
 
@@ -54,12 +55,14 @@ class WorkerPool:
             keep_bytes_max: a worker that holds more memory than this after its query is not reused.
             idle_timeout_s: an idle worker is killed after this time.
             fork_server: the module that forks workers.
-            keys: the data keys of an encrypted node. Workers get them over their sockets.
+            copies: the decrypted files of an encrypted node. Workers get its data keys over their sockets.
         """
         self._idle_max = idle_max
         self._keep_bytes_max = keep_bytes_max
         self._data = data
-        self._keys = keys
+        self._copies = copies
+        self.files: DerivedFiles = PLAINTEXT_FILES if copies is None else copies.files
+        """The node's access to the derived files that the workers write."""
         self._idle_timeout_s = idle_timeout_s
         self._fork_server = fork_server
         self._process: subprocess.Popen[bytes] | None = None
@@ -101,7 +104,7 @@ class WorkerPool:
         await ended
 
     def _spawn(self, control: socket.socket) -> subprocess.Popen[bytes]:
-        flags = [] if self._keys is None else [ENCRYPTED]
+        flags = [] if self._copies is None else [ENCRYPTED]
         return subprocess.Popen(
             [sys.executable, "-P", "-m", self._fork_server, str(control.fileno()), str(self._data), *flags],
             stdin=subprocess.DEVNULL,
@@ -115,14 +118,15 @@ class WorkerPool:
     async def acquire(self) -> WorkerConnection:
         """Return an idle or new worker, which the caller owns until `release` or `kill`."""
         worker = self._take_idle() or await self._fork()
-        if self._keys is not None:
-            worker.use_data_keys(self._keys.by_number)
+        if self._copies is not None:
+            worker.use_data_keys(self._copies.keys.by_number)
         return worker
 
     def _take_idle(self) -> WorkerConnection | None:
         while self._idle:
             worker, timer = self._idle.popitem()
             timer.cancel()
+            worker.is_idle = False
             if not worker.lost:
                 return worker
         return None
@@ -132,7 +136,7 @@ class WorkerPool:
         if self._control is None:
             raise shutting_down()
         self._last += 1
-        worker = self.all[self._last] = WorkerConnection(self._last)
+        worker = self.all[self._last] = WorkerConnection(self._last, self._copies)
         ours, theirs = socket.socketpair()
         try:
             with theirs:
@@ -153,6 +157,9 @@ class WorkerPool:
             self.kill(worker)
         else:
             self._idle[worker] = asyncio.get_running_loop().call_later(self._idle_timeout_s, self._retire, worker)
+            worker.is_idle = True
+            if self._copies is not None:
+                self._copies.on_idle(worker)
 
     def _retire(self, worker: WorkerConnection) -> None:
         """Kill an idle worker: it may hold files open that the node has deleted."""
@@ -220,3 +227,5 @@ class WorkerPool:
             if self._control is not None:
                 self._on_fork_server_lost(self._control)
             await self._reap()
+            if self._copies is not None:
+                await self._copies.close()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import socket
 import time
 import traceback
@@ -13,7 +14,7 @@ from typing import Any, Final, NoReturn, Protocol
 import msgspec
 
 from themis_server.errors import ErrorCode
-from themis_server.indexes.columnar.column_file import ColumnFile
+from themis_server.indexes.derived_files import PLAINTEXT_FILES, DerivedFiles, EncryptedFiles
 from themis_server.query.engine import Explanation, QueryExecution, Statement
 from themis_server.query.errors import (
     Number,
@@ -33,6 +34,7 @@ from themis_server.worker.channel import Channel, RequestError
 from themis_server.worker.columns import ColumnProvider
 from themis_server.worker.index_verification import verify_index
 from themis_server.worker.language import describe_language
+from themis_server.worker.memory_messages import UnmapFiles
 from themis_server.worker.messages import (
     DescribeLanguage,
     FromWorker,
@@ -50,9 +52,10 @@ from themis_server.worker.messages import (
     VerifyIndex,
     WriteSegment,
 )
-from themis_server.worker.open_files import OpenFiles
+from themis_server.worker.open_files import OpenColumnFiles
 from themis_server.worker.search_indexes import OpenIndexes, SearchIndexProvider
 from themis_server.worker.segment_writer import write_segment
+from themis_server.worker.shared_memory import NodeMemory
 from themis_server.worker.snapshot import SnapshotSource
 from themis_server.worker.store import NodeStore
 
@@ -79,6 +82,16 @@ class Engine(Protocol):
         ...
 
 
+class _LocalFiles:
+    """How a worker writes and maps files, and those that it keeps mapped."""
+
+    def __init__(self, derived: DerivedFiles, *, is_encrypted: bool) -> None:
+        self.derived = derived
+        self.is_encrypted = is_encrypted
+        self.columns = OpenColumnFiles(derived)
+        self.indexes = OpenIndexes(derived)
+
+
 def run_worker(sock: socket.socket, engine: Engine, data: Path) -> NoReturn:
     """Run the node's commands; exits the process when the node closes the socket.
 
@@ -88,29 +101,38 @@ def run_worker(sock: socket.socket, engine: Engine, data: Path) -> NoReturn:
         data: the data directory of the node.
     """
     channel, snapshots = Channel(sock), SnapshotSource(data)
-    columns, indexes = OpenFiles(ColumnFile), OpenIndexes()
+    local = _LocalFiles(PLAINTEXT_FILES, is_encrypted=False)
     process_memory = memory.ProcessMemory()
     while True:
         command = channel.next_command()
         if isinstance(command, RunQuery):
-            _Execution(channel, snapshots, columns, indexes, command, process_memory).run(engine, data)
+            _Execution(channel, snapshots, local, command, process_memory).run(engine, data)
         elif isinstance(command, UseDataKeys):
-            snapshots.use_keys(DataKeys(command.keys))
+            keys = DataKeys(command.keys)
+            snapshots.use_keys(keys)
+            local = _LocalFiles(EncryptedFiles(keys, NodeMemory(channel)), is_encrypted=True)
+        elif isinstance(command, UnmapFiles):
+            local.derived.unmap(command.paths)
+            gc.collect()  # a finished query may have left a cycle that refers to them
         elif isinstance(command, DescribeLanguage):
             channel.send(LanguageDescription(describe_language()))
         elif isinstance(command, VerifyIndex):
             channel.send(_verify(command, channel, snapshots, process_memory))
         elif isinstance(command, WriteSegment):
-            channel.send(_write_segment(command, channel, snapshots, process_memory))
+            channel.send(_write_segment(command, local.derived, channel, snapshots, process_memory))
 
 
 def _write_segment(
-    command: WriteSegment, channel: Channel, snapshots: SnapshotSource, process_memory: memory.ProcessMemory
+    command: WriteSegment,
+    files: DerivedFiles,
+    channel: Channel,
+    snapshots: SnapshotSource,
+    process_memory: memory.ProcessMemory,
 ) -> FromWorker:
     """Write a segment of a search index; return its size or the failure."""
     try:
         with memory.MemoryLimit(process_memory, _UNLIMITED_BYTES) as limit:
-            written = write_segment(command, channel, lambda: snapshots.snapshot(channel, limit))
+            written = write_segment(command, files, channel, lambda: snapshots.snapshot(channel, limit))
     except OSError as error:
         return RequestFailure(ErrorCode.INTERNAL, f"its file cannot be written: {error.strerror}")
     except Exception as error:
@@ -153,15 +175,13 @@ class _Execution:
         self,
         channel: Channel,
         snapshots: SnapshotSource,
-        columns: OpenFiles[ColumnFile],
-        indexes: OpenIndexes,
+        local: _LocalFiles,
         command: RunQuery,
         process_memory: memory.ProcessMemory,
     ) -> None:
         self._channel = channel
         self._snapshots = snapshots
-        self._columns = columns
-        self._indexes = indexes
+        self._local = local
         self._command = command
         self._memory = process_memory
         self._executed_s = 0.0
@@ -172,11 +192,13 @@ class _Execution:
 
     def run(self, engine: Engine, data: Path) -> None:
         """Send batches on demand, or the failure. `data` is the data directory of the node."""
-        bytes_max = self._command.memory_bytes_max
+        bytes_max, is_encrypted = self._command.memory_bytes_max, self._local.is_encrypted
         try:
             with (
                 memory.MemoryLimit(self._memory, bytes_max) as limit,
-                closing(SpillSpace(data, bytes_max, limit.used_bytes, self._reserve_disk)) as spill,
+                closing(
+                    SpillSpace(data, bytes_max, limit.used_bytes, self._reserve_disk, is_encrypted=is_encrypted)
+                ) as spill,
             ):
                 self._execute(engine, limit, spill)
         except Exception as error:
@@ -195,8 +217,8 @@ class _Execution:
             request.shards,
             # The files show the present, and all derived files are read through them.
             lambda: None if request.is_snapshot else self._snapshots.snapshot(channel, limit),
-            ColumnProvider(self._columns, channel, limit) if request.use_cache else None,
-            SearchIndexProvider(self._indexes, channel, limit),
+            ColumnProvider(self._local.columns, channel, limit) if request.use_cache else None,
+            SearchIndexProvider(self._local.indexes, channel, limit),
             fragment_count=request.fragment_count,
             has_all_data=request.has_all_shards,
             runtime_s=request.runtime_s,

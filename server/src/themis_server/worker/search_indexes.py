@@ -7,6 +7,7 @@ from typing import Any, Final, NamedTuple
 
 import msgspec
 
+from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.indexes.formats import FORMATS, IndexKind
 from themis_server.indexes.segments import Part
 from themis_server.lru import LruCache
@@ -30,8 +31,9 @@ class _ReaderKey(NamedTuple):
 class OpenIndexes(LruCache[_ReaderKey, SegmentReader[Any]]):
     """The readers that a worker keeps between queries."""
 
-    def __init__(self) -> None:
+    def __init__(self, files: DerivedFiles) -> None:
         super().__init__(_READERS_MAX)
+        self.files = files
 
 
 class SearchIndexProvider:
@@ -60,15 +62,18 @@ class SearchIndexProvider:
         self, kind: IndexKind, collection: int, names: tuple[str, ...], snapshot: Snapshot
     ) -> Sequence[Part[Any]] | None:
         channel, readers, problem = self._channel, self._readers, ""
-        cursors = [reader.cursor for key, reader in readers.items() if key.shards == snapshot.shards and reader.cursor]
         for _ in range(_ATTEMPTS_MAX):
+            # A failed attempt may have unmapped files, which resets their readers.
+            cursors = [one.cursor for key, one in readers.items() if key.shards == snapshot.shards and one.cursor]
             wanted = FindSearchIndex(channel.next_number(), kind, collection, names, cursors)
             with self._limit.lifted():  # the reader outlives this query
                 state = _index_state.decode(channel.wait_reply(channel.request(wanted)))
                 if state is None:
                     return None
                 key = _ReaderKey(state.index_id, snapshot.shards)
-                reader = readers.get(key) or SegmentReader(FORMATS[kind](state.names), collection, snapshot.shards)
+                reader = readers.get(key) or SegmentReader(
+                    FORMATS[kind](state.names), collection, snapshot.shards, readers.files
+                )
                 readers.put(key, reader)
                 try:
                     return reader.update(state, snapshot)

@@ -13,6 +13,7 @@ from typing import Final, Generic, TypeVar
 import numpy as np
 
 from themis_server.indexes import segments
+from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.indexes.segments import NO_KEYS, MemoryWriter, Part, Segment, SegmentFormat
 from themis_server.storage import keys as layout
 from themis_server.storage.pages import KeyReader, Pair, paged, values_at
@@ -26,7 +27,8 @@ _BATCH_KEYS: Final = 256
 class SegmentReader(Generic[T]):
     """Reads some shards of one index."""
 
-    def __init__(self, form: SegmentFormat[T], collection: int, shards: Collection[int]) -> None:
+    def __init__(self, form: SegmentFormat[T], collection: int, shards: Collection[int], files: DerivedFiles) -> None:
+        self._derived_files = files
         self._form = form
         self._collection = collection
         self._shards = shards
@@ -36,6 +38,13 @@ class SegmentReader(Generic[T]):
         self._parts: list[Part[T]] = []
         """The same without the rows written since, followed by the segments in memory."""
         self.cursor: LogCursor | None = None
+        files.register(self)
+
+    def unmap(self, paths: Collection[str]) -> None:
+        """Close some files. If it had any of them, the next update starts from the files."""
+        if not self._files.keys().isdisjoint(paths):
+            self._files = {path: part for path, part in self._files.items() if path not in paths}
+            self._parts, self.cursor = [], None
 
     def update(self, state: IndexState, view: KeyReader) -> Sequence[Part[T]]:
         """Return the index as of `view`, which must not be older than the last one. Raises `OSError`."""
@@ -54,7 +63,7 @@ class SegmentReader(Generic[T]):
         files: dict[str, Part[T]] = {}
         for path in paths:
             known = self._files.get(path)
-            part = known or self._own_shards(segments.open_file(self._form, Path(path)))
+            part = known or self._own_shards(segments.open_file(self._form, self._derived_files, Path(path)))
             for older, older_part in files.items():
                 if known is None or older not in self._files:
                     files[older] = older_part.without(older_part.segment.rows_of(part.segment.deleted))

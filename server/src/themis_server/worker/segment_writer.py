@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import Final
@@ -10,6 +9,7 @@ from typing import Final
 import numpy as np
 
 from themis_server.indexes import segments
+from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.indexes.formats import FORMATS
 from themis_server.storage import keys
 from themis_server.storage.pages import Pair
@@ -22,16 +22,16 @@ _REPORT_ROWS: Final = 10_000
 
 
 def write_segment(
-    command: WriteSegment, channel: Channel, open_snapshot: Callable[[], Snapshot | None]
+    command: WriteSegment, files: DerivedFiles, channel: Channel, open_snapshot: Callable[[], Snapshot | None]
 ) -> SegmentWritten | None:
-    """Write and sync a segment file; None if one of its shards cannot be read now. Raises `OSError`."""
+    """Write a segment file; None if one of its shards cannot be read now. Raises `OSError`."""
     form, path, job = FORMATS[command.kind](command.names), Path(command.path), command.job
-    older = [segments.open_file(form, Path(one)) for one in command.older]
+    older = [segments.open_file(form, files, Path(one)) for one in command.older]
     path.parent.mkdir(parents=True, exist_ok=True)
-    with path.open("wb") as file:
-        out = segments.FileWriter(file, path.parent)
+    with files.create(path) as file:
+        out = segments.FileWriter(file, files, path.parent)
         if isinstance(job, MergeSegments):
-            merged = [segments.open_file(form, Path(one)) for one in job.paths]
+            merged = [segments.open_file(form, files, Path(one)) for one in job.paths]
             deleted = segments.present_in(older, np.concatenate([segment.deleted for segment in merged]))
             segments.merge(form, segments.stack(merged), deleted, out)
         elif (snapshot := open_snapshot()) is None or snapshot.shards != frozenset(command.shards):
@@ -45,11 +45,7 @@ def write_segment(
             segments.build(
                 form, pages_at(snapshot, segments.key_list(changed)), segments.present_in(older, changed), out
             )
-        out.finish()
-        file.flush()
-        os.fsync(file.fileno())
-    written = segments.open_file(form, path)
-    return SegmentWritten(len(written), len(written.deleted), path.stat().st_size)
+        return SegmentWritten(*out.finish(), file.tell())
 
 
 def _scan(snapshot: Snapshot, collection: int, channel: Channel) -> Iterator[Sequence[Pair]]:

@@ -25,6 +25,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.local_state import LocalState
 from themis_server.gateway.series.executor import SeriesExecutor
 from themis_server.gateway.series.reader import PointReader
+from themis_server.indexes.derived_files import PLAINTEXT_FILES
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.observability.instruments import Instruments
 from themis_server.query.store import Collection, Mutation, WriteOutcome, WriteStatus
@@ -84,7 +85,7 @@ class _Worker:
 
     def __init__(self, node: InProcess, runtime_per_write_s: float = 0.0) -> None:
         gateway, state = node.new_gateway(300), _State()
-        nothing = DerivedFileRegistry(state, Path("never made"), 0)
+        nothing = DerivedFileRegistry(state, PLAINTEXT_FILES, Path("never made"), 0)
         here = LocalState("node-1", state)
         of = DataServices(
             gateway,

@@ -13,6 +13,7 @@ from server.tests.unit.statemachine.harness import SHARD, MachineHarness, delete
 from themis_server.derived import feed_position, manifest, recovery
 from themis_server.derived.recovery import DerivedFileRecovery
 from themis_server.derived.registry import DerivedFileRegistry
+from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.statemachine import rules
 from themis_server.statemachine.command import DropCollection, TrimEvents
 from themis_server.statemachine.version import VERSION_MAX
@@ -53,8 +54,8 @@ class _State(MemoryEngine):
 class _Node:
     """One shard, and a folder of files."""
 
-    def __init__(self, folder: Path) -> None:
-        self.folder = folder
+    def __init__(self, files: DerivedFiles, folder: Path) -> None:
+        self.files, self.folder = files, folder
         self.installs = {SHARD: 0}
         self.go_on_from({})
 
@@ -64,7 +65,7 @@ class _Node:
 
     def start(self, bytes_max: int = 1000, replay_s: float = 0, renew_s: float = 60) -> None:
         self.state.watches.clear()
-        self.kept = DerivedFileRegistry(self.state, self.folder, bytes_max)
+        self.kept = DerivedFileRegistry(self.state, self.files, self.folder, bytes_max)
         self.lasting = DerivedFileRecovery(
             self.kept, self.state, lambda: self.installs, replay_s=replay_s, renew_s=renew_s
         )
@@ -88,14 +89,14 @@ class _Node:
         found = self.kept.find(collection, ["a"], shards, marks)
         assert found is not None
         if found.build_attributes:
-            self.kept.finish_build(
-                found.path, found.build_attributes, marks, 3, Path(found.path).write_bytes(b"vectors")
-            )
+            with self.files.create(Path(found.path)) as file:
+                size = file.write(b"vectors")
+            self.kept.finish_build(found.path, found.build_attributes, marks, 3, size)
         return found
 
     async def make(self, collection: int = MINE) -> Path:
         path = Path((await self.ask(collection)).path)
-        await _until(lambda: manifest.read(path) is not None)
+        await _until(lambda: manifest.read(self.files, path) is not None)
         return path
 
     async def lacks(self, path: Path) -> set[int]:
@@ -117,8 +118,8 @@ async def _until(holds: Callable[[], bool]) -> None:
 
 
 @pytest.fixture
-async def node(tmp_path: Path) -> AsyncIterator[_Node]:
-    node = _Node(tmp_path / "columns")
+async def node(tmp_path: Path, derived_files: DerivedFiles) -> AsyncIterator[_Node]:
+    node = _Node(derived_files, tmp_path / "columns")
     node.write(1, 2, 3)
     node.start()
     yield node
@@ -166,7 +167,7 @@ async def test_a_file_may_be_older_than_all_events(node: _Node, left: Path) -> N
     await node.lacks(left)
     node.write(4)
     node.fed.entry(TrimEvents(VERSION_MAX))
-    await _until(lambda: (note := manifest.read(left)) is not None and note.positions[0].horizon > 0)
+    await _until(lambda: (note := manifest.read(node.files, left)) is not None and note.positions[0].horizon > 0)
     await node.kill()
     node.write(5)
     node.start()
@@ -262,11 +263,11 @@ async def test_a_snapshot_that_comes_while_the_file_is_checked_ends_it(node: _No
 
 async def test_no_manifest_is_written_during_a_snapshot_install(node: _Node) -> None:
     path = await node.make()
-    noted = manifest.read(path)
+    noted = manifest.read(node.files, path)
     node.installs = {}
     node.write(4)
     await node.lasting.close()
-    assert manifest.read(path) == noted
+    assert manifest.read(node.files, path) == noted
 
 
 def _flip(path: Path) -> None:

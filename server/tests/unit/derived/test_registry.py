@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from themis_server.derived.registry import DerivedFileRegistry
+from themis_server.indexes.derived_files import PLAINTEXT_FILES
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
 from themis_server.storage.watch import WriteWatch
@@ -51,7 +52,7 @@ def state() -> _State:
 
 @pytest.fixture
 def kept(state: _State, tmp_path: Path) -> DerivedFileRegistry:
-    return DerivedFileRegistry(state, tmp_path / "columns", 1000)
+    return DerivedFileRegistry(state, PLAINTEXT_FILES, tmp_path / "columns", 1000)
 
 
 def _make(kept: DerivedFileRegistry, *names: str, rows: int = 10, size: int = 100) -> str:

@@ -20,6 +20,7 @@ from themis_server.derived.search_index import IndexKey, Schedule
 from themis_server.derived.search_indexes import IndexMarks, KindSettings, SearchIndexes
 from themis_server.derived.segment_jobs import JobError
 from themis_server.indexes import segments
+from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.indexes.fulltext.inverted_index import Field, TextFormat, TextSegment, term_digest
 from themis_server.indexes.segments import Part
 from themis_server.statemachine.command import DropCollection
@@ -65,8 +66,8 @@ def words_in(parts: list[Part[TextSegment]]) -> list[tuple[bytes, bytes]]:
 class _Node:
     """One shard, whose jobs run on the event loop when the test lets them."""
 
-    def __init__(self, data: Path) -> None:
-        self.data, self.state = data, _State({})
+    def __init__(self, derived: DerivedFiles, data: Path) -> None:
+        self.derived, self.data, self.state = derived, data, _State({})
         self.fed = MachineHarness(self.state)
         self.shards = {SHARD: 0}
         self.declared: set[IndexKey] = set()
@@ -78,7 +79,9 @@ class _Node:
     def start(self, bytes_max: int = 1 << 30, made_by: str = "") -> None:
         kinds = {KEY.kind: KindSettings(bytes_max, made_by, combines_fields=True)}
         schedule = Schedule(flush_keys=10, flush_s=3600, poll_s=0.001, replay_s=0)
-        self.indexes = SearchIndexes(self.state, self, self, self.data, kinds, lambda: self.declared, schedule)
+        self.indexes = SearchIndexes(
+            self.state, self, self, self.derived, self.data, kinds, lambda: self.declared, schedule
+        )
         self.readers: dict[str, SegmentReader[TextSegment]] = {}
 
     async def kill(self) -> None:
@@ -114,11 +117,13 @@ class _Node:
         name, path = type(command.job).__name__, Path(command.path)
         if self.is_disk_full:
             raise JobError("the disk is full")
-        written = write_segment(command, cast(Any, None), lambda: cast(Any, _Snapshot(self.state)))
+        written = write_segment(command, self.derived, cast(Any, None), lambda: cast(Any, _Snapshot(self.state)))
         assert written is not None
         self.jobs.append(name)
         await _until(lambda: name not in self.held)
-        return SegmentFile(path.name, written.rows, written.deleted, written.size, manifest.checksum_of(path))
+        return SegmentFile(
+            path.name, written.rows, written.deleted, written.size, manifest.checksum_of(self.derived, path)
+        )
 
     def write(self, *numbers: int) -> None:
         self.fed.mutate(*[put(number, b'{"a":"w%d"}' % (self._words + at)) for at, number in enumerate(numbers)])
@@ -135,7 +140,9 @@ class _Node:
         state = await self.indexes.find(request, tuple(self.shards.items()), marks)
         if state is None:
             return None
-        reader = self.readers.setdefault(state.index_id, SegmentReader(TextFormat(state.names), COLLECTION, [SHARD]))
+        reader = self.readers.setdefault(
+            state.index_id, SegmentReader(TextFormat(state.names), COLLECTION, [SHARD], self.derived)
+        )
         return list(reader.update(state, snapshot))
 
     async def check(self) -> _Snapshot:
@@ -147,8 +154,8 @@ class _Node:
 
 
 @pytest.fixture
-async def node(tmp_path: Path) -> AsyncIterator[_Node]:
-    node = _Node(tmp_path / "data")
+async def node(tmp_path: Path, derived_files: DerivedFiles) -> AsyncIterator[_Node]:
+    node = _Node(derived_files, tmp_path / "data")
     node.write(*range(200))
     node.start()
     yield node
@@ -356,7 +363,10 @@ async def test_a_reader_sees_only_its_shards(node: _Node) -> None:
     state = await node.indexes.find(FindSearchIndex(0, "words", COLLECTION, NAMES, []), (), marks)
     assert state is not None
     for other in (SHARD - 1, SHARD + 1):
-        assert words_in(list(SegmentReader(TextFormat(NAMES), COLLECTION, [other]).update(state, snapshot))) == []
+        assert (
+            words_in(list(SegmentReader(TextFormat(NAMES), COLLECTION, [other], node.derived).update(state, snapshot)))
+            == []
+        )
 
 
 def test_merges_keep_segments_few_and_rewrite_a_row_a_few_times() -> None:

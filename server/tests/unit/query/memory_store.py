@@ -14,6 +14,7 @@ from themis_server._generated.names import key_of
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.indexes.columnar.column_file import ColumnFile as ColumnFile
 from themis_server.indexes.columnar.column_file import ColumnFileBuilder
+from themis_server.indexes.derived_files import PLAINTEXT_FILES
 from themis_server.indexes.fulltext.inverted_index import Field, TextFormat, field_names
 from themis_server.indexes.secondary.entries import EntryExtractor, Index, IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.key_encoding import ordering_prefix
@@ -171,8 +172,8 @@ class MemoryStore:
         builder = ColumnFileBuilder(names, 1_000_000)
         builder.add_shard(1, [[(key[-16:], before[key]) for key in sorted(before)]])
         with TemporaryDirectory() as folder:
-            builder.write(Path(folder) / "columns")
-            file = ColumnFile(Path(folder) / "columns")
+            builder.write(PLAINTEXT_FILES, Path(folder) / "columns")
+            file = ColumnFile(PLAINTEXT_FILES.map(Path(folder) / "columns"))
         return MergedColumns(file, names, changed, collection.id, _Stored(stored))
 
     def index_scan(

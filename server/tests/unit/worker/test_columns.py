@@ -11,6 +11,7 @@ import msgspec
 import pytest
 
 from themis_server.indexes.columnar.column_file import CardinalityExceeded, ColumnFile, ColumnFileBuilder
+from themis_server.indexes.derived_files import PLAINTEXT_FILES
 from themis_server.query.execution.documents import FieldReader
 from themis_server.query.store import Predicate
 from themis_server.storage import keys, values
@@ -66,8 +67,8 @@ def _built(view: Snapshot, path: Path, names: Sequence[str]) -> ColumnFile:
     builder = ColumnFileBuilder(names, 1000)
     for shard in SHARDS:
         builder.add_shard(shard, view.scan(7, shard))
-    assert builder.write(path) == path.stat().st_size
-    return ColumnFile(path)
+    assert builder.write(PLAINTEXT_FILES, path) == path.stat().st_size
+    return ColumnFile(PLAINTEXT_FILES.map(path))
 
 
 def _scanned(view: Snapshot, names: Sequence[str]) -> list[tuple[Any, ...]]:
@@ -108,8 +109,8 @@ def test_a_file_is_rebuilt_from_the_old_one_and_the_delta(data: _Data, tmp_path:
         builder = ColumnFileBuilder(names, 1000, columns)
         MergedColumns(columns, names, changed, 7, view).merge_into(builder)
         path = tmp_path / f"{count}-changed"
-        builder.write(path)
-        columns = ColumnFile(path)
+        builder.write(PLAINTEXT_FILES, path)
+        columns = ColumnFile(PLAINTEXT_FILES.map(path))
         _, rows = _read(MergedColumns(columns, names, [], 7, view), names)
         assert _exactly(rows) == _exactly(_scanned(view, names))
 

@@ -13,6 +13,7 @@ import pytest
 from server.tests.unit.indexes.in_memory import segment_of
 from themis_server.indexes import segments
 from themis_server.indexes.columnar.column_file import ColumnFile, ColumnFileBuilder
+from themis_server.indexes.derived_files import PLAINTEXT_FILES
 from themis_server.indexes.vector import ivf
 from themis_server.indexes.vector.vector_segment import VectorFormat, vector_name
 from themis_server.query.store import VectorQuery
@@ -50,8 +51,8 @@ class Data:
         builder = ColumnFileBuilder(["n"], COUNT)
         for shard in SHARDS:
             builder.add_shard(shard, [self.pairs(shard)])
-        builder.write(folder / "columns")
-        self.columns = ColumnFile(folder / "columns")
+        builder.write(PLAINTEXT_FILES, folder / "columns")
+        self.columns = ColumnFile(PLAINTEXT_FILES.map(folder / "columns"))
 
     def pairs(self, shard: int) -> list[tuple[bytes, bytes]]:
         start = keys.entity_prefix(shard, COLLECTION)

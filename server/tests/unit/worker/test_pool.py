@@ -16,6 +16,7 @@ import msgspec
 from server.tests.encryption import encrypting_binding
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
+from themis_server.worker.decrypted_copies import DecryptedCopies
 from themis_server.worker.messages import IndexReport, LanguageDescription, Reply, Request, SnapshotInfo, VerifyIndex
 from themis_server.worker.pool import WorkerPool
 
@@ -55,7 +56,7 @@ async def test_a_worker_reads_files_of_a_data_key_that_was_added_since_it_starte
         async def serve(request: Request) -> Reply:
             return Reply(request.number, msgspec.Raw(msgspec.msgpack.encode(SnapshotInfo(sequence, {1: 0}))))
 
-        async with workers(tmp_path, keys=binding.keys) as pool:
+        async with workers(tmp_path, copies=DecryptedCopies(binding.keys, 0)) as pool:
             for number in (2, 3):
                 binding.keys.add(number, os.urandom(32))
                 engine.reopen()

@@ -22,6 +22,7 @@ import numpy as np
 import numpy.typing as npt
 
 from themis_server.indexes.columnar.packed_references import PACKED, PackedReferences, ReferencePacker
+from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.storage import attributes
 from themis_server.storage.references import EDGE_ENDPOINTS
 
@@ -123,7 +124,7 @@ class ColumnFileBuilder:
         """The number of rows added."""
         return len(self._uuids) // UUID_BYTES
 
-    def write(self, path: Path) -> int:
+    def write(self, files: DerivedFiles, path: Path) -> int:
         """Write the file; return its size. Raises `OSError`."""
         columns, parts = [], [bytes(self._uuids)]
         for name, numbers, dictionary in zip(self._names, self._codes, self._dictionaries, strict=True):
@@ -137,7 +138,7 @@ class ColumnFileBuilder:
             columns.append(_Column(name, width, len(texts), len(members), prefixes))
             parts += [np.concatenate(numbers).astype(f"u{width}").tobytes(), texts, members.tobytes()]
         header = msgspec.msgpack.encode(_Header(self._shards, columns))
-        with path.open("wb") as file:
+        with files.create(path) as file:
             for part in (len(header).to_bytes(_LENGTH_BYTES), header, *parts):
                 file.writelines([part, bytes(-len(part) % _ALIGNMENT)])
             return file.tell()
@@ -154,10 +155,8 @@ class ColumnFileBuilder:
 class ColumnFile:
     """An open, memory-mapped column file."""
 
-    def __init__(self, path: Path) -> None:
-        """Open it; raises `OSError`."""
-        with path.open("rb") as file:
-            self._map = mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_READ)
+    def __init__(self, content: mmap.mmap) -> None:
+        self._map = content
         at = _LENGTH_BYTES + int.from_bytes(self._map[:_LENGTH_BYTES])
         header = msgspec.msgpack.decode(self._map[_LENGTH_BYTES:at], type=_Header)
         self.rows = sum([rows for _, rows in header.shards])

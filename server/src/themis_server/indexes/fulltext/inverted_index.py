@@ -24,8 +24,9 @@ import msgspec
 import numpy as np
 import numpy.typing as npt
 
+from themis_server.indexes.derived_files import Buffer
 from themis_server.indexes.fulltext.analyzers import strings_in, term_cache, tokenize
-from themis_server.indexes.segments import Buffer, Keys, RowMask, Rows, SectionWriter
+from themis_server.indexes.segments import Keys, RowMask, Rows, SectionWriter
 from themis_server.storage.attributes import text_reader
 
 _SECTIONS: Final = 5

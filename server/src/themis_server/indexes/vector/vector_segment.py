@@ -20,7 +20,8 @@ import msgspec
 import numpy as np
 import numpy.typing as npt
 
-from themis_server.indexes.segments import Buffer, Rows, SectionWriter
+from themis_server.indexes.derived_files import Buffer
+from themis_server.indexes.segments import Rows, SectionWriter
 from themis_server.indexes.vector.ivf import Floats, partition
 from themis_server.indexes.vector.ranking import Matrix
 from themis_server.storage.attributes import text_reader
