@@ -13,6 +13,8 @@
 #include <string>
 #include <string_view>
 
+#include "record_types.h"
+
 namespace themis {
 namespace {
 
@@ -126,7 +128,7 @@ class FileCipher {
 };
 
 // Returns how many of a page's stored bytes to decrypt. The rest are zeros that a power failure left unwritten, and must
-// stay zeros: RocksDB expects those in a log, whereas some noise in a record's header makes it loop forever.
+// stay zeros: RocksDB skips those in a log, whereas noise is corruption.
 size_t WrittenBytes(const char* page, size_t size) {
   constexpr size_t kRecordHeaderBytes = 7, kChecksumBytes = 4;
   size_t end = size;
@@ -186,7 +188,9 @@ class RandomAccessFile final : public FSRandomAccessFile {
 // Follows a file that may still grow: a secondary instance opens a log before its header is written.
 class SequentialFile final : public rocksdb::FSSequentialFile {
  public:
-  explicit SequentialFile(std::unique_ptr<RandomAccessFile> file) : file_(std::move(file)) {}
+  SequentialFile(std::unique_ptr<RandomAccessFile> file, const std::string& path) : file_(std::move(file)) {
+    if (HoldsRecords(path)) record_types_.emplace();
+  }
 
   IOStatus Read(size_t size, const IOOptions& options, Slice* result, char* scratch, IODebugContext* debug) override {
     *result = Slice(scratch, 0);
@@ -195,6 +199,7 @@ class SequentialFile final : public rocksdb::FSSequentialFile {
     for (size_t at = 0; status.ok() && at < result->size();) {
       const size_t in_page = std::min<size_t>(kPageBytes - offset_ % kPageBytes, result->size() - at);
       status = file_->Decrypt(offset_, scratch + at, WrittenBytes(scratch + at, in_page));
+      if (record_types_) record_types_->Sanitize(offset_, scratch + at, in_page);
       at += in_page;
       offset_ += in_page;
     }
@@ -203,12 +208,14 @@ class SequentialFile final : public rocksdb::FSSequentialFile {
   }
 
   IOStatus Skip(uint64_t size) override {
+    if (record_types_) return IOStatus::NotSupported("a log is read without gaps");
     offset_ += size;
     return IOStatus::OK();
   }
 
  private:
   std::unique_ptr<RandomAccessFile> file_;
+  std::optional<RecordTypes> record_types_;
   uint64_t offset_ = 0;
 };
 
@@ -283,7 +290,7 @@ class EncryptedFileSystem final : public rocksdb::FileSystemWrapper {
                              std::unique_ptr<rocksdb::FSSequentialFile>* result, IODebugContext* debug) override {
     std::unique_ptr<RandomAccessFile> file;
     IOStatus status = OpenForReading(path, options, &file, debug);
-    if (status.ok()) *result = std::make_unique<SequentialFile>(std::move(file));
+    if (status.ok()) *result = std::make_unique<SequentialFile>(std::move(file), path);
     return status;
   }
 

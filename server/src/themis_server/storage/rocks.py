@@ -19,7 +19,7 @@ from functools import partial
 from itertools import count
 from pathlib import Path
 
-from themis_server.storage import bulk_loads, torn_writes
+from themis_server.storage import bulk_loads, record_types, torn_writes
 from themis_server.storage.binding import PLAINTEXT, Binding, Options, RdictIter, ReadOptions, SstFileWriter
 from themis_server.storage.bulk_loads import LoadDirectory
 from themis_server.storage.cursor import RocksCursor, cursor_options
@@ -95,6 +95,8 @@ class RocksEngine:
 
     def _open(self) -> None:
         try:
+            if self.binding.keys is None:
+                record_types.sanitize(self._path)
             self._db = self.binding.open(self._path, options_for(self.binding, *self._settings))
         except Exception as error:
             translated = _translate_error(error, f"cannot open {self._path}")

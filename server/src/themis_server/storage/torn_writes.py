@@ -19,11 +19,9 @@ from pathlib import Path
 from typing import Final
 
 from themis_server.storage.binding import Binding
+from themis_server.storage.record_types import BLOCK_BYTES, HEADER_BYTES
 
 _PAGE_BYTES: Final = 4096
-_BLOCK_BYTES: Final = 32 << 10
-_HEADER_BYTES: Final = 7
-"""The header of a record fragment: checksum (4), length (2), type (1)."""
 _NONE, _FULL, _FIRST, _MIDDLE, _LAST = range(5)
 
 
@@ -59,9 +57,9 @@ def _with_zero_pages(content: bytes, stored: bytes) -> bytes:
 def _unwritten_fragment(stored: bytes, data: bytes) -> int | None:
     """Return the offset of the first fragment that is zeros to the end of its page: the page's older version."""
     at = 0
-    while at + _HEADER_BYTES <= len(stored):
+    while at + HEADER_BYTES <= len(stored):
         page_ends = (at // _PAGE_BYTES + 1) * _PAGE_BYTES
-        if not any(stored[at : max(page_ends, at + _HEADER_BYTES)]):
+        if not any(stored[at : max(page_ends, at + HEADER_BYTES)]):
             return at
         if (fragment := _fragment(data, at)) is None:
             return None
@@ -85,7 +83,7 @@ def _torn_record(data: bytes, hole: int) -> int | None:
     """Return the offset of the record with the hole; None if records follow it or the log is otherwise corrupt."""
     at = begins = 0
     continues = False
-    while at + _HEADER_BYTES <= hole:
+    while at + HEADER_BYTES <= hole:
         fragment = _fragment(data, at)
         if fragment is None:
             return None
@@ -97,26 +95,26 @@ def _torn_record(data: bytes, hole: int) -> int | None:
     if at <= hole and not continues:
         begins = at  # its very first bytes are missing
     if at <= hole:  # the offset of the block's next fragment is unknown
-        at = (hole // _BLOCK_BYTES + 1) * _BLOCK_BYTES
+        at = (hole // BLOCK_BYTES + 1) * BLOCK_BYTES
     return None if _has_later_record(data, at) else begins
 
 
 def _has_later_record(data: bytes, at: int) -> bool:
     """Whether a record starts at or after `at`; an invalid fragment counts as one."""
-    while at + _HEADER_BYTES <= len(data):
+    while at + HEADER_BYTES <= len(data):
         fragment = _fragment(data, at)
         if fragment is None or fragment[0] in (_FULL, _FIRST):
             return True
         kind, end = fragment
-        at = (at // _BLOCK_BYTES + 1) * _BLOCK_BYTES if kind == _NONE else end
+        at = (at // BLOCK_BYTES + 1) * BLOCK_BYTES if kind == _NONE else end
     return False
 
 
 def _fragment(data: bytes, at: int) -> tuple[int, int] | None:
     """Return the type of the fragment at `at` and the offset of the next; None if it is invalid."""
     length, kind = int.from_bytes(data[at + 4 : at + 6], "little"), data[at + 6]
-    end = at + _HEADER_BYTES + length
-    block_ends = (at // _BLOCK_BYTES + 1) * _BLOCK_BYTES
+    end = at + HEADER_BYTES + length
+    block_ends = (at // BLOCK_BYTES + 1) * BLOCK_BYTES
     if kind > _LAST or end > block_ends or (kind == _NONE and length):
         return None
-    return kind, block_ends if block_ends - end < _HEADER_BYTES else end
+    return kind, block_ends if block_ends - end < HEADER_BYTES else end

@@ -1,5 +1,7 @@
 from __future__ import annotations
 
+import faulthandler
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -12,6 +14,15 @@ from themis_server.storage.memory import MemoryEngine
 from themis_server.storage.read_only_instance import ReadOnlyInstance
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
+
+
+@pytest.fixture
+def no_hang() -> Iterator[None]:
+    """Ends the process if RocksDB loops: it holds the GIL, so the usual time limit would not."""
+    assert sys.__stderr__ is not None
+    faulthandler.dump_traceback_later(120, exit=True, file=sys.__stderr__)
+    yield
+    faulthandler.cancel_dump_traceback_later()
 
 
 @pytest.fixture(params=["plaintext", "encrypted"])

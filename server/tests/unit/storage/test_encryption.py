@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-import faulthandler
 import os
 import re
 import shutil
-import sys
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
@@ -159,6 +157,7 @@ def test_content_behind_a_damaged_header_is_not_dropped(
         RocksEngine(tmp_path / "copy", role, binding=encrypted)
 
 
+@pytest.mark.usefixtures("no_hang")
 @pytest.mark.parametrize("role", Role)
 @pytest.mark.parametrize("awkward", ["the noise is a recyclable record", "the ciphertext ends in a zero"])
 def test_unwritten_zeros_are_told_from_ciphertext(
@@ -177,12 +176,8 @@ def test_unwritten_zeros_are_told_from_ciphertext(
         if encrypted.read(log)[len(content) + 6] == 5 if "noise" in awkward else stored[-1] == 0:
             break
 
-    faulthandler.dump_traceback_later(120, exit=True, file=sys.__stderr__)  # RocksDB would loop with the GIL held
-    try:
-        with closing(RocksEngine(tmp_path / "copy", role, binding=encrypted)) as engine:
-            assert engine.get(b"a") == b"value"
-    finally:
-        faulthandler.cancel_dump_traceback_later()
+    with closing(RocksEngine(tmp_path / "copy", role, binding=encrypted)) as engine:
+        assert engine.get(b"a") == b"value"
 
 
 def test_no_key_and_offset_is_used_twice(tmp_path: Path, encrypted: Binding) -> None:
