@@ -29,6 +29,18 @@ def encrypted_nodes(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture
+def plaintext_nodes(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Exempts a test from `--encrypted`."""
+    monkeypatch.delenv(node_keys.VARIABLE, raising=False)
+
+
+@pytest.fixture(params=["plaintext", "encrypted"])
+def nodes_of_both_kinds(request: pytest.FixtureRequest) -> None:
+    """Runs a test with plaintext nodes, and again with encrypted ones."""
+    request.getfixturevalue(f"{request.param}_nodes")
+
+
+@pytest.fixture
 def small_disk(tmp_path: Path) -> Iterator[Path]:
     """A file system of 96 MiB."""
     directory = tmp_path / "disk"

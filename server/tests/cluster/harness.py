@@ -19,7 +19,8 @@ from typing import Any
 import httpx
 
 from robustness import processes
-from tools import ports, previous
+from server.tests.process import SERVER
+from tools import node_keys, ports, previous
 from tools.cluster import forming, log, process
 from tools.cluster.state import ClusterState, NodeState
 
@@ -66,6 +67,8 @@ class Cluster:
         """Form a cluster in `directory`; end every process of it afterwards."""
         settings = {"cluster.node_lease_s": "3", "log.level": "info", **plan.pop("settings", {})}
         base = ports.block()
+        if plan.get("program"):  # an earlier release, which cannot encrypt
+            plan["encrypted"] = False
         state = forming.form(
             forming.Plan(directory=directory, nodes=nodes, base_port=base, settings=settings, **plan),
             lambda line: None,
@@ -164,6 +167,18 @@ class Cluster:
         process.spawn(node)
         process.wait_ready(node)
 
+    def encrypt(self, node: NodeState) -> None:
+        """Give a stopped node a key, and convert its data."""
+        forming.give_key(self.state, node)
+        done = subprocess.run([SERVER, "encrypt", *data_flags(node)], capture_output=True, text=True, check=False)
+        assert done.returncode == 0, done.stderr
+
+    def install(self, node: NodeState, program: str = "") -> None:
+        """Choose the release of a stopped node; under `--encrypted`, moving to this tree's also converts its data."""
+        node.program = program
+        if not program and node_keys.is_default():
+            self.encrypt(node)
+
     def whole(self) -> None:
         """Wait until every shard has a leader and all its replicas."""
         forming.wait_whole(self.state)
@@ -182,6 +197,12 @@ class Cluster:
 def newcomer(cluster: Cluster, name: str, token: str, **settings: str) -> NodeState:
     """Describe a node that joins the cluster, with a certificate of its CA."""
     return forming.newcomer(cluster.state, name, token, settings)
+
+
+def data_flags(node: NodeState) -> list[str]:
+    """Return the flags with which `themis-server` opens the data of a stopped node."""
+    key_file = node.settings.get("encryption.key_file")
+    return ["--data", node.data, *(["--encryption-key-file", key_file] if key_file else [])]
 
 
 def join_token(cluster: Cluster) -> str:

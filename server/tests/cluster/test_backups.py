@@ -9,6 +9,7 @@ from contextlib import suppress
 from pathlib import Path
 
 import httpx
+import pytest
 
 from server.tests import backup_data
 from server.tests.cluster.harness import Cluster, client
@@ -65,6 +66,7 @@ def test_every_scheduled_backup_is_consistent_and_the_schedule_survives_a_node(f
     assert repository.manifest(repository.finished()[-1]).parent is not None
 
 
+@pytest.mark.usefixtures("nodes_of_both_kinds")
 def test_three_nodes_with_one_down_restore_the_backup_of_one(
     fleet: Fleet, own_cluster: Cluster, tmp_path: Path
 ) -> None:

@@ -63,6 +63,7 @@ def test_who_may_not_join_is_refused_by_name(cluster: Cluster, tmp_path: Path) -
     assert cluster.ask(cluster.nodes[0], "GET", "/health/ready").status_code == 200
 
 
+@pytest.mark.usefixtures("encrypted_nodes")
 def test_a_node_joins_takes_part_is_drained_and_removed(own_cluster: Cluster) -> None:
     cluster = own_cluster
     with load(cluster, cluster.nodes[:1]) as written:
@@ -108,6 +109,7 @@ def test_a_node_joins_takes_part_is_drained_and_removed(own_cluster: Cluster) ->
         assert cluster.get(fourth, name).status_code == 200
 
 
+@pytest.mark.usefixtures("encrypted_nodes")
 def test_a_replica_that_missed_more_than_the_log_keeps_gets_a_snapshot(tmp_path: Path) -> None:
     settings = {"raft.log_retain_bytes": str(1 << 20), "raft.log_compact_bytes": str(1 << 20)}
     with Cluster.formed(tmp_path / "cluster", shards=2, settings=settings) as cluster:

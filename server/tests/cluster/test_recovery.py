@@ -15,7 +15,7 @@ from typing import Any
 
 import pytest
 
-from server.tests.cluster.harness import Cluster, Written, client, join_token, load, newcomer, until, urn
+from server.tests.cluster.harness import Cluster, Written, client, data_flags, join_token, load, newcomer, until, urn
 from tools import tree
 from tools.cluster import process
 from tools.cluster.state import ClusterError, NodeState
@@ -50,7 +50,7 @@ def recover(*arguments: object) -> subprocess.CompletedProcess[str]:
 
 def surveyed(node: NodeState, directory: Path, name: str = "") -> Path:
     """Survey a stopped node into a file."""
-    made = recover("survey", "--data", node.data)
+    made = recover("survey", *data_flags(node))
     assert made.returncode == 0, made.stderr
     file = directory / f"{name or node.id}.survey.json"
     file.write_text(made.stdout)
@@ -67,7 +67,7 @@ def planned(file: Path, surveys: Iterable[Path], lost: Iterable[NodeState], *fla
 
 def applied(node: NodeState, plan: Path) -> None:
     """Apply a plan to a stopped node."""
-    done = recover("apply", "--data", node.data, plan, _CONFIRM)
+    done = recover("apply", *data_flags(node), plan, _CONFIRM)
     assert done.returncode == 0, done.stderr
 
 
@@ -202,7 +202,7 @@ def test_one_survivor_of_three_goes_on_with_everything_that_it_had(own_cluster: 
     lost = lose(cluster, [cluster.nodes[0], cluster.nodes[2]])
     assert cluster.ask(survivor, "PUT", f"/entity/{urn()}", json={"a": 1}).status_code in (503, 504)
 
-    running = refused("survey", "--data", survivor.data)
+    running = refused("survey", *data_flags(survivor))
     assert "another process has the data directory" in running
     cluster.kill(survivor)
     file = tmp_path / "plan.json"
@@ -210,7 +210,7 @@ def test_one_survivor_of_three_goes_on_with_everything_that_it_had(own_cluster: 
     groups = planned(file, [survey], lost)
     assert {group["action"] for group in groups.values()} == {"rebuilt"}
     assert {group["node"] for group in groups.values()} == {survivor.id}
-    assert "nothing was changed" in refused("apply", "--data", survivor.data, file)
+    assert "nothing was changed" in refused("apply", *data_flags(survivor), file)
     assert survey.read_text() == surveyed(survivor, tmp_path, "again").read_text()
     applied(survivor, file)
     applied(survivor, file)
@@ -259,7 +259,7 @@ def test_the_survivor_that_has_more_goes_on_and_the_other_begins_anew(tmp_path: 
         assert all(group["discarded"] == [behind.id] for group in groups.values())
         assert "cannot be written" in refused("plan", *surveys, "--lost", names, "--out", file)
 
-        half = [sys.executable, "-c", _KILLED_HALF_WAY, "recover", "apply", "--data", ahead.data, str(file), _CONFIRM]
+        half = [sys.executable, "-c", _KILLED_HALF_WAY, "recover", "apply", *data_flags(ahead), str(file), _CONFIRM]
         assert subprocess.run(half, timeout=60, check=False).returncode == -signal.SIGKILL
         process.spawn(ahead)
         with pytest.raises(ClusterError, match="a recovery plan is only partly applied"):

@@ -8,6 +8,8 @@ import re
 import subprocess
 from pathlib import Path
 
+import pytest
+
 from server.tests.cluster.harness import ADMIN, Cluster, join_token, load, newcomer, until, urn
 from tools.cluster import process
 
@@ -45,6 +47,7 @@ def status(cluster: Cluster) -> dict:
     return cluster.ask(cluster.nodes[0], "GET", "/api/admin/rebalance").json()
 
 
+@pytest.mark.usefixtures("encrypted_nodes")
 def test_a_cluster_grows_by_the_commands_of_the_guide_and_survives_the_loss_of_its_controller(tmp_path: Path) -> None:
     with Cluster.formed(tmp_path, nodes=1, shards=2) as cluster:
         first = cluster.nodes[0]

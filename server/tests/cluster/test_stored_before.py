@@ -18,10 +18,13 @@ import pytest
 
 from server.tests.cluster import stored_models
 from server.tests.cluster.harness import Cluster, until, urn
+from themis_server.security.keyring import KEYRING, Keyring
+from themis_server.security.master_keys import read_key_file
 from themis_server.statemachine import collection_stats
 from themis_server.statemachine.machine import load_state
 from themis_server.statemachine.rules import NEWEST
 from themis_server.storage import keys
+from themis_server.storage.binding import Binding
 from themis_server.storage.read_only_instance import ReadOnlyInstance
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
@@ -129,9 +132,14 @@ def can_be_indexed(cluster: Cluster, node: NodeState) -> None:
     until(is_used, "all nodes to use the index")
 
 
+def _binding(node: NodeState) -> Binding:
+    key_file = node.settings.get("encryption.key_file")
+    return Binding(Keyring.unlock(Path(node.data) / KEYRING, read_key_file(Path(key_file))).keys if key_file else None)
+
+
 def goes_by_newest_rules(node: NodeState) -> None:
     """Check what a node that was stopped has on its disk."""
-    state = RocksEngine(Path(node.data) / "data", Role.STATE)
+    state = RocksEngine(Path(node.data) / "data", Role.STATE, binding=_binding(node))
     try:
         for group in range(1, _SHARDS + 1):
             assert load_state(state, group).rules == NEWEST, group
@@ -152,7 +160,7 @@ def test_one_node_killed_again_and_again_while_it_changes_over_has_everything(tm
         (node,) = cluster.nodes
         stored = fill(cluster, node)
         cluster.stop(node)
-        node.program = ""
+        cluster.install(node)
         for attempt in range(8):
             process.spawn(node)
             time.sleep(0.12 * attempt)  # each time a little further on its way
@@ -173,7 +181,7 @@ def test_three_nodes_that_lose_power_while_they_change_over_have_everything(tmp_
         for node in cluster.nodes:
             stored_models.indexes_are_sound(cluster.nodes[0])  # by the judgement of both releases
             cluster.stop(node)
-            node.program = ""
+            cluster.install(node)
             cluster.start(node)
             cluster.whole()
             stored_models.places_are_found(cluster, node)
@@ -202,7 +210,7 @@ def test_a_cluster_that_was_stopped_as_a_whole_starts_as_the_new_release(tmp_pat
         for node in cluster.nodes:
             cluster.stop(node)
         for node in cluster.nodes:
-            node.program = ""
+            cluster.install(node)
             process.spawn(node)
         for node in cluster.nodes:
             process.wait_ready(node)
@@ -224,7 +232,7 @@ def _all_go_by_newest_rules(cluster: Cluster) -> None:
 
 def _has_gone_on(node: NodeState) -> bool:
     """Look into the files of a node while it runs."""
-    state = ReadOnlyInstance(Path(node.data) / "data", Path(node.data).with_suffix(".notes"))
+    state = ReadOnlyInstance(Path(node.data) / "data", Path(node.data).with_suffix(".notes"), binding=_binding(node))
     state.catch_up(0)
     reader = SimpleNamespace(get=lambda key: state.multi_get([key])[0])
     return all(

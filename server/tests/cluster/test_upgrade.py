@@ -99,7 +99,7 @@ def clients(cluster: Cluster, number: int = 4) -> Iterator[Told]:
 def restart_as(cluster: Cluster, node: NodeState, program: str) -> None:
     """Stop a node cleanly and start it as another release, then wait as the manual says."""
     cluster.stop(node)
-    node.program = program
+    cluster.install(node, program)
     cluster.start(node)
     assert _runs_before(node) == (program != "")
     cluster.whole()
@@ -136,6 +136,7 @@ def test_a_rolling_upgrade_under_load_fails_no_call_and_loses_nothing(tmp_path: 
         stored_models.geo_index_is_rebuilt(cluster.nodes[0])
 
 
+@pytest.mark.usefixtures("plaintext_nodes")
 def test_a_node_goes_back_while_the_upgrade_is_under_way(tmp_path: Path, before: str) -> None:
     """Two of three are upgraded, one of them goes back, and in the end all do: no step needs the one after it."""
     with Cluster.formed(tmp_path / "cluster", program=before) as cluster:
@@ -307,6 +308,8 @@ def _joined(cluster: Cluster, name: str, program: str, *, through: NodeState) ->
     """Have a node of a release join, and wait until it has replicas."""
     node = newcomer(cluster, name, join_token(cluster), **{"cluster.join": through.peer})
     node.program = program
+    if program:
+        node.settings.pop("encryption.key_file", None)
     cluster.start(node)
     cluster.nodes.append(node)
     until(lambda: _voters(cluster, node) >= 2, f"replicas on {name}", 60)
@@ -347,7 +350,7 @@ def _miss_much(cluster: Cluster, lagging: NodeState, *, as_program: str, collect
         cluster.put_all(others[0], {name: {"text": "x" * 2000} for name in names[start : start + 500]})
         time.sleep(0.6)  # the log is looked at for compaction twice a second
     installed = _installed(lagging)
-    lagging.program = as_program
+    cluster.install(lagging, as_program)
     cluster.start(lagging)
     until(lambda: _installed(lagging) > installed, "a snapshot", 60)
     cluster.whole()

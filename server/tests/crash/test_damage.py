@@ -10,6 +10,8 @@ import pytest
 
 from server.tests.process import Fleet, Node, StartFailed, wait_for
 from server.tests.rawhttp import exchange, request
+from themis_server.security.encrypted_files import HEADER_BYTES
+from tools import node_keys
 from tools.matrices import sample
 
 _PREFIX = "urn:themis:document:damage:things:00000000-0000-4000-8000-"
@@ -80,6 +82,7 @@ def crashed(fleet: Fleet) -> Node:
 
 
 @pytest.mark.parametrize("cut", sample([1, 100, 300]))
+@pytest.mark.usefixtures("nodes_of_both_kinds")
 def test_a_torn_last_record_of_the_log_is_cut(fleet: Fleet, cut: int) -> None:
     # A crash in the middle of a log write: the record is not whole, so it was not synced, so it was not applied either.
     node = fleet.start(settings=_QUIET)
@@ -142,6 +145,7 @@ def test_a_flipped_byte_before_the_tail_of_the_log_is_refused(crashed: Node, par
 
 
 @pytest.mark.parametrize("part", sample([0.1, 0.5, 0.9]))
+@pytest.mark.usefixtures("nodes_of_both_kinds")
 def test_a_flipped_byte_in_the_log_of_the_state_is_made_good_from_the_raft_log(crashed: Node, part: float) -> None:
     log = _newest(crashed.data / "data", ".log")
     _flip(log, int(log.stat().st_size * part))
@@ -172,7 +176,8 @@ def test_a_flipped_byte_in_a_file_of_the_state_is_never_served(fleet: Fleet, par
     assert node.stop() == 0
     files = sorted((node.data / "data").glob("*.sst"), key=lambda file: file.stat().st_size)
     assert files, "a clean stop flushes"
-    _flip(files[-1], int(files[-1].stat().st_size * part))
+    header_bytes = HEADER_BYTES if node_keys.is_default() else 0
+    _flip(files[-1], header_bytes + int((files[-1].stat().st_size - header_bytes) * part))
     node.expected_errors = {"request.failed", "node.fatal"}
     refused = node.start_or_refusal()
     if refused is not None:

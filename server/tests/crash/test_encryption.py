@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
+import os
+import shutil
+import signal
 import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -83,4 +87,46 @@ def test_a_node_without_a_key_shows_the_markers_until_it_is_converted(fleet: Fle
 
     assert exposed(node) == set()
     node.settings["encryption.key_file"] = key_file
+    check(node.start())
+
+
+_KILLED_IN_THE_STATE = """
+import os, signal, sys
+from themis_server.cli import main
+
+def kill(event, arguments):
+    if event == "os.rename" and "/data/MANIFEST" in str(arguments[1]):
+        os.kill(os.getpid(), signal.SIGKILL)
+
+sys.addaudithook(kill)
+main(sys.argv[1:])
+"""
+
+
+@pytest.mark.usefixtures("plaintext_nodes")
+def test_a_conversion_outlasts_a_kill_and_a_full_disk(fleet: Fleet, key_file: Path, small_disk: Path) -> None:
+    node = fleet.start(data=small_disk / "node", settings={"storage.disk_reserve_bytes": 0})
+    fill(node)
+    node.kill()
+    node.settings["encryption.key_file"] = key_file
+    encrypt = ["encrypt", "--data", str(node.data), "--encryption-key-file", str(key_file)]
+
+    def fails_on_a_full_disk(free_bytes: int) -> None:
+        with (small_disk / "ballast").open("wb") as ballast:
+            os.posix_fallocate(ballast.fileno(), 0, shutil.disk_usage(small_disk).free - free_bytes)
+        done = subprocess.run([SERVER, *encrypt], capture_output=True, text=True, check=False)
+        assert (done.returncode, "No space left" in done.stderr, "Traceback" in done.stderr) == (1, True, False)
+        (small_disk / "ballast").unlink()
+
+    fails_on_a_full_disk(0)
+    killed = subprocess.run([sys.executable, "-c", _KILLED_IN_THE_STATE, *encrypt], check=False)
+    assert killed.returncode == -signal.SIGKILL
+    fails_on_a_full_disk(4096)
+    refused = node.start_or_refusal()
+    assert refused is not None
+    assert "partly encrypted" in refused.output
+
+    themis_server(*encrypt)
+
+    assert exposed(node) == set()
     check(node.start())

@@ -79,6 +79,7 @@ def test_below_the_reserve_writes_are_refused_and_reads_go_on(small_disk: Path, 
         fleet.check_logs()
 
 
+@pytest.mark.usefixtures("nodes_of_both_kinds")
 def test_a_disk_that_is_really_full_loses_nothing(small_disk: Path, tmp_path: Path) -> None:
     with Fleet(tmp_path / "logs") as fleet:
         # Events are to expire at once: clean-up needs space too, and must not bring the node down for the lack of it.

@@ -28,6 +28,7 @@ def _verify(node: Node, load: Load) -> None:
 
 
 @pytest.mark.timeout(3600)
+@pytest.mark.usefixtures("nodes_of_both_kinds")
 def test_kill_9_under_load_loses_nothing(fleet: Fleet, request: pytest.FixtureRequest) -> None:
     kills = int(request.config.getoption("--kills"))
     seed = int(request.config.getoption("--fuzz-seed"))

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import errno
+import itertools
 import json
 import os
 import shutil
@@ -235,3 +237,32 @@ def test_a_kill_at_any_step_of_a_conversion_loses_nothing(
         check_whole(copy, key)
 
     assert outcomes == {"plaintext", "refused"}
+
+
+def test_a_conversion_that_fails_at_any_step_says_so_and_is_finished_by_the_next(
+    tmp_path: Path, key: Encryption, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    original = populate(tmp_path / "original", NO_KEY)
+    monkeypatch.setattr(os, "fsync", lambda _: None)  # for speed
+
+    def convert(path: Path, failing_step: int) -> int:
+        steps = itertools.count()
+
+        def step(call: Callable[..., object], *arguments: object, **options: object) -> object:
+            if next(steps) == failing_step:
+                raise OSError(errno.EIO, "Input/output error")
+            return call(*arguments, **options)
+
+        with monkeypatch.context() as patch:
+            for name in ("fsync", "replace", "unlink", "write"):
+                patch.setattr(os, name, partial(step, getattr(os, name)))
+            encrypt(path, key)
+        return next(steps)
+
+    for failing_step in sample(range(convert(shutil.copytree(original, tmp_path / "counted"), -1))):
+        path = shutil.copytree(original, tmp_path / f"failed-{failing_step}")
+        with pytest.raises(DataDirectoryError, match="Input/output error"):
+            convert(path, failing_step)
+        encrypt(path, key)
+        assert files_with(MARKER, path) == []
+        check_whole(path, key)
