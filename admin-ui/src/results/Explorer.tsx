@@ -8,7 +8,7 @@ import { Choice } from "@/ui/controls";
 import { type Column, DataTable } from "@/ui/DataTable";
 import { ErrorAlert } from "@/ui/ErrorAlert";
 import { Hint, Row, WithAside } from "@/ui/layout";
-import { INK, seriesColour } from "@/ui/theme";
+import { INK, seriesColor } from "@/ui/theme";
 import { abbreviate, count, counted } from "@/values/format";
 import { member } from "@/values/json";
 import { GraphDrawing } from "./GraphDrawing";
@@ -58,7 +58,7 @@ function labelOf({ collection, count: edges, sample }: Link, choice: string): st
     return choice.startsWith(".") ? abbreviate(member(sample, choice.slice(1))) : collection;
 }
 
-function Legend({ vertices, links, colour }: Network & { colour: (vertex: Vertex) => string }) {
+function Legend({ vertices, links, color }: Network & { color: (vertex: Vertex) => string }) {
     const tally = (things: { collection: string }[]) => [...Map.groupBy(things, ({ collection }) => collection)];
     const line = { flexWrap: "nowrap", overflowWrap: "anywhere" };
     return (
@@ -67,7 +67,7 @@ function Legend({ vertices, links, colour }: Network & { colour: (vertex: Vertex
             {[...Map.groupBy(vertices, ({ collection }) => collection)].map(([collection, [first, ...rest]]) => (
                 <Row key={collection} sx={line}>
                     <svg aria-hidden width={12} height={12} style={{ flex: "none" }}>
-                        <circle cx={6} cy={6} r={6} fill={first && colour(first)} />
+                        <circle cx={6} cy={6} r={6} fill={first && color(first)} />
                     </svg>
                     {collection || "(no collection)"} <Hint sx={{ ml: "auto" }}>{count(rest.length + 1)}</Hint>
                 </Row>
@@ -107,7 +107,7 @@ export function Explorer({ namespace, vertices, links, asTable, isBehind, steps,
     const selected = vertices.find(({ id }) => id === selectedId);
     const collections = [...new Set(vertices.map(({ collection }) => collection))];
     const caption = (vertex: Vertex) => vertexCaption(vertex, label);
-    const colour = ({ collection }: Vertex) => seriesColour(collections.indexOf(collection));
+    const color = ({ collection }: Vertex) => seriesColor(collections.indexOf(collection));
     const isBusy = isBehind || (attempt !== undefined && !attempt.expansion && !attempt.error);
 
     // Unless all are asked for, only as many links are labeled as can be read.
@@ -177,7 +177,7 @@ export function Explorer({ namespace, vertices, links, asTable, isBehind, steps,
                     <ErrorAlert error={last?.error} />
                 </VertexDetails>
             ) : (
-                <Legend vertices={vertices} links={links} colour={colour} />
+                <Legend vertices={vertices} links={links} color={color} />
             )}
         </Stack>
     );
@@ -242,7 +242,7 @@ export function Explorer({ namespace, vertices, links, asTable, isBehind, steps,
             vertices={vertices}
             links={links}
             caption={caption}
-            colour={colour}
+            color={color}
             linkLabel={linkLabel}
             selected={selected}
             onSelect={(vertex) => select(vertex?.id)}

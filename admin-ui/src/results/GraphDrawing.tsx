@@ -8,7 +8,7 @@ import { Viewport } from "./Viewport";
 
 interface Props extends Network {
     caption: (vertex: Vertex) => string;
-    colour: (vertex: Vertex) => string;
+    color: (vertex: Vertex) => string;
     /** Empty for a link without a label. */
     linkLabel: (link: Link) => string;
     selected?: Vertex;
@@ -131,7 +131,7 @@ function Links({
 }
 
 export function GraphDrawing(props: Props) {
-    const { vertices, links, caption, colour, linkLabel, selected, onSelect, onExpand, controls, aside } = props;
+    const { vertices, links, caption, color, linkLabel, selected, onSelect, onExpand, controls, aside } = props;
     const id = useId();
     const [xs, ys] = [vertices.map(({ x }) => x), vertices.map(({ y }) => y)];
     // Captions are wider than their vertices.
@@ -195,8 +195,8 @@ export function GraphDrawing(props: Props) {
                         <circle
                             r={7}
                             opacity={isFar(vertex) ? 0.4 : 1}
-                            stroke={colour(vertex)}
-                            fill={vertex.labels ? colour(vertex) : INK.ground}
+                            stroke={color(vertex)}
+                            fill={vertex.labels ? color(vertex) : INK.ground}
                         />
                         <text
                             y={vertex === selected ? 27 : 21}

@@ -1,6 +1,6 @@
 import { Bar, CartesianGrid, ComposedChart, Legend, Line, Tooltip, XAxis, YAxis } from "recharts";
 import { abbreviate, count, moment } from "@/values/format";
-import { INK, seriesColour } from "./theme";
+import { INK, seriesColor } from "./theme";
 
 export interface Point {
     x: number | string;
@@ -22,7 +22,7 @@ interface Props {
     words?: (value: number) => string;
 }
 
-// Lines differ by more than their colour.
+// Lines differ by more than their color.
 const DASHES = [undefined, "7 3", "2 3", "10 3 2 3", "4 6"];
 const HOUR_MS = 3_600_000;
 const TICK = { fill: INK.faint, fontSize: 12 };
@@ -85,17 +85,15 @@ export function Chart({ label, series, points, axis, bars, joined, fitted, heigh
                         (step) => typeof points[index + step]?.values[at] === "number",
                     );
                     const isAlone = joined ? lengths[at] === 1 : !before && !after;
-                    return here && isAlone ? (
-                        <circle key={index} cx={cx} cy={cy} r={2} fill={seriesColour(at)} />
-                    ) : null;
+                    return here && isAlone ? <circle key={index} cx={cx} cy={cy} r={2} fill={seriesColor(at)} /> : null;
                 };
                 return bars ? (
-                    <Bar key={at} {...shared} fill={seriesColour(at)} maxBarSize={56} />
+                    <Bar key={at} {...shared} fill={seriesColor(at)} maxBarSize={56} />
                 ) : (
                     <Line
                         key={at}
                         {...shared}
-                        stroke={seriesColour(at)}
+                        stroke={seriesColor(at)}
                         strokeWidth={2}
                         strokeDasharray={DASHES[at % DASHES.length]}
                         dot={dot}

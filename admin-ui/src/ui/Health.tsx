@@ -8,7 +8,7 @@ const LOOKS = {
     down: ["error.main", mdiCloseOctagon],
 } as const;
 
-/** A health state as shape, colour and text, so that it does not depend on any one of them. */
+/** A health state as shape, color and text, so that it does not depend on any one of them. */
 export function Health({ is, children = is }: { is: keyof typeof LOOKS; children?: string }) {
     const [color, icon] = LOOKS[is];
     return (

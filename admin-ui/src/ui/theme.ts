@@ -1,4 +1,4 @@
-/** The theme. Every text colour has a contrast ratio of 4.5 on both backgrounds of its scheme. */
+/** The theme. Every text color has a contrast ratio of 4.5 on both backgrounds of its scheme. */
 
 import { createTheme } from "@mui/material";
 
@@ -15,7 +15,7 @@ export const INK = {
 };
 
 const SERIES = ["primary", "warning", "success", "secondary", "error", "info"];
-export const seriesColour = (at: number): string => `var(--mui-palette-${SERIES[at % SERIES.length] ?? ""}-main)`;
+export const seriesColor = (at: number): string => `var(--mui-palette-${SERIES[at % SERIES.length] ?? ""}-main)`;
 
 export const PALETTES = {
   light: {

@@ -26,7 +26,7 @@ const COLUMNS: Column<Node>[] = [
     { name: "Node", value: (node) => node.node_id },
     { name: "Health", value: (node) => node.health, cell: (node) => <NodeHealth node={node} /> },
     { name: "State", value: (node) => node.state },
-    { name: "Data centre", value: (node) => node.datacenter },
+    { name: "Datacenter", value: (node) => node.datacenter },
     { name: "Rack", value: (node) => node.rack },
     figures("Replicas", held, count),
     figures("Leads", (node) => node.replicas.leaders, count),
@@ -116,7 +116,7 @@ export function Nodes({ query, shards }: { query: UseQueryResult<Node[]>; shards
                     ) : (
                         grouped(nodes, "datacenter").map(([datacenter, there]) => (
                             <Stack key={datacenter} spacing={1}>
-                                <Typography variant="h3">Data centre {datacenter}</Typography>
+                                <Typography variant="h3">Datacenter {datacenter}</Typography>
                                 <Tiles
                                     least={300}
                                     sx={{ gridTemplateColumns: "repeat(auto-fit, minmax(min(300px, 100%), 1fr))" }}
