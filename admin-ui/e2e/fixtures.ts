@@ -1,5 +1,5 @@
 import { test as base, expect } from "@playwright/test";
-import { Cluster } from "./cluster";
+import { Cluster, python } from "./cluster";
 import { User } from "./user";
 
 export const LINK = process.env.CONSOLE_LINK ?? "";
@@ -49,3 +49,14 @@ export const test = base.extend<Fixtures>({
 
 export const entity = (namespace: string, collection: string, key: string) =>
   `/namespaces/${namespace}/collections/${collection}/entities/${encodeURIComponent(key)}`;
+
+/** Skips the test on a machine that cannot build themis-rocks. Elsewhere `./themis test` has installed it. */
+export async function needEncryption(): Promise<void> {
+  const obstacle = await python(
+    "-c",
+    `from importlib.util import find_spec
+from tools import rocks
+print(not find_spec("themis_rocks") and rocks.obstacle() or "", end="")`,
+  );
+  test.skip(obstacle !== "", `NOT TESTED: ${obstacle}`);
+}

@@ -5,6 +5,7 @@ import { nodesQuery, statusQuery } from "@/api/cluster";
 import { Hint, Row } from "@/ui/layout";
 import { counted } from "@/values/format";
 import { Backups } from "./Backups";
+import { Encryption } from "./Encryption";
 import { Nodes } from "./Nodes";
 import { Rebalancing } from "./Rebalancing";
 import { Shards } from "./Shards";
@@ -39,6 +40,7 @@ export default function TopologyPage() {
                 unsettled={data?.unsettled}
             />
             <Backups />
+            <Encryption />
         </Stack>
     );
 }

@@ -1,0 +1,68 @@
+/** Three plaintext nodes, of which one is converted as the page advises. */
+
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect } from "@playwright/test";
+import { Cluster, python } from "./cluster";
+import { needEncryption, test as base } from "./fixtures";
+
+const MARKUP = "<b>notes.txt";
+
+const test = base.extend({
+  cluster: async ({}, use) => {
+    await needEncryption();
+    const cluster = await Cluster.planned();
+    await cluster.do("up", "--nodes", "3", "--shards", "1", "--port", String(cluster.port));
+    await use(cluster);
+    await cluster.remove();
+  },
+});
+
+/** Encrypts a stopped node, and adds the key to the settings of its next start. */
+async function convert(cluster: Cluster, id: string): Promise<void> {
+  const [key, file] = [join(cluster.data, `${id}.key`), join(cluster.data, "cluster.json")];
+  await python(".venv/bin/themis-server", "keys", "new", key);
+  await python(".venv/bin/themis-server", "encrypt", "--data", join(cluster.data, id), "--encryption-key-file", key);
+  const state = JSON.parse(readFileSync(file, "utf8")) as { nodes: { id: string; settings: Record<string, string> }[] };
+  for (const node of state.nodes) if (node.id === id) node.settings["encryption.key_file"] = key;
+  writeFileSync(file, JSON.stringify(state));
+}
+
+test("coverage and key ages follow a conversion and a stray file", async ({ user, page, cluster }) => {
+  const panel = user.the("region", "Encryption at rest");
+  const card = (node: number) => user.the("article", `Encryption of node-${node}`);
+  const coverage = (node: number) => user.the("progressbar", `Coverage of node-${node}`);
+
+  await user.visit("topology");
+  await expect(panel).toContainText(/No node is encrypted.*themis-server encrypt/);
+
+  await cluster.do("stop", "2");
+  await user.press("Check again");
+  await expect(card(2)).toContainText("does not answer");
+  await expect(coverage(2)).toBeHidden();
+  await expect(panel).toContainText("The coverage of node-2 is unknown.");
+
+  await convert(cluster, "node-2");
+  await cluster.do("start", "2");
+  await expect(coverage(2)).toHaveAttribute("aria-valuenow", "100");
+  await expect(card(2)).toContainText(/^node-2encrypted.*Master key: set \d+ (s|min) ago · Recovery key: none/);
+  await expect(card(1)).toContainText(/^node-1not encrypted0 %0 B of /);
+  await expect(panel).toContainText("replicas on node-1, node-3 are plaintext.");
+  await card(2).getByText("readable by design").click();
+  await expect(user.the("table", "Readable files of node-2")).toContainText("keyring.json");
+
+  const stray = join(cluster.data, "node-2", MARKUP);
+  writeFileSync(stray, "x".repeat(2048));
+  await page.clock.setFixedTime(Date.now() + 40 * 86_400_000);
+  await user.press("Check again");
+  await expect(card(2)).toContainText(/partly encrypted.*Master key: set 40 days ago/);
+  await expect(coverage(2)).not.toHaveAttribute("aria-valuenow", "100");
+  await expect(user.cells("Data keys of node-2")).toContainText(["1 (current)", "40 days"]);
+  await card(2).getByText("1 plaintext file").click();
+  await expect(user.cells("Plaintext files of node-2")).toContainText([MARKUP, "2 KiB"]);
+  rmSync(stray);
+
+  expect(await user.barriers()).toEqual([]);
+  await page.setViewportSize({ width: 320, height: 800 });
+  await expect.poll(() => page.evaluate(() => document.documentElement.scrollWidth)).toBe(320);
+});
