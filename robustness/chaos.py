@@ -39,7 +39,7 @@ from robustness.suites.transactions import TransactionSuite
 from robustness.timeline import Timeline, watch
 from robustness.undo import Undo
 from tools import node_keys, ports, tree
-from tools.cluster import forming, state
+from tools.cluster import access, forming, state
 from tools.cluster.state import ClusterError
 from tools.progress import Step
 
@@ -62,14 +62,14 @@ def main(arguments: list[str] | None = None) -> int:
     if unknown:
         print(f"There is no fault {', '.join(sorted(unknown))}; see --list.", file=sys.stderr)
         return 2
-    if options.suite == "moves" and (options.data or options.faults or options.minutes):
-        print("The suite moves takes --moves, and none of --data, --faults and --minutes.", file=sys.stderr)
+    if options.suite == "moves" and (options.data or options.faults or options.minutes or options.enforced):
+        print("The suite moves takes --moves, and none of --data, --faults, --minutes and --enforced.", file=sys.stderr)
         return 2
     if options.suite != "moves" and (options.moves or options.no_crashes or options.length):
         print("--moves, --no-crashes and --length need --suite moves.", file=sys.stderr)
         return 2
-    if options.encrypted and options.data:
-        print("--encrypted is for a new cluster, not for the one in --data.", file=sys.stderr)
+    if (options.encrypted or options.enforced) and options.data:
+        print("--encrypted and --enforced are for a new cluster, not for the one in --data.", file=sys.stderr)
         return 2
     try:
         found = _run_moves(options) if options.suite == "moves" else _run_faults(options)
@@ -106,6 +106,7 @@ def parser() -> argparse.ArgumentParser:
     )
     made.add_argument("--shards", metavar="N", type=int, default=6, help="its shards (default: 6)")
     made.add_argument("--encrypted", action="store_true", help="encrypt its nodes at rest")
+    made.add_argument("--enforced", action="store_true", help="enforce access control; the clients get a token")
     made.add_argument("--data", metavar="DIR", type=Path, help="work on the cluster in DIR instead, which must run")
     made.add_argument(
         "--seed", metavar="N", type=int, default=0, help="what chance is drawn from (default: of the time)"
@@ -192,7 +193,8 @@ def _cluster(
         step.done(f"{options.nodes} nodes")
         cluster = Cluster(formed, undo, disposable=True)
         try:
-            yield cluster
+            with access.enforced(formed) if options.enforced else contextlib.nullcontext():
+                yield cluster
         finally:
             if cluster.network is not None:
                 cluster.network.leave()

@@ -8,6 +8,8 @@ import re
 from typing import Any
 from urllib.parse import urlsplit
 
+from tools import credentials
+
 _TIMEOUT_S = 1.0
 
 
@@ -16,7 +18,7 @@ def ask(endpoint: str, path: str, timeout_s: float = _TIMEOUT_S) -> tuple[int, b
     parts = urlsplit(endpoint)
     connection = http.client.HTTPConnection(parts.hostname or "", parts.port or 80, timeout=timeout_s)
     try:
-        connection.request("GET", path)
+        connection.request("GET", path, headers=credentials.authorization())
         answer = connection.getresponse()
         return answer.status, answer.read()
     except (OSError, http.client.HTTPException):

@@ -76,6 +76,9 @@ def table(report: Report) -> str:
     lines += [f"{count:>10,} {name}" for name, count in sorted(totals.items())]
     tried = f"{sum(each.result == 'pass' for each in report.rounds)} of {len(report.rounds)} rounds passed"
     operations = sum(each.operations for each in report.rounds)
+    if operations:
+        served = sum(each.outcomes.get(name, 0) for each in report.rounds for name in ("ok", "conflict"))
+        lines.append(f"availability: {served / operations:.3%} of the operations were ok or conflicts, after retries")
     lines.append(f"{tried}, {len(report.skipped)} not tried; {operations:,} operations in {report.took_s:,.0f} s")
     return "\n".join(lines)
 

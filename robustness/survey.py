@@ -16,6 +16,7 @@ from robustness.workloads.callers import NAMESPACE
 from robustness.workloads.client import VALUE
 from themis.transport.message import Endpoint, Request, TransportFailure
 from themis.transport.streams import StreamTransport
+from tools import credentials
 
 _PAGE: Final = 1000
 _TIMEOUT_S: Final = 20.0
@@ -41,8 +42,9 @@ async def listing(endpoint: str, collection: str, consistency: Consistency) -> l
                 f"/namespaces/{NAMESPACE}/collections/{collection}/entities?limit={_PAGE}"
                 f"&consistency={consistency}{cursor}"
             )
+            request = Request("GET", Endpoint.parse(endpoint), target, credentials.authorization())
             try:
-                answer = await transport.asend(Request("GET", Endpoint.parse(endpoint), target, {}), _TIMEOUT_S)
+                answer = await transport.asend(request, _TIMEOUT_S)
             except TransportFailure as failure:
                 raise SurveyFailed(f"{endpoint}: {failure}") from failure
             if answer.status == 404:

@@ -377,7 +377,7 @@ def _fmt(_options: argparse.Namespace, _rest: list[str]) -> int:
 
 def _bench(_options: argparse.Namespace, rest: list[str]) -> int:
     bootstrap.ensure("tests")
-    if {"--encrypted", "encryption"} & set(rest):
+    if {"--encrypted", "encryption", "secured"} & set(rest):
         bootstrap.ensure("encryption")
     return _module("benchmarks", rest)
 

@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 import os
+from typing import Final
+
+VARIABLE: Final = "THEMIS_TOKEN"
 
 
 def authorization() -> dict[str, str]:
     """Return the header for THEMIS_TOKEN, or none; exits if the variable holds something else than a token."""
-    token = os.environ.get("THEMIS_TOKEN", "").strip()
+    token = os.environ.get(VARIABLE, "").strip()
     if not all("!" <= letter <= "~" for letter in token):  # http.client would put it into its error message
         raise SystemExit("THEMIS_TOKEN must be a single token, without spaces or line breaks")
     return {"Authorization": f"Bearer {token}"} if token else {}

@@ -23,6 +23,7 @@ from themis.retry import RetryBudget, RetryPolicy
 from themis.transport.message import Endpoint, FailureKind, Request, Response, TransportFailure
 from themis.transport.streams import StreamTransport
 from themis.urn import Urn
+from tools import credentials
 
 MODEL: Final = "document"
 NAMESPACE: Final = "chaos"
@@ -168,7 +169,7 @@ class RawCaller:
         while (left_s := deadline_s - time.monotonic()) > _SHORTEST_ATTEMPT_S:
             attempts += 1
             endpoint = self._endpoints[self._current]
-            request = Request(method, endpoint, target, dict(headers), body)
+            request = Request(method, endpoint, target, {**headers, **credentials.authorization()}, body)
             again = True
             try:
                 response = await self._transport.asend(request, min(self._attempt_timeout_s, left_s))
