@@ -13,7 +13,7 @@ from typing import Literal
 from benchmarks import process, rounds, servers
 from benchmarks.load import requests, wrk
 from themis.placement import TokenTable
-from tools import ports
+from tools import credentials, node_keys, ports
 from tools.cluster import forming
 from tools.cluster import process as nodes
 from tools.cluster.state import ClusterError, ClusterState, EtcdState, NodeState
@@ -80,6 +80,11 @@ class Cluster:
     def port(self) -> int:
         """The client port of the first node, for a client that asks any."""
         return self.nodes[0].client_port
+
+    @property
+    def authorization(self) -> str:
+        """The header that requests need while it enforces access; otherwise empty."""
+        return credentials.authorization().get("Authorization", "")
 
     def leaders(self) -> Leaders:
         """Read who leads, from the first node that answers; raises `ServerError` if none does."""
@@ -150,6 +155,7 @@ def running(
     shards: int = 8,
     replicas: int = 3,
     metadata: Literal["embedded", "etcd"] = "embedded",
+    encrypted: bool = False,
     **settings: str,
 ) -> Iterator[Cluster]:
     """Form a cluster, wait until its leaders are spread, and end it at once afterwards.
@@ -160,6 +166,7 @@ def running(
         shards: Shards.
         replicas: Of each shard, as far as there are nodes.
         metadata: The metadata store.
+        encrypted: Whether its nodes are encrypted even without `--encrypted`.
         settings: What differs from the defaults on all nodes, `section__key="value"`.
 
     Raises:
@@ -172,6 +179,7 @@ def running(
         shards=shards,
         replicas=replicas,
         metadata=metadata,
+        encrypted=encrypted or node_keys.is_default(),
         settings={name.replace("__", "."): value for name, value in settings.items()},
     )
     begun_s = time.monotonic()

@@ -146,12 +146,12 @@ def kill(process: subprocess.Popen[bytes]) -> None:
     process.wait()
 
 
-def ask(port: int, method: str, path: str, body: bytes | None = None) -> tuple[int, bytes]:
+def ask(port: int, method: str, path: str, body: bytes | None = None, *, authorization: str = "") -> tuple[int, bytes]:
     """Send one request; returns status and body."""
     connection = http.client.HTTPConnection(HOST, port, timeout=_ASK_TIMEOUT_S if body is None else 60.0)
     try:
         headers = {"Content-Type": "application/json"} if body is not None else {}
-        connection.request(method, path, body, headers)
+        connection.request(method, path, body, headers | ({"Authorization": authorization} if authorization else {}))
         answer = connection.getresponse()
         return answer.status, answer.read()
     finally:

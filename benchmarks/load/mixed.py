@@ -29,7 +29,7 @@ def streams(cluster: Cluster, folder: Path, keys: Sequence[str], shares: dict[st
         keys: What is read and written over.
         shares: How much of it is which kind: strong reads and writes at the leaders, lagging reads at the others.
     """
-    led = cluster.leaders().by_node(keys)
+    led, authorization = cluster.leaders().by_node(keys), cluster.authorization
     made: list[Stream] = []
     for kind, share in shares.items():
         aims = []
@@ -38,19 +38,19 @@ def streams(cluster: Cluster, folder: Path, keys: Sequence[str], shares: dict[st
             if kind in (EVENTUAL, BOUNDED):
                 own = [index for other, indexes in led.items() if other != node.id for index in indexes]
             if own:
-                file = requests.write_file(
-                    folder / f"{kind}-{node.id}.requests", (_request(kind, keys[index], index) for index in own)
-                )
+                asked = (request(kind, keys[index], index, authorization) for index in own)
+                file = requests.write_file(folder / f"{kind}-{node.id}.requests", asked)
                 aims.append(WeightedTarget(node.client_host, node.client_port, str(file), len(own)))
         made.append(Stream(kind, share, aims))
     return made
 
 
-def _request(kind: str, key: str, index: int) -> bytes:
+def request(kind: str, key: str, index: int, authorization: str = "") -> bytes:
+    """Write the request of one kind for the key at a place."""
     path = requests.entity_path(key)
     if kind == WRITE:
-        return requests.send("PUT", path, documents.document(index))
-    return requests.get(path if kind == READ else f"{path}?consistency={kind}")
+        return requests.send("PUT", path, documents.document(index), authorization=authorization)
+    return requests.get(path if kind == READ else f"{path}?consistency={kind}", authorization=authorization)
 
 
 def run(plan: Plan) -> LoadReport:

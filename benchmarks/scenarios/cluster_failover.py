@@ -18,6 +18,7 @@ from benchmarks.load.paced import Plan, quantile
 from benchmarks.load.preload import fill
 from benchmarks.servers import ServerError
 from themis import AsyncThemisClient, ThemisError
+from tools import credentials
 from tools.cluster import forming
 from tools.cluster import process as nodes
 from tools.cluster.state import NodeState
@@ -48,16 +49,19 @@ class _FailoverTimes:
 
 
 def run(bench: Bench) -> list[Figure]:
-    """Kill each node in turn while requests come in, wait for the writes, start it again, wait until all is whole."""
-    kills = _KILLS_QUICK if bench.effort is rounds.QUICK else _KILLS
+    """Measure a new cluster."""
     keys = documents.uuids(min(bench.stored, 20_000))
-    taken = _FailoverTimes()
     with clusters.running(bench.scratch / "cluster") as cluster:
         fill(cluster.port, keys)
-        victims = itertools.cycle(cluster.nodes)
-        for number in range(1, kills + 1):
-            _kill_one(bench, cluster, next(victims), keys, number, taken)
-            bench.say(f"kill {number} of {kills}: all shards take writes after {taken.slowest_s[-1]:.2f} s")
+        return measure(bench, cluster, keys, _KILLS_QUICK if bench.effort is rounds.QUICK else _KILLS)
+
+
+def measure(bench: Bench, cluster: clusters.Cluster, keys: Sequence[str], kills: int) -> list[Figure]:
+    """Kill each node in turn while requests come in, wait for the writes, start it again, wait until all is whole."""
+    taken, victims = _FailoverTimes(), itertools.cycle(cluster.nodes)
+    for number in range(1, kills + 1):
+        _kill_one(bench, cluster, next(victims), keys, number, taken)
+        bench.say(f"kill {number} of {kills}: all shards take writes after {taken.slowest_s[-1]:.2f} s")
     failed = ", ".join(f"{count} x {what}" for what, count in sorted(taken.sdk_failed.items())) or "none"
     note = f"{kills} kills, {len(taken.plain_s)} shards that had to find a new leader"
     sdk_note = f"of {taken.sdk_calls:,} calls around the kills raised an error: {failed}"
@@ -146,10 +150,11 @@ async def _call(client: AsyncThemisClient, key: str, killed: asyncio.Event, take
 def _write(node: NodeState, key: str) -> float:
     """Write at a node until it says that it is done; returns when that was. The time limit is the cluster's."""
     end_s = time.monotonic() + _TIMEOUT_S
+    headers = credentials.authorization() | {"Content-Type": "application/json"}
     while time.monotonic() < end_s:
         line = http.client.HTTPConnection(node.client_host, node.client_port, timeout=_ASK_TIMEOUT_S)
         try:
-            line.request("PUT", requests.entity_path(key), documents.document(0), {"Content-Type": "application/json"})
+            line.request("PUT", requests.entity_path(key), documents.document(0), headers)
             answer = line.getresponse()
             answer.read()
             if answer.status < http.client.BAD_REQUEST:

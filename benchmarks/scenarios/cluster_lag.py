@@ -17,6 +17,7 @@ from benchmarks.load.paced import Plan, quantile
 from benchmarks.load.preload import fill
 from benchmarks.scenarios.cluster_mixed import checked
 from benchmarks.servers import ServerError
+from tools import credentials
 from tools.cluster import process as nodes
 from tools.cluster.state import NodeState
 
@@ -31,32 +32,37 @@ _SEEN_TIMEOUT_S = 10.0
 
 
 def run(bench: Bench) -> list[Figure]:
-    """Send the mixed load round by round, with lagging reads at followers in it, and look on."""
-    rate = _RATE_QUICK_PER_S if bench.effort is rounds.QUICK else _RATE_PER_S
+    """Measure a new cluster."""
     keys = documents.uuids(min(bench.stored, 20_000))
-    lags: dict[str, list[float]] = {"eventual": [], "bounded": [], "seen": [], "entries": []}
-    bounded_p99: list[float] = []
     with clusters.running(bench.scratch / "cluster") as cluster:
         fill(cluster.port, keys)
-        streams = mixed.streams(cluster, bench.scratch, keys, _SHARES)
-        bench.say(f"90/10 at {rate:,.0f} requests/s, a tenth of it read at followers")
-        for seed in range(1, bench.effort.rounds + 1):
-            seen: list[float] = []
-            entries: list[float] = []
-            plan = Plan(rate, bench.effort.round_s, seed, streams, _WARM_UP_S)
-            with mixed.begun(plan) as load:
-                time.sleep(_WARM_UP_S)
-                with (
-                    _repeated(_LOOK_S, lambda: entries.extend(_entries_behind(cluster))),  # noqa: B023
-                    _visibility(cluster, keys, seen),
-                ):
-                    time.sleep(bench.effort.round_s)
-                account = checked(load.ended())
-            lags["eventual"].append(quantile(account.stream(mixed.EVENTUAL).lags_ms, 0.99))
-            lags["bounded"].append(quantile(account.stream(mixed.BOUNDED).lags_ms, 0.99))
-            lags["seen"].append(quantile(sorted(seen), 0.99))
-            lags["entries"].append(quantile(sorted(entries), 0.99))
-            bounded_p99.append(quantile(account.stream(mixed.BOUNDED).latencies_ms, 0.99))
+        return measure(bench, cluster, keys)
+
+
+def measure(bench: Bench, cluster: clusters.Cluster, keys: Sequence[str]) -> list[Figure]:
+    """Send the mixed load round by round, with lagging reads at followers in it, and look on."""
+    rate = _RATE_QUICK_PER_S if bench.effort is rounds.QUICK else _RATE_PER_S
+    lags: dict[str, list[float]] = {"eventual": [], "bounded": [], "seen": [], "entries": []}
+    bounded_p99: list[float] = []
+    streams = mixed.streams(cluster, bench.scratch, keys, _SHARES)
+    bench.say(f"90/10 at {rate:,.0f} requests/s, a tenth of it read at followers")
+    for seed in range(1, bench.effort.rounds + 1):
+        seen: list[float] = []
+        entries: list[float] = []
+        plan = Plan(rate, bench.effort.round_s, seed, streams, _WARM_UP_S)
+        with mixed.begun(plan) as load:
+            time.sleep(_WARM_UP_S)
+            with (
+                _repeated(_LOOK_S, lambda: entries.extend(_entries_behind(cluster))),  # noqa: B023
+                _visibility(cluster, keys, seen),
+            ):
+                time.sleep(bench.effort.round_s)
+            account = checked(load.ended())
+        lags["eventual"].append(quantile(account.stream(mixed.EVENTUAL).lags_ms, 0.99))
+        lags["bounded"].append(quantile(account.stream(mixed.BOUNDED).lags_ms, 0.99))
+        lags["seen"].append(quantile(sorted(seen), 0.99))
+        lags["entries"].append(quantile(sorted(entries), 0.99))
+        bounded_p99.append(quantile(account.stream(mixed.BOUNDED).latencies_ms, 0.99))
     return [
         _figure("a write is seen by an eventual read at a follower, p99 after its answer", lags["seen"], "ms", BAR),
         _figure("lag that followers prove, eventual reads (Themis-Lag-Ms), p99", lags["eventual"], "ms", BAR),
@@ -143,7 +149,9 @@ def _until_seen(
 
 def _ask(line: http.client.HTTPConnection, method: str, path: str, body: bytes | None = None) -> int:
     """Send a request for an entity; returns the version that was answered, 0 if it is not there."""
-    line.request(method, path, body, {"Content-Type": "application/json"} if body else {})
+    line.request(
+        method, path, body, credentials.authorization() | ({"Content-Type": "application/json"} if body else {})
+    )
     answer = line.getresponse()
     text = answer.read()
     if answer.status == http.client.NOT_FOUND:

@@ -18,6 +18,7 @@ from benchmarks.rounds import Effort, Sample
 from benchmarks.scenarios import cluster_mixed, cluster_put
 from benchmarks.servers import ServerError
 from themis.placement import HASH_MAX, TokenTable, key_hash
+from tools.cluster import access
 
 _TABLE = TokenTable([(HASH_MAX // 2, "shard_001"), (HASH_MAX, "shard_002")])
 _KEYS = documents.uuids(100)
@@ -89,6 +90,12 @@ def test_a_real_cluster_is_asked_at_its_leaders_and_all_its_processes_are_charge
         assert {target.port for target in spread.targets} == {node.client_port for node in cluster.nodes}
         assert taken[0].report.requests > 0
         assert 0 < taken[0].cpu_s < used_s
+
+        with access.enforced(cluster.state):
+            fill(cluster.port, _KEYS, cluster.authorization)
+            with pytest.raises(ServerError, match="401"):
+                fill(cluster.port, _KEYS)
+        assert not cluster.authorization
 
     for pid in pids:
         with pytest.raises(ProcessLookupError):

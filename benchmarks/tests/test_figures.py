@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from benchmarks.figures import Figure, Series, Threshold, number, paired_ratio
+from benchmarks.scenarios import encryption
 
 
 def test_a_bar_that_must_be_reached_is_cleared_by_reaching_it() -> None:
@@ -72,3 +73,12 @@ def test_the_spread_of_a_figure_is_that_of_what_it_was_made_of() -> None:
 
     assert Figure("name", 0.7, "ratio", series=(*rates, latency)).spread == pytest.approx(0.4)
     assert Figure("name", 56, "MiB").spread == 0
+
+
+def test_the_cost_of_encryption_and_its_spread_are_those_of_neighboring_rounds() -> None:
+    encrypted, plaintext = Series("encrypted", "1/s", (90, 46, 182)), Series("plaintext", "1/s", (100, 50, 200))
+
+    figure = encryption.compare("GET", [encrypted, plaintext], encryption.THROUGHPUT_BAR)
+
+    assert (figure.value, figure.spread) == pytest.approx((0.91, 0.02 / 0.91))
+    assert figure.verdict == "missed"
