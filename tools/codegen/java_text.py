@@ -109,7 +109,8 @@ def listed(prefix: str, items: Sequence[str], suffix: str, indent: str) -> str:
     together = f"{inner}{', '.join(items)}{suffix}"
     if len(together) <= LINE_LENGTH:
         return f"{indent}{prefix}\n{together}"
-    lines = [_component(item, inner, len(suffix)) for item in items]
+    lines = [_component(item, inner, len(",")) for item in items[:-1]]
+    lines.append(_component(items[-1], inner, len(suffix)))
     return f"{indent}{prefix}\n" + ",\n".join(lines) + suffix
 
 

@@ -22,8 +22,7 @@ public record EncryptionCoverage(
     @JsonProperty(value = "total_bytes", required = true) long totalBytes,
     @JsonProperty(value = "encrypted_bytes", required = true) long encryptedBytes,
     @JsonProperty(value = "plaintext_file_count", required = true) long plaintextFileCount,
-    @JsonProperty(value = "plaintext_files", required = true)
-        List<UnencryptedFile> plaintextFiles,
+    @JsonProperty(value = "plaintext_files", required = true) List<UnencryptedFile> plaintextFiles,
     @JsonProperty(value = "readable_files", required = true) List<UnencryptedFile> readableFiles) {
   /**
    * Checks what must be there, and copies the lists.
