@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from server.tests.conformance import SpecClient
+from server.tests.conformance import SpecClient, operations
 from server.tests.integration.cases import OIDC_LOGIN, Call, Case, Stage, call, name
 from server.tests.rawhttp import Reply
 
@@ -136,5 +136,5 @@ def access_writes(stage: Stage) -> dict[str, Callable[[SpecClient], Reply]]:
     return {
         case.operation_id: sender(case.operation_id, case.make(stage))
         for case in ACCESS_CASES
-        if isinstance(case.expect, int) and not case.operation_id.startswith(("list", "who", "get", "verify"))
+        if isinstance(case.expect, int) and operations()[case.operation_id].method != "GET"
     }

@@ -318,7 +318,7 @@ def test_every_write_is_refused_when_the_disk_is_full(fleet: Fleet) -> None:
     node.settings["storage.disk_reserve_bytes"] = 1 << 40
     node.start()
     codes = {operation: _code(write(SpecClient(node.port))) for operation, write in writes.items()}
-    assert set(codes.values()) == {"disk_full"}, codes
+    assert codes == dict.fromkeys(codes, "disk_full")
     declared = {operation for operation, spec in operations().items() if "disk_full" in spec.codes}
     assert declared - NEEDS_OTHER_NODES - RESHARDING_WRITES == set(codes)
     stage.client.port = node.port
