@@ -548,6 +548,16 @@ errors:
     example:
       detail: "This node has no backup.destination; set it on every node."
       instance: /api/admin/backups/request
+  - code: backup_key_required
+    status: 409
+    title: Backup key required
+    meaning: The node allows only encrypted backups.
+    cause: The node has a master key or a backup key, and the backup was asked for without a key.
+    remedy: Create a key with `themis-server keys new`, and pass it to `themis-admin backup create` with --backup-key-file.
+    retryable: "no"
+    example:
+      detail: "This node allows only encrypted backups."
+      instance: /api/admin/backups
   - code: restore_conflict
     status: 409
     title: Restore conflict

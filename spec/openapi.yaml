@@ -4208,7 +4208,15 @@ paths:
       x-themis-idempotent: true
       x-themis-body-limit: batch
       x-themis-access: {role: admin, scope: cluster}
-      x-themis-errors: [$every, invalid_body, body_too_large, unsupported_media_type, content_encoding_unsupported, not_ready]
+      x-themis-errors: [$every, invalid_body, body_too_large, unsupported_media_type, content_encoding_unsupported, not_ready, backup_key_required]
+      parameters:
+        - name: encrypted
+          in: query
+          description: |
+            Declares that the caller encrypts the files before it stores them. A node with a master key or a backup key
+            requires that. The response itself is protected only by TLS.
+          schema: {type: boolean, default: false}
+          example: true
       requestBody:
         description: The shard positions and collections of the previous backup; empty for a full backup.
         required: true

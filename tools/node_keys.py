@@ -35,6 +35,11 @@ def default_flags() -> list[str]:
     return [part for name, value in default_settings().items() for part in ("--set", f"{name}={value}")]
 
 
+def default_backup_keys() -> list[Path]:
+    """Return the file of the backup key that nodes require if they are encrypted by default."""
+    return [_key_file(tree.CACHE / "keys" / "backup.key")] if is_default() else []
+
+
 def _key_file(path: Path) -> Path:
     if not path.exists():
         path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)

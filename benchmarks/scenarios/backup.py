@@ -22,6 +22,7 @@ from benchmarks.load.preload import BATCH, check_batch
 from benchmarks.load.rows import Rows
 from benchmarks.peers import postgres
 from benchmarks.peers.peer import PeerMissingError
+from tools import node_keys
 
 _ADMIN = Path(sys.executable).with_name("themis-admin")
 _IN_FLIGHT = 4
@@ -93,6 +94,7 @@ def _load(port: int, bodies: list[bytes]) -> None:
 
 def _admin(port: int, verb: str, folder: Path) -> None:
     command = [str(_ADMIN), "backup", verb, str(folder), "--endpoint", f"http://{servers.HOST}:{port}"]
+    command += [f"--backup-key-file={file}" for file in node_keys.default_backup_keys()]
     ended = subprocess.run(command, capture_output=True, text=True, check=False)
     if ended.returncode:
         raise servers.ServerError(f"backup {verb} failed: {ended.stderr.strip()[-500:]}")

@@ -7,12 +7,28 @@ from typing import Any
 import httpx
 
 from server.tests.process import wait_for
+from themis_server.backup.encryption import BackupKey
+from themis_server.backup.repository import Repository, open_repository
+from themis_server.security.master_keys import read_key_file
+from tools import node_keys
 
 SHOP = "/namespaces/shop"
 ODD = '{ "email" : "odd@example.org", "n":1.0,"big":18446744073709551615, "s":"\\u00fc ü 😀" }'.encode()
 _JSON = {"Content-Type": "application/json"}
 _PASSING = ("id", "created_at")
 """Members of a collection's description that a restore assigns anew."""
+
+
+def repository_at(destination: object) -> Repository:
+    """Open a repository with the key that `themis-admin` uses in this run of the tests."""
+    keys = [BackupKey(read_key_file(file)) for file in node_keys.default_backup_keys()]
+    return open_repository(str(destination), keys)
+
+
+def schedule_at(destination: object) -> dict[str, str]:
+    """Return the settings of a schedule that writes with that key."""
+    keys = node_keys.default_backup_keys()
+    return {"backup.destination": str(destination)} | ({"backup.key_file": str(keys[0])} if keys else {})
 
 
 def send(client: httpx.Client, method: str, path: str, body: object = None) -> Any:

@@ -28,6 +28,15 @@ def encrypted_nodes(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv(node_keys.VARIABLE, "1")
 
 
+@pytest.fixture(scope="module")
+def backup_key() -> Iterator[None]:
+    """Gives `themis-admin` the backup key that nodes require with `--encrypted`."""
+    with pytest.MonkeyPatch.context() as patch:
+        for file in node_keys.default_backup_keys():
+            patch.setenv("THEMIS_BACKUP_KEY_FILE", str(file))
+        yield
+
+
 @pytest.fixture
 def plaintext_nodes(monkeypatch: pytest.MonkeyPatch) -> None:
     """Exempts a test from `--encrypted`."""

@@ -15,8 +15,9 @@ from server.tests import backup_data
 from server.tests.cluster.harness import Cluster, client
 from server.tests.process import Fleet, wait_for
 from themis import ThemisClient, ThemisError
-from themis_server.backup.repository import open_repository
 from themis_server.cli.admin import main
+
+pytestmark = pytest.mark.usefixtures("backup_key")
 
 _ACCOUNTS = [f"a{number}" for number in range(24)]
 
@@ -34,8 +35,8 @@ def _transfer_until(stop: threading.Event, endpoints: list[str]) -> None:
 
 def test_every_scheduled_backup_is_consistent_and_the_schedule_survives_a_node(fleet: Fleet, tmp_path: Path) -> None:
     folder, stop = tmp_path / "backups", threading.Event()
-    repository = open_repository(str(folder))
-    settings = {"backup.destination": str(folder), "backup.interval_s": "1"}
+    repository = backup_data.repository_at(folder)
+    settings = {**backup_data.schedule_at(folder), "backup.interval_s": "1"}
     with Cluster.formed(tmp_path / "cluster", settings=settings) as cluster:
         endpoints = [node.endpoint for node in cluster.nodes]
         with ThemisClient(endpoints, namespace="bank") as db:

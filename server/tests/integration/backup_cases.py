@@ -47,7 +47,7 @@ def _wrong(operation: str, **at: str) -> list[Case]:
 BACKUP_CASES = [
     Case("adminBackupSchedule", 200, lambda _: call()),
     Case("adminRequestBackup", "backup_not_configured", lambda _: call()),
-    Case("adminBackUp", 200, lambda _: call(b"", headers=BYTES)),
+    Case("adminBackUp", 200, lambda _: call(b"", query="encrypted=true", headers=BYTES)),
     Case("adminRestore", 200, lambda _: call(plan(name()), headers=BYTES)),
     Case("adminRestore", "invalid_body", lambda _: call(plan(name(), "no model"), headers=BYTES)),
     Case("adminRestore", "invalid_body", lambda _: call(plan("a/b"), headers=BYTES)),

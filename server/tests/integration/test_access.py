@@ -229,7 +229,7 @@ def test_an_operator_reads_no_documents_and_a_read_only_one_changes_nothing(root
 
 def test_a_backup_has_no_users(root: Caller) -> None:
     user = root.new_user("reader shop")
-    backup = root("POST", "/api/admin/backups", b"", Content_Type="application/octet-stream").content
+    backup = root("POST", "/api/admin/backups?encrypted=true", b"", Content_Type="application/octet-stream").content
     assert b"shop" in backup
     assert user.name.encode() not in backup
 

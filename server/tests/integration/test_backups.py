@@ -17,15 +17,19 @@ import pytest
 from msgspec.structs import replace
 
 from server.tests import seaweed
-from server.tests.backup_data import ODD, SHOP, change, dump, fill, put, send
+from server.tests.backup_data import ODD, SHOP, change, dump, fill, put, repository_at, schedule_at, send
 from server.tests.process import Fleet, Node, wait_for
+from server.tests.unit.backup.transfer import store
 from themis_server.backup.chunks import decode_json, encode_json
 from themis_server.backup.definitions import Definitions
-from themis_server.backup.manifest import File, encode_manifest
-from themis_server.backup.repository import file_path, manifest_path, open_repository
+from themis_server.backup.manifest import File
+from themis_server.backup.stream import Begin, Content, End
 from themis_server.cli.admin import main
 from themis_server.metadata.catalog_records import IndexesRecord, IndexRecord
+from themis_server.security.master_keys import create_key_file
 from tools.tree import ROOT
+
+pytestmark = pytest.mark.usefixtures("backup_key")
 
 _FIXTURES = Path(__file__).with_name("backups")
 
@@ -178,14 +182,15 @@ def test_expired_documents_are_deleted_after_a_restore_unless_expiry_is_left_out
 
 def _add_ttl_index(folder: Path) -> None:
     """Make it a backup whose document has expired since it was taken."""
-    repository = open_repository(str(folder))
+    repository = repository_at(folder)
     manifest = repository.manifest(repository.finished()[0])
     definitions = decode_json(repository.read(manifest.id, manifest.definitions), Definitions)
     indexes = IndexesRecord(2, (IndexRecord(1, "at", "ttl", ("at",), True, 0),))
     data = encode_json(replace(definitions, collections=[replace(definitions.collections[0], indexes=indexes)]))
     manifest.definitions = File.of(0, data)
-    repository.storage.write(file_path(manifest.id, manifest.definitions), data)
-    repository.storage.write(manifest_path(manifest.id), encode_manifest(manifest))
+    chunks = [Content(file, repository.read(manifest.id, file)) for file in manifest.files[1:]]
+    shutil.rmtree(folder)
+    store(repository, [Begin(manifest.id, 0), Content(manifest.definitions, data), *chunks, End(manifest)])
 
 
 def test_a_damaged_backup_is_reported_and_its_restore_resumes_once_it_is_repaired(
@@ -224,7 +229,9 @@ def _contains(found: Any, expected: Any) -> bool:
 
 
 @pytest.mark.parametrize("archive", ["format-1.tar.gz"])
-def test_the_backups_of_earlier_releases_are_restored(archive: str, fleet: Fleet, admin: Admin, tmp_path: Path) -> None:
+def test_the_backups_of_earlier_releases_are_restored(
+    archive: str, fleet: Fleet, admin: Admin, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """The archives have a chain of backups and the `dump` of their source. Add to them, but never replace one."""
     with tarfile.open(_FIXTURES / archive) as files:
         for member in files:
@@ -232,6 +239,7 @@ def test_the_backups_of_earlier_releases_are_restored(archive: str, fleet: Fleet
                 (tmp_path / member.name).parent.mkdir(parents=True, exist_ok=True)
                 (tmp_path / member.name).write_bytes(content.read())
     target = fleet.start()
+    monkeypatch.delenv("THEMIS_BACKUP_KEY_FILE", raising=False)
     admin.json(None, "verify", tmp_path / "backups")
     admin.json(target, "restore", tmp_path / "backups")
     found, expected = _dump(target), json.loads((tmp_path / "expected.json").read_text())
@@ -245,10 +253,14 @@ def test_the_commands_of_the_guide(fleet: Fleet, admin: Admin, tmp_path: Path) -
         put(client, "orders", "o1", {})
     commands = re.findall(r"^    themis-admin backup (.*)", (ROOT / "docs/operate/backup.md").read_text(), re.MULTILINE)
     assert len(commands) >= 6
+    create_key_file(tmp_path / "backup.key")
     for command in commands:
-        local = command.replace("/backups/shop", str(tmp_path / "shop"))
+        local = command.replace("/backups/", f"{tmp_path}/").replace("/etc/themis/", f"{tmp_path}/")
         arguments = shlex.split(local.replace("2026-12-23 14:00", str(datetime.now(UTC))), comments=True)
-        admin.json(fleet.start() if arguments[0] == "restore" and len(arguments) == 2 else node, *arguments)
+        admin.json(
+            fleet.start() if arguments[0] == "restore" and not {"--as", "--overwrite"} & {*arguments} else node,
+            *arguments,
+        )
 
 
 def test_object_storage(
@@ -256,13 +268,16 @@ def test_object_storage(
 ) -> None:
     url = f"s3://{seaweed.BUCKET}/of/shop"
     with seaweed.running(tmp_path / "s3", monkeypatch):
-        kinds = [admin.json(source.node, "create", url, "--incremental")["kind"] for _ in range(2)]
-        assert kinds == ["full", "incremental"]
-        assert [row["state"] for row in admin.json(None, "verify", url)["items"]] == ["intact", "intact"]
+        create_key_file(key := tmp_path / "backup.key")
+        for at, flags in ((url, ()), (f"{url}-encrypted", ("--backup-key-file", key))):
+            kinds = [admin.json(source.node, "create", at, "--incremental", *flags)["kind"] for _ in range(2)]
+            assert kinds == ["full", "incremental"]
+            assert [row["state"] for row in admin.json(None, "verify", at, *flags)["items"]] == ["intact", "intact"]
+        assert "is encrypted with the backup key" in admin.error(None, "verify", at)
         scheduled = f"s3://{seaweed.BUCKET}/scheduled"
         settings = {"backup.interval_s": 1, "backup.full_interval_s": 1, "backup.retention_s": 1}
-        target = fleet.start(settings={"backup.destination": scheduled, **settings})
-        admin.json(target, "restore", url)
+        target = fleet.start(settings={**schedule_at(scheduled), **settings})
+        admin.json(target, "restore", at, *flags)
         assert _dump(target) == source.states[1]
         wait_for(lambda: "backup.expired" in target.output(), "a scheduled backup to expire", 60)
         with _client(target) as client:
@@ -273,7 +288,7 @@ def test_object_storage(
         assert seaweed.SECRET not in target.output()
         admin.json(None, "verify", scheduled)
 
-        repository = open_repository(url)
+        repository = repository_at(url)
         repository.storage.delete(f"data/{repository.finished()[0]}/00000001")
         assert "00000001 is missing" in admin.error(None, "verify", url)
         assert "NoSuchBucket" in admin.error(None, "list", "s3://nothing/x")

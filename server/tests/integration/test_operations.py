@@ -121,6 +121,7 @@ ELSEWHERE = {
     "createExport": QUERY_ENDS,
     **ACCESS_ELSEWHERE,
     "sendImportPart": {"import_limit"},
+    "adminBackUp": {"backup_key_required"},  # test_encrypted_backups.py
     "createCollection": {"namespace_not_found"},
     "createGraph": {"collection_not_found", "index_limit"},  # the first needs a concurrent drop
     "setSchema": {"index_limit"},

@@ -345,6 +345,13 @@ export const ErrorCode = {
    */
   BACKUP_NOT_CONFIGURED: "backup_not_configured",
   /**
+   * 409: The node allows only encrypted backups.
+   *
+   * What to do: Create a key with `themis-server keys new`, and pass it to
+   * `themis-admin backup create` with --backup-key-file.
+   */
+  BACKUP_KEY_REQUIRED: "backup_key_required",
+  /**
    * 409: A restore cannot go on with the cluster as it is.
    *
    * What to do: Follow the detail. Usually pass --overwrite, or restore one
@@ -1121,6 +1128,13 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     code: "backup_not_configured",
     status: 409,
     title: "Backup not configured",
+    retryable: "no",
+    itemOnly: false,
+  },
+  backup_key_required: {
+    code: "backup_key_required",
+    status: 409,
+    title: "Backup key required",
     retryable: "no",
     itemOnly: false,
   },

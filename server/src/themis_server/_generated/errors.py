@@ -168,6 +168,9 @@ class ErrorCode(StrEnum):
     BACKUP_NOT_CONFIGURED = "backup_not_configured"
     """409: Backup not configured"""
 
+    BACKUP_KEY_REQUIRED = "backup_key_required"
+    """409: Backup key required"""
+
     RESTORE_CONFLICT = "restore_conflict"
     """409: Restore conflict"""
 
@@ -824,6 +827,15 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         meaning="The node has no destination for backups.",
         cause="The setting backup.destination is empty.",
         remedy="Set it on every node, or let an admin of all namespaces take a backup with a destination.",
+        retryable="no",
+    ),
+    ErrorCode.BACKUP_KEY_REQUIRED: ErrorInfo(
+        code=ErrorCode.BACKUP_KEY_REQUIRED,
+        status=409,
+        title="Backup key required",
+        meaning="The node allows only encrypted backups.",
+        cause="The node has a master key or a backup key, and the backup was asked for without a key.",
+        remedy="Create a key with `themis-server keys new`, and pass it to `themis-admin backup create` with --backup-key-file.",
         retryable="no",
     ),
     ErrorCode.RESTORE_CONFLICT: ErrorInfo(

@@ -5,6 +5,7 @@ only once it has all its rows and indexes. No request names a path or a host: `t
 and a node does so only at the destination in its own configuration.
 
     chunks, definitions, manifest   the format
+    encryption                      encrypts and authenticates the files, wherever they are written
     capture, increments             in a node: reads a backup from a snapshot
     stream                          carries it to `themis-admin`
     storage, folder, s3             where the files are

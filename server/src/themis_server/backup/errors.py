@@ -1,4 +1,4 @@
-"""The error of backup files and their storage."""
+"""The errors of backup files and their storage."""
 
 from __future__ import annotations
 
@@ -9,3 +9,12 @@ class BackupError(Exception):
 
 class DamagedBackupError(BackupError):
     """A file of a backup is missing, or is not as it was written."""
+
+
+class BackupKeyError(BackupError):
+    """A backup needs a key that was not given, or is not encrypted although one was."""
+
+    def __init__(self, message: str, key_id: str | None) -> None:
+        super().__init__(message)
+        self.key_id = key_id
+        """Of the key that it needs; None if it is not encrypted."""

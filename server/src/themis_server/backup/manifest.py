@@ -1,9 +1,9 @@
 """The manifest of a backup: what it holds, and the checksum of every file. A format: fields are only ever added.
 
     themisdb-backup FORMAT SHA-256-OF-THE-REST
-    JSON
+    JSON, which is encrypted in format 2
 
-A change that an older release must not ignore raises `FORMAT`; readers keep accepting all earlier formats.
+A change that an older release must not ignore needs a new format; readers keep accepting all earlier formats.
 """
 
 from __future__ import annotations
@@ -18,7 +18,8 @@ from msgspec import Meta
 
 from themis_server.backup.errors import BackupError
 
-FORMAT: Final = 1
+PLAINTEXT_FORMAT: Final = 1
+ENCRYPTED_FORMAT: Final = 2
 _HEAD: Final = re.compile(rb"themisdb-backup ([1-9][0-9]{0,5}) ([0-9a-f]{64})")
 _ID: Final = re.compile(r"(\d{8}T\d{6}\.\d{3})Z-([0-9a-f]{8})", re.ASCII)
 _TIME: Final = "%Y%m%dT%H%M%S.%f"
@@ -53,7 +54,7 @@ class BackupId(NamedTuple):
 
 
 class File(msgspec.Struct, array_like=True, frozen=True, gc=False):
-    """A file of a backup. Its number is its name."""
+    """A file of a backup. Its number is its name; its size and checksum are those before encryption."""
 
     number: int
     size_bytes: int
@@ -132,20 +133,29 @@ class Manifest(msgspec.Struct, kw_only=True):
         return Basis(self.id, self.shards, identities, self.cluster, frozenset(self.deleted_shards))
 
 
-def encode_manifest(manifest: Manifest) -> bytes:
+def add_header(format_number: int, body: bytes) -> bytes:
     """Return the file of a manifest."""
-    body = msgspec.json.encode(manifest) + b"\n"
-    return f"themisdb-backup {FORMAT} {hashlib.sha256(body).hexdigest()}\n".encode() + body
+    return f"themisdb-backup {format_number} {hashlib.sha256(body).hexdigest()}\n".encode() + body
 
 
-def decode_manifest(data: bytes) -> Manifest:
-    """Parse the file of a manifest; raises `BackupError` with a predicate, such as "is damaged"."""
+def split_header(data: bytes) -> tuple[int, bytes]:
+    """Return the format and the body of a manifest's file; raises `BackupError` with a predicate, as "is damaged"."""
     head, _, body = data.partition(b"\n")
     found = _HEAD.fullmatch(head)
     if found is None or found[2].decode() != hashlib.sha256(body).hexdigest():
         raise BackupError("is damaged: its checksum does not match")
-    if int(found[1]) > FORMAT:
-        raise BackupError(f"has format {int(found[1])}, and this release reads up to {FORMAT}; use a newer release")
+    if (number := int(found[1])) > ENCRYPTED_FORMAT:
+        raise BackupError(f"has format {number}, and this release reads up to {ENCRYPTED_FORMAT}; use a newer release")
+    return number, body
+
+
+def encode_manifest(manifest: Manifest) -> bytes:
+    """Return the body of a manifest, before encryption."""
+    return msgspec.json.encode(manifest) + b"\n"
+
+
+def decode_manifest(body: bytes) -> Manifest:
+    """Parse the result of `encode_manifest`; raises as `split_header`."""
     try:
         return msgspec.json.decode(body, type=Manifest)
     except (msgspec.MsgspecError, UnicodeDecodeError) as error:

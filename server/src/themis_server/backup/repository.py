@@ -14,9 +14,10 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
 from typing import Final, TypeVar
 
-from themis_server.backup.errors import BackupError, DamagedBackupError
+from themis_server.backup.encryption import BackupCipher, BackupKey
+from themis_server.backup.errors import BackupError, BackupKeyError, DamagedBackupError
 from themis_server.backup.folder import FolderStorage
-from themis_server.backup.manifest import BackupId, File, Manifest, decode_manifest
+from themis_server.backup.manifest import ENCRYPTED_FORMAT, BackupId, File, Manifest, decode_manifest, split_header
 from themis_server.backup.storage import Storage
 from themis_server.config.backup_sections import S3_URL
 
@@ -28,10 +29,10 @@ _SAMPLE: Final = 4
 T = TypeVar("T")
 
 
-def open_repository(destination: str) -> Repository:
+def open_repository(destination: str, keys: Sequence[BackupKey] = ()) -> Repository:
     """Return the repository in a folder or at s3://BUCKET/PREFIX; raises `BackupError`."""
     if destination and "://" not in destination:
-        return Repository(FolderStorage(Path(destination)))
+        return Repository(FolderStorage(Path(destination)), keys)
     if (found := S3_URL.fullmatch(destination)) is None:
         # The value is not shown: it may hold a password.
         raise BackupError("the destination must be a folder or s3://BUCKET/PREFIX, without credentials or parameters")
@@ -39,7 +40,7 @@ def open_repository(destination: str) -> Repository:
         from themis_server.backup.s3 import S3Storage
     except ModuleNotFoundError as error:
         raise BackupError(f"S3 needs the package {error.name}: install themis-server[s3]") from None
-    return Repository(S3Storage(found[1], (found[2] or "").strip("/")))
+    return Repository(S3Storage(found[1], (found[2] or "").strip("/")), keys)
 
 
 def manifest_path(backup: BackupId | str) -> str:
@@ -62,10 +63,16 @@ def _sample(items: Sequence[T]) -> list[T]:
 
 
 class Repository:
-    """The backups in a storage. All methods raise `BackupError`."""
+    """The backups in a storage. All methods raise `BackupError`.
 
-    def __init__(self, storage: Storage) -> None:
+    With keys it reads only encrypted backups, since anybody can forge a plaintext one. The first key encrypts new ones.
+    """
+
+    def __init__(self, storage: Storage, keys: Sequence[BackupKey] = ()) -> None:
         self.storage = storage
+        self.keys = keys
+        self._ciphers: dict[str, BackupCipher] = {}
+        """Of the backups whose manifests were read."""
 
     def finished(self) -> list[BackupId]:
         """Return the backups that were finished, oldest first. That includes those that have lost their manifest."""
@@ -93,7 +100,9 @@ class Repository:
         if data is None:
             raise self._fault(path, "is missing")
         try:
-            manifest = decode_manifest(data)
+            manifest = decode_manifest(self._manifest_body(str(backup), data))
+        except BackupKeyError as error:
+            raise BackupKeyError(f"{self.storage.location}/{path} {error}", error.key_id) from None
         except BackupError as error:
             raise self._fault(path, str(error)) from None
         if manifest.id != str(backup):
@@ -101,6 +110,26 @@ class Repository:
         if manifest.parent is not None and not (BackupId.parse(manifest.parent) and manifest.parent < manifest.id):
             raise self._fault(path, "does not name an earlier backup as its parent")
         return manifest
+
+    def _manifest_body(self, backup: str, data: bytes) -> bytes:
+        format_number, body = split_header(data)
+        if format_number != ENCRYPTED_FORMAT:
+            if self.keys:
+                raise BackupKeyError("is not encrypted, so the key cannot prove that it is authentic", None)
+            return body
+        cipher = BackupCipher.of_manifest(body, self.keys)
+        body = cipher.decrypt_manifest(manifest_path(backup), body)
+        self._ciphers[backup] = cipher
+        return body
+
+    def key_id(self, backup: str) -> str | None:
+        """Return the id of a backup's key; None if it is not encrypted."""
+        return self._cipher(backup).key_id if self.keys else None
+
+    def _cipher(self, backup: str) -> BackupCipher:
+        if backup not in self._ciphers:
+            self.manifest(backup)
+        return self._ciphers[backup]
 
     def chain(self, backup: BackupId) -> Iterator[Manifest]:
         """Yield the manifest of a backup, and those of the backups that it builds on, newest first."""
@@ -111,11 +140,17 @@ class Repository:
             yield manifest
 
     def read(self, backup: str, file: File) -> bytes:
-        """Read a file, and check it against its checksum."""
+        """Read and decrypt a file, and check it against its checksum."""
         path = file_path(backup, file)
         data = self.storage.read(path)
         if data is None:
             raise self._fault(path, "is missing")
+        if self.keys:
+            cipher = self._cipher(backup)
+            try:
+                data = cipher.decrypt(path, data)
+            except BackupError as error:
+                raise self._fault(path, str(error)) from None
         if File.of(file.number, data) != file:
             raise self._fault(path, "is damaged: its checksum does not match")
         return data
@@ -130,9 +165,9 @@ class Repository:
                     yield pending.popleft()
             yield from pending
 
-    def verify(self, backups: Iterable[BackupId]) -> dict[str, list[str]]:
+    def verify(self, backups: Iterable[BackupId]) -> dict[str, list[BaseException]]:
         """Read all files of backups and of those that they build on; return the faults of each, oldest first."""
-        faults: dict[str, list[str]] = {}
+        faults: dict[str, list[BaseException]] = {}
         parents: dict[str, str] = {}
         wanted = [str(backup) for backup in backups]
         while wanted:
@@ -141,16 +176,16 @@ class Repository:
             try:
                 manifest = self.manifest(backup)
             except BackupError as error:
-                faults[backup] = [str(error)]
+                faults[backup] = [error]
                 continue
             reads = self.read_ahead([(backup, file) for file in manifest.files])
-            faults[backup] = [str(fault) for read in reads if (fault := read.exception()) is not None]
+            faults[backup] = [fault for read in reads if (fault := read.exception()) is not None]
             if manifest.parent is not None:
                 parents[backup] = manifest.parent
                 wanted.append(manifest.parent)
         for backup, parent in sorted(parents.items()):
             if faults[parent]:
-                faults[backup].append(f"{backup} builds on {parent}, which is damaged")
+                faults[backup].append(DamagedBackupError(f"{backup} builds on {parent}, which is damaged"))
         return dict(sorted(faults.items()))
 
     def expire(self, before_ms: int) -> list[BackupId]:
@@ -188,6 +223,8 @@ class Repository:
             for manifest in self.chain(finished[-1]):
                 self._check([(manifest.id, file) for file in manifest.files])
             return self.manifest(finished[-1])
+        except BackupKeyError as error:
+            raise BackupError(f"{error}; an increment needs the key of its parent, or take a full backup") from None
         except BackupError as error:
             raise BackupError(f"{error}; nothing can build on it, so take a full backup") from None
 

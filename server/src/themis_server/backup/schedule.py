@@ -16,9 +16,11 @@ from msgspec.structs import replace
 
 from themis_server.backup.capture import capture
 from themis_server.backup.definitions import describe
+from themis_server.backup.encryption import configured_keys
 from themis_server.backup.errors import BackupError
 from themis_server.backup.manifest import Basis, Manifest
 from themis_server.backup.repository import Repository, open_repository
+from themis_server.backup.storage import Storage
 from themis_server.backup.stream import Begin, Heartbeat
 from themis_server.backup.writer import BackupWriter
 from themis_server.clock import Clock
@@ -87,7 +89,7 @@ class BackupSchedule:
         self._gateway = gateway
         self._store = store
         self._clock = clock
-        self._repository: Repository | None = None
+        self._storage: Storage | None = None
         self._last_success = metrics.backup_last_success
         self._failures = metrics.backup_failures
         metrics.backup_interval.set(config.interval_s)
@@ -144,16 +146,17 @@ class BackupSchedule:
     async def _attempt(self, state: ScheduleState) -> ScheduleState:
         began_ms = state.attempted_ms
         succeeded = replace(state, succeeded_ms=began_ms, failure="")
+        keys = await asyncio.to_thread(configured_keys, self._config)  # each time, so a new key needs no restart
         await self._gateway.catalog_sync.confirm_all()
         definitions = describe(self._gateway.catalog_sync.catalog)
         if not definitions.collections and not definitions.queries:
             # A new cluster may be waiting for its restore: an empty backup must not become the newest one.
             return succeeded
-        if self._repository is None:
-            self._repository = await asyncio.to_thread(open_repository, self._config.destination)
-        repository = self._repository
+        if self._storage is None:
+            self._storage = (await asyncio.to_thread(open_repository, self._config.destination)).storage
+        repository = Repository(self._storage, keys)
         manifest = await self._write(repository, await asyncio.to_thread(self._basis, repository, began_ms))
-        _log.info("backup.taken", backup=manifest.id, parent=manifest.parent)
+        _log.info("backup.taken", backup=manifest.id, parent=manifest.parent, key_id=keys[0].id if keys else None)
         taken = TakenBackup(manifest.id, began_ms, manifest.parent is None, manifest.size_bytes)
         succeeded = replace(succeeded, recent=(taken, *state.recent)[:_RECENT])
         if not self._config.retention_s:

@@ -1,4 +1,4 @@
-"""Writes the frames of one backup to a repository. Calls block."""
+"""Writes the frames of one backup to a repository, encrypted if that has a key. Calls block."""
 
 from __future__ import annotations
 
@@ -7,8 +7,17 @@ from collections import deque
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
 
+from themis_server.backup.encryption import BackupCipher
 from themis_server.backup.errors import BackupError
-from themis_server.backup.manifest import BackupId, File, Manifest, encode_manifest
+from themis_server.backup.manifest import (
+    ENCRYPTED_FORMAT,
+    PLAINTEXT_FORMAT,
+    BackupId,
+    File,
+    Manifest,
+    add_header,
+    encode_manifest,
+)
 from themis_server.backup.repository import TRANSFERS, Repository, file_path, manifest_path, marker_path
 from themis_server.backup.stream import Begin, Content, End, Failure, Frame
 
@@ -19,6 +28,7 @@ class BackupWriter:
     def __init__(self, repository: Repository) -> None:
         self._repository = repository
         self._storage = repository.storage
+        self._cipher = BackupCipher(repository.keys[0]) if repository.keys else None
         self._pool = ThreadPoolExecutor(TRANSFERS, "backup-writer")
         self._pending: deque[Future[None]] = deque()
         self._lock = threading.Lock()
@@ -49,7 +59,7 @@ class BackupWriter:
                 self._wait(0)
                 if frame.manifest.id != self._id or self._files != set(frame.manifest.files):
                     raise BackupError("the files that arrived are not those of the manifest")
-                self._storage.write(manifest_path(self._id), encode_manifest(frame.manifest))
+                self._write_manifest(frame.manifest)
                 self._manifest = frame.manifest
                 self._storage.delete(marker_path(self._id))
             case Failure():
@@ -73,7 +83,15 @@ class BackupWriter:
     def _write(self, content: Content) -> None:
         if File.of(content.file.number, content.data) != content.file:
             raise BackupError("a chunk was damaged on its way from the node; run the backup again")
-        self._storage.write(file_path(self._id, content.file), content.data)
+        path = file_path(self._id, content.file)
+        self._storage.write(path, content.data if self._cipher is None else self._cipher.encrypt(path, content.data))
+
+    def _write_manifest(self, manifest: Manifest) -> None:
+        path, body = manifest_path(self._id), encode_manifest(manifest)
+        if self._cipher is None:
+            self._storage.write(path, add_header(PLAINTEXT_FORMAT, body))
+        else:
+            self._storage.write(path, add_header(ENCRYPTED_FORMAT, self._cipher.encrypt_manifest(path, body)))
 
     def _wait(self, pending_max: int) -> None:
         while len(self._pending) > pending_max:

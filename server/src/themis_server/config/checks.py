@@ -33,7 +33,7 @@ def check(config: Config) -> list[str]:
         *check_cluster(config.cluster, config.peer),
         *check_metadata(config.metadata),
         *check_shards(config.shards),
-        *check_backup(config.backup),
+        *check_backup(config.backup, config.encryption, config.node.data_path),
         *check_oidc(config.oidc),
         *check_encryption(config.encryption, config.node.data_path),
     ]
@@ -65,6 +65,7 @@ def warnings(config: Config) -> list[str]:
     found += check_key_permissions("peer.tls_key", config.peer.tls_key)
     found += check_key_permissions("metadata.etcd_key", config.metadata.etcd_key)
     found += check_key_permissions("encryption.key_file", config.encryption.key_file)
+    found += check_key_permissions("backup.key_file", config.backup.key_file)
     return found
 
 

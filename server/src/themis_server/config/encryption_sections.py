@@ -60,16 +60,7 @@ class Encryption(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
 
 def check_encryption(settings: Encryption, data_path: Path) -> list[str]:
     """Return one line for each problem."""
-    problems = check_readable("encryption", {"key_file": settings.key_file})
-    if settings.key_file and Path(settings.key_file).resolve().is_relative_to(data_path.resolve()):
-        problems.append(
-            f"encryption.key_file: {settings.key_file} is inside the data directory, so every copy of the data would "
-            "include its key; move it"
-        )
-    if settings.key_file and settings.key_command:
-        problems.append("encryption.key_command: is set together with encryption.key_file; set only one")
-    if settings.key_command and not _is_command(settings.key_command):
-        problems.append("encryption.key_command: is not a command line; check its quotes")
+    problems = check_key_source("encryption", settings.key_file, settings.key_command, data_path)
     if settings.recovery_public_key and not re.fullmatch("[0-9a-f]{64}", settings.recovery_public_key):
         problems.append("encryption.recovery_public_key: is not the 64 hex digits that `themis-server keys new` prints")
     if settings.recovery_public_key and not settings.enabled:
@@ -77,7 +68,23 @@ def check_encryption(settings: Encryption, data_path: Path) -> list[str]:
     return problems
 
 
-def _is_command(text: str) -> bool:
+def check_key_source(section: str, key_file: str, key_command: str, data_path: Path) -> list[str]:
+    """Return one line for each problem of a section's `key_file` and `key_command`."""
+    problems = check_readable(section, {"key_file": key_file})
+    if key_file and Path(key_file).resolve().is_relative_to(data_path.resolve()):
+        problems.append(
+            f"{section}.key_file: {key_file} is inside the data directory, so every copy of the data would "
+            "include its key; move it"
+        )
+    if key_file and key_command:
+        problems.append(f"{section}.key_command: is set together with {section}.key_file; set only one")
+    if key_command and not is_command(key_command):
+        problems.append(f"{section}.key_command: is not a command line; check its quotes")
+    return problems
+
+
+def is_command(text: str) -> bool:
+    """Return whether a text splits into a program and its arguments."""
     try:
         return bool(shlex.split(text))
     except ValueError:

@@ -293,9 +293,7 @@ def build_services(components: Components) -> Services:
         InfluxqlHandlers(
             components.freshness, gateway.access, clock, auto_create_collections=config.catalog.auto_create_collections
         ),
-        BackupHandlers(
-            gateway, Restorer(gateway, changes, components.store, clock), components.store, config.backup, clock
-        ),
+        BackupHandlers(gateway, Restorer(gateway, changes, components.store, clock), components.store, config, clock),
         ClusterHandlers(me, config.node.cluster, operations, components.tokens, strict_json=limits.strict_json),
     )
     handlers = {operation: handler for family in families for operation, handler in family.handlers().items()}

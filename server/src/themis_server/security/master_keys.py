@@ -1,4 +1,4 @@
-"""Creates and loads master keys and recovery keys. Both are 32 random bytes, written as base64 or hex."""
+"""Creates and loads master, recovery and backup keys. All are 32 random bytes, written as base64 or hex."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from themis_server.security.data_keys import KEY_BYTES
 from themis_server.security.private_files import sync_directory
 from themis_server.security.text_files import read_normalized
 
-__all__ = ["EncryptionKeyError", "create_key_file", "load_master_key", "read_key_file"]
+__all__ = ["EncryptionKeyError", "create_key_file", "load_master_key", "read_key_file", "run_key_command"]
 
 _FILE_BYTES_MAX: Final = 1024
 
@@ -44,28 +44,31 @@ def load_master_key(settings: Encryption) -> bytes | None:
     """Return the configured key; None if there is none. Raises `EncryptionKeyError`."""
     if settings.key_file:
         return read_key_file(Path(settings.key_file))
-    return _run_key_command(settings) if settings.key_command else None
+    if settings.key_command:
+        return run_key_command(settings.key_command, "encryption.key_command", settings.key_command_timeout_s)
+    return None
 
 
 def read_key_file(path: Path) -> bytes:
     """Return the key in a file; raises `EncryptionKeyError`."""
     try:
-        text = read_normalized(path) if path.stat().st_size <= _FILE_BYTES_MAX else b""
+        text = b"" if path.is_file() and path.stat().st_size > _FILE_BYTES_MAX else read_normalized(path)
     except OSError as error:
         raise EncryptionKeyError(f"cannot read the key file {path}: {error.strerror}") from error
     return _parse(text, str(path))
 
 
-def _run_key_command(settings: Encryption) -> bytes:
-    command, timeout_s = shlex.split(settings.key_command), settings.key_command_timeout_s
-    name = f"encryption.key_command ({command[0]})"  # its arguments do not belong in a log
+def run_key_command(command_line: str, setting: str, timeout_s: float | None) -> bytes:
+    """Return the key that a command prints; `setting` names it in an `EncryptionKeyError`."""
+    command = shlex.split(command_line)
+    name = f"{setting} ({command[0]})"  # its arguments do not belong in a log
     try:
         done = subprocess.run(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, timeout=timeout_s, check=False)
     except OSError as error:
         raise EncryptionKeyError(f"cannot run {name}: {error.strerror}") from None
     except subprocess.TimeoutExpired:
         raise EncryptionKeyError(
-            f"{name} did not finish within encryption.key_command_timeout_s = {timeout_s:g}; check the key service"
+            f"{name} did not finish within {setting}_timeout_s = {timeout_s:g}; check the key service"
         ) from None
     if done.returncode != 0:
         raise EncryptionKeyError(f"{name} failed with exit code {done.returncode}; see its messages above")

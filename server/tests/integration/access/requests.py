@@ -251,7 +251,7 @@ REQUESTS: dict[str, Callable[[Stage], Request]] = {
     "adminRollBackRebalance": _fixed({}, "rebalance_conflict"),
     "adminSetReplicas": _fixed({"replicas": 3}),
     "adminRequestBackup": _fixed(error="backup_not_configured"),
-    "adminBackUp": lambda _: Request(b"", headers=BYTES),
+    "adminBackUp": lambda _: Request(b"", query="encrypted=true", headers=BYTES),
     "adminRestore": lambda s: Request(_plan(s), headers=BYTES),
     "adminRestoreChunk": _chunk,
     "adminCreateJoinToken": _fixed({}),

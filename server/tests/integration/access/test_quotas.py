@@ -244,6 +244,7 @@ def test_an_import_counts_once_and_stops_when_the_namespace_is_full(
             assert state == "done" or "quota of 10 stored_bytes" in str(status.error)
 
 
+@pytest.mark.usefixtures("backup_key")
 def test_a_backup_has_no_quota(node: Node, root: Caller, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("THEMIS_TOKEN", root.token)
     root.ok("PUT", SHOP, {"stored_bytes": 1, "requests_per_s": 1})

@@ -136,7 +136,7 @@ def test_a_revocation_cuts_off_a_download_and_a_backup(tenants: Tenants) -> None
     download = ann.ok("POST", "/query/exports", {"query": _ALL, "namespace": "bulk", "format": "csv"})["path"]
     with (
         http.stream("GET", download) as rows,
-        http.stream("POST", "/api/admin/backups", headers=ann.headers | BYTES, content=b"") as backup,
+        http.stream("POST", "/api/admin/backups?encrypted=true", headers=ann.headers | BYTES, content=b"") as backup,
     ):
         pieces = rows.iter_raw()
         next(pieces)  # CSV begins after the query has ended

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import errno
-import hashlib
 import itertools
 import os
 from functools import partial
@@ -14,8 +13,9 @@ import pytest
 
 from server.tests.unit.backup.transfer import back_up, frames_of, id_of, store
 from server.tests.unit.inprocess import InProcess, urn
+from themis_server.backup.encryption import BackupKey
 from themis_server.backup.errors import BackupError
-from themis_server.backup.manifest import Manifest, decode_manifest, encode_manifest
+from themis_server.backup.manifest import Manifest, add_header, encode_manifest, split_header
 from themis_server.backup.plan import Selection, plan_restore
 from themis_server.backup.repository import Repository, open_repository
 from themis_server.backup.stream import Content, Failure
@@ -25,9 +25,9 @@ from themis_server.gateway.context import BACKGROUND
 from themis_server.statemachine.command import WriteOp
 
 
-@pytest.fixture
-def repository(tmp_path: Path) -> Repository:
-    return open_repository(str(tmp_path))
+@pytest.fixture(params=[[], [BackupKey(bytes(32))]], ids=["plaintext", "encrypted"])
+def repository(tmp_path: Path, request: pytest.FixtureRequest) -> Repository:
+    return open_repository(str(tmp_path), request.param)
 
 
 async def _next(node: InProcess, repository: Repository, previous: Manifest | None = None) -> Manifest:
@@ -61,20 +61,25 @@ async def test_verify_finds_a_flipped_bit_in_any_file_and_any_missing_file(
         path.write_bytes(data)
 
 
-async def test_every_bit_of_a_manifest_counts(repository: Repository) -> None:
+async def test_every_bit_of_a_manifest_counts(repository: Repository, tmp_path: Path) -> None:
     async with InProcess() as node:
-        data = encode_manifest(await _next(node, repository))
+        manifest = await _next(node, repository)
+    path = tmp_path / "manifests" / manifest.id
+    data = path.read_bytes()
     for at, bit in itertools.product(range(len(data)), range(8)):
+        with path.open("r+b") as file:
+            file.write(data[:at] + bytes([data[at] ^ 1 << bit]) + data[at + 1 :])
         with pytest.raises(BackupError):
-            decode_manifest(data[:at] + bytes([data[at] ^ 1 << bit]) + data[at + 1 :])
+            repository.manifest(manifest.id)
 
 
-async def test_a_later_format_or_release_is_refused(repository: Repository) -> None:
-    with pytest.raises(BackupError, match="has format 2"):
-        decode_manifest(f"themisdb-backup 2 {hashlib.sha256(b'{}').hexdigest()}\n{{}}".encode())
+async def test_a_later_format_or_release_is_refused(tmp_path: Path) -> None:
+    repository = open_repository(str(tmp_path))
+    with pytest.raises(BackupError, match="has format 3"):
+        split_header(add_header(3, b"{}"))
     async with InProcess() as node:
         manifest = msgspec.structs.replace(await _next(node, repository), release="9.0.0")
-    repository.storage.write(f"manifests/{manifest.id}", encode_manifest(manifest))
+    repository.storage.write(f"manifests/{manifest.id}", add_header(1, encode_manifest(manifest)))
     with pytest.raises(BackupError, match="taken by release 9"):
         plan_restore(repository, id_of(manifest), Selection())
 

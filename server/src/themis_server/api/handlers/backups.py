@@ -24,7 +24,7 @@ from themis_server.backup.restore import Restorer
 from themis_server.backup.schedule import request_backup, schedule_state
 from themis_server.backup.stream import Failure, encode_frame
 from themis_server.clock import Clock
-from themis_server.config import Backup
+from themis_server.config import Config
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
@@ -35,10 +35,11 @@ class BackupHandlers:
     """Serves backups and restores."""
 
     def __init__(
-        self, gateway: Gateway, restorer: Restorer, store: MetadataStore, config: Backup, clock: Clock
+        self, gateway: Gateway, restorer: Restorer, store: MetadataStore, config: Config, clock: Clock
     ) -> None:
         self._store = store
-        self._config = config
+        self._config = config.backup
+        self._refuses_plaintext = config.encryption.enabled or config.backup.has_key
         self._gateway = gateway
         self._restorer = restorer
         self._clock = clock
@@ -81,10 +82,16 @@ class BackupHandlers:
 
     async def back_up(self, call: Call) -> Response:
         """Stream a backup."""
-        call.query()
+        is_encrypted = call.query()["encrypted"] is True
         raw = await call.body()
         with _checking_body():
             basis = await asyncio.to_thread(decode_json, raw, Basis) if raw else None
+        if self._refuses_plaintext and not is_encrypted:
+            detail = (
+                "this node allows only encrypted backups; create a key with `themis-server keys new FILE`, and pass it "
+                "to `themis-admin backup create` with --backup-key-file"
+            )
+            raise ThemisServerError(ErrorCode.BACKUP_KEY_REQUIRED, detail)
         if call.request.version < HttpVersion11:
             raise ThemisServerError(ErrorCode.BAD_REQUEST, "a backup needs HTTP/1.1, also through proxies")
         self._gateway.require(Feature.SNAPSHOTS)

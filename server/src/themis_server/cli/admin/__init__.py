@@ -9,6 +9,7 @@ access.py    subcommands for users, grants, tokens and the access mode
 quotas.py    subcommands for quotas
 audit.py     subcommands that read and verify the audit log
 backup.py    subcommands for backups
+backup_keys.py  their flags for keys
 certs.py     subcommands that issue certificates (offline)
 confirmation.py  --yes, and the question that it skips
 output.py    table, wide, json and yaml output

@@ -12,11 +12,12 @@ from datetime import UTC, datetime
 from typing import Any, Final
 
 from themis_server.backup.chunks import encode_json
-from themis_server.backup.errors import BackupError, DamagedBackupError
+from themis_server.backup.errors import BackupError, BackupKeyError, DamagedBackupError
 from themis_server.backup.manifest import BackupId, Manifest
 from themis_server.backup.repository import Repository, open_repository
 from themis_server.backup.stream import Begin, Content, read_frames
 from themis_server.backup.writer import BackupWriter
+from themis_server.cli.admin.backup_keys import load_keys, with_remedy
 from themis_server.cli.admin.client import AdminError, Client, ResponseError, UnreachableError
 from themis_server.cli.admin.confirmation import confirm
 from themis_server.cli.admin.output import Column, render, table
@@ -39,6 +40,7 @@ _COLUMNS: Final = (
     Column("COLLECTIONS", lambda row: row.get("collections")),
     Column("ENTITIES", lambda row: row.get("entities")),
     Column("BYTES", lambda row: row.get("size_bytes")),
+    Column("KEY", lambda row: row.get("key_id")),
     Column("PARENT", lambda row: row.get("parent"), wide=True),
     Column("RELEASE", lambda row: row.get("release"), wide=True),
 )
@@ -59,7 +61,9 @@ class _Progress:
 
 def create(client: Client, options: argparse.Namespace) -> int:
     """Take a backup."""
-    repository = open_repository(options.destination)
+    repository = open_repository(options.destination, load_keys(options))
+    if len(repository.keys) > 1:
+        raise AdminError(f"a backup is encrypted with one key, but {len(repository.keys)} were given")
     previous = repository.next_basis() if options.incremental else None
     if options.incremental and previous is None:
         _say("this is a full backup: there is no earlier one")
@@ -67,7 +71,7 @@ def create(client: Client, options: argparse.Namespace) -> int:
         manifest = _receive(client, repository, b"" if previous is None else encode_json(previous.basis))
     except UnreachableError as error:
         raise AdminError(f"no backup was taken: {str(error).removesuffix('; the outcome is unknown')}") from error
-    row = _describe(manifest)
+    row = _describe(repository, manifest)
     _print(options, row, [row])
     return 0
 
@@ -84,7 +88,8 @@ def request(client: Client, options: argparse.Namespace) -> int:
 
 def _receive(client: Client, repository: Repository, basis: bytes) -> Manifest:
     progress, entities, total = _Progress(), 0, 0
-    with client.stream("POST", "/api/admin/backups", basis) as read, closing(BackupWriter(repository)) as writer:
+    path = "/api/admin/backups" + ("?encrypted=true" if repository.keys else "")
+    with client.stream("POST", path, basis) as read, closing(BackupWriter(repository)) as writer:
         for frame in read_frames(read):
             writer.add(frame)
             if isinstance(frame, Begin):
@@ -99,14 +104,16 @@ def _receive(client: Client, repository: Repository, basis: bytes) -> Manifest:
 
 def list_backups(options: argparse.Namespace) -> int:
     """List the backups at a destination, as their manifests describe them."""
-    repository = open_repository(options.destination)
+    repository = open_repository(options.destination, load_keys(options))
     finished, incomplete = repository.survey()
     if not finished and not incomplete:
         raise AdminError(f"there is no backup at {repository.storage.location}; check the destination")
     rows = {str(backup): _row(backup, "incomplete") for backup in incomplete}
     for backup in finished:
         try:
-            row = _describe(repository.manifest(backup))
+            row = _describe(repository, repository.manifest(backup))
+        except BackupKeyError as error:
+            row = _row(backup, "plaintext" if error.key_id is None else "locked") | {"key_id": error.key_id}
         except BackupError as error:
             _say(str(error))
             row = _row(backup, "damaged")
@@ -119,16 +126,26 @@ def list_backups(options: argparse.Namespace) -> int:
 
 
 def verify(options: argparse.Namespace) -> int:
-    """Check every file of the backups at a destination; return 1 if any is damaged or missing."""
-    repository = open_repository(options.destination)
+    """Check every file of the backups at a destination; return 1 if any is damaged, missing or cannot be checked."""
+    repository = open_repository(options.destination, load_keys(options))
     faults = repository.verify(_candidates(repository, options.backup))
-    items = [{"id": key, "state": "damaged" if found else "intact", "faults": found} for key, found in faults.items()]
+    items = [{"id": key, "state": _state(found), "faults": list(map(_explain, found))} for key, found in faults.items()]
     columns = (Column("BACKUP", lambda row: row["id"]), Column("STATE", lambda row: row["state"]))
     sys.stdout.write(render({"items": items}, options.output, lambda wide: table(items, columns, wide=wide)))
     for found in faults.values():
         for fault in found:
-            _say(fault)
+            _say(_explain(fault))
     return int(any(faults.values()))
+
+
+def _state(faults: Sequence[BaseException]) -> str:
+    if not faults:
+        return "intact"
+    return "unverified" if isinstance(faults[0], BackupKeyError) else "damaged"
+
+
+def _explain(fault: BaseException) -> str:
+    return with_remedy(fault) if isinstance(fault, BackupKeyError) else str(fault)
 
 
 def restore(client: Client, options: argparse.Namespace) -> int:
@@ -137,7 +154,7 @@ def restore(client: Client, options: argparse.Namespace) -> int:
 
     if options.new_name is not None and options.collection is None:
         raise AdminError("--as needs --collection")
-    repository = open_repository(options.destination)
+    repository = open_repository(options.destination, load_keys(options))
     backup = _choose(_candidates(repository, options.backup), options)
     selection = Selection(options.collection, options.new_name, options.without_expiry)
     try:
@@ -259,7 +276,7 @@ def _row(backup: BackupId, state: str) -> dict[str, Any]:
     return {"id": str(backup), "taken_at": _time(backup.time), "state": state}
 
 
-def _describe(manifest: Manifest) -> dict[str, Any]:
+def _describe(repository: Repository, manifest: Manifest) -> dict[str, Any]:
     backup = BackupId.parse(manifest.id)
     assert backup is not None
     return _row(backup, "complete") | {
@@ -269,6 +286,7 @@ def _describe(manifest: Manifest) -> dict[str, Any]:
         "collections": len(manifest.collections),
         "entities": sum([collection.entities for collection in manifest.collections]),
         "size_bytes": manifest.size_bytes,
+        "key_id": repository.key_id(manifest.id),
     }
 
 

@@ -9,8 +9,9 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Final, TypeAlias
 
-from themis_server.backup.errors import BackupError
+from themis_server.backup.errors import BackupError, BackupKeyError
 from themis_server.cli.admin import access, audit, backup, certs, cluster, quotas, resharding, trust
+from themis_server.cli.admin.backup_keys import add_key_flags, with_remedy
 from themis_server.cli.admin.client import AdminError, Client, TlsFiles
 from themis_server.cli.admin.confirmation import add_yes_flag
 from themis_server.config.values import strip_quotes
@@ -46,7 +47,7 @@ def main(argv: Sequence[str] | None = None) -> int:
         verb: _Handler = options.verb
         return verb(client, options)
     except (AdminError, BackupError, CertificateError, InvalidName) as error:
-        print(f"themis-admin: {error}", file=sys.stderr)
+        print(f"themis-admin: {with_remedy(error) if isinstance(error, BackupKeyError) else error}", file=sys.stderr)
         return _EXIT_FAILURE
     except KeyboardInterrupt:
         return _EXIT_INTERRUPTED
@@ -285,6 +286,7 @@ def _add_backups(commands: _Actions) -> None:
     restore = _add_api_command(actions, "restore", "restore a backup, or resume its restore", backup.restore)
     for command in (create, listing, verify, restore):
         command.add_argument("destination", metavar="DESTINATION", help="folder on this machine, or s3://BUCKET/PREFIX")
+        add_key_flags(command, is_reading=command is not create)
     create.add_argument("--incremental", action="store_true", help="store only the changes since the last backup")
     verify.add_argument("--backup", metavar="ID", help="check only this backup and those that it builds on")
     which = restore.add_mutually_exclusive_group()

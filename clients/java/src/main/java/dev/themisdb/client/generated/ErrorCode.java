@@ -385,6 +385,14 @@ public enum ErrorCode {
   BACKUP_NOT_CONFIGURED("backup_not_configured", 409, "Backup not configured", Retryable.NO, false),
 
   /**
+   * 409: The node allows only encrypted backups.
+   *
+   * <p>What to do: Create a key with {@code themis-server keys new}, and pass it to {@code
+   * themis-admin backup create} with --backup-key-file.
+   */
+  BACKUP_KEY_REQUIRED("backup_key_required", 409, "Backup key required", Retryable.NO, false),
+
+  /**
    * 409: A restore cannot go on with the cluster as it is.
    *
    * <p>What to do: Follow the detail. Usually pass --overwrite, or restore one collection under

@@ -1596,7 +1596,7 @@ public enum Operation {
       "POST",
       "/api/admin/backups",
       List.of(),
-      List.of(),
+      List.of("encrypted"),
       List.of(),
       List.of("application/octet-stream"),
       "application/octet-stream",
