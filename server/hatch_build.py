@@ -6,6 +6,7 @@ the wheel takes neither. Options for maturin go where its users put them: `MATUR
 
 from __future__ import annotations
 
+import json
 import os
 import shlex
 import shutil
@@ -40,6 +41,7 @@ class CustomBuildHook(BuildHookInterface):  # type: ignore[type-arg]  # the para
         # `./themis` installs the core apart, which it compiles only when it has changed.
         if self._is_wheel and not (version == "editable" and find_spec("themis_native")):
             core = self._core()
+            self._copy_licenses(core / "themis_native" / "licenses")
             included[str(core / "themis_native")] = "themis_native"
             for parts in core.glob("*.dist-info/sboms/*"):  # which crates are in it, and by which licences
                 parts.write_text(parts.read_text(encoding="utf-8").replace(f"{self.root}/", ""), encoding="utf-8")
@@ -63,6 +65,17 @@ class CustomBuildHook(BuildHookInterface):  # type: ignore[type-arg]  # the para
         command = ["git", "-C", str(root), "describe", "--always", "--abbrev=40", "--exclude=*", "--dirty"]
         # Nothing is said of a folder that git does not trust, because it is somebody else's.
         return subprocess.run(command, capture_output=True, text=True, check=False).stdout.strip()
+
+    def _copy_licenses(self, target: Path) -> None:
+        """Copy the license files of the crates that the core is built from."""
+        command = ["cargo", "metadata", "--locked", "--format-version", "1"]
+        listing = subprocess.run(command, cwd=Path(self.root, "native"), stdout=subprocess.PIPE, check=True).stdout
+        for crate in json.loads(listing)["packages"]:
+            folder = target / f"{crate['name']}-{crate['version']}"
+            for file in Path(crate["manifest_path"]).parent.iterdir():
+                if file.is_file() and file.name.upper().startswith(("LICENSE", "COPYING", "COPYRIGHT", "NOTICE")):
+                    folder.mkdir(parents=True, exist_ok=True)
+                    shutil.copyfile(file, folder / file.name)
 
     def _core(self) -> Path:
         """Build the wheel of the native crate and return its contents."""
