@@ -23,6 +23,7 @@ _PROGRAMS: dict[str, tuple[str, str, bootstrap.Extent]] = {
     "simulate": ("run seeded fault simulations of a cluster", "robustness.simulation", "tests"),
     "console": ("build the web console from admin-ui/", "tools.console", "run"),
     "package": ("build the release packages into dist/, with checksums", "tools.package", "run"),
+    "release": ("build and check the packages for their registries; uploads nothing", "tools.release", "tests"),
     "chaos": ("run a real cluster under load and faults, and check the results", "robustness.chaos", "tests"),
 }
 

@@ -3,16 +3,11 @@
 from __future__ import annotations
 
 import argparse
-import hashlib
-import shutil
 import sys
 from collections.abc import Sequence
-from pathlib import Path
 
-from tools import bootstrap, rocks, sdks, steps
-from tools.package import recipes
-
-_SUMS = "SHA256SUMS"
+from tools import bootstrap, rocks
+from tools.package import building, recipes
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
@@ -32,38 +27,17 @@ def main(arguments: Sequence[str] | None = None) -> int:
         print(f"themis-rocks is left out. {why}", file=sys.stderr)
         names.remove("encryption")
     try:
-        _build([name for name in recipes.PACKAGES if name in names])
+        building.build([name for name in recipes.PACKAGES if name in names])
     except bootstrap.BootstrapError as error:
         print(f"\n{error}", file=sys.stderr)
         return 1
     except KeyboardInterrupt:
         print("\nInterrupted.", file=sys.stderr)
         return 130
-    for line in write_checksums(recipes.DIST):
+    for line in building.write_checksums(recipes.DIST):
         print(line.partition("  ")[2])
-    print(f"{_SUMS}\nThey are in {recipes.DIST}.")
+    print(f"{building.SUMS}\nThey are in {recipes.DIST}.")
     return 0
-
-
-def _build(names: Sequence[str]) -> None:
-    built = [sdk for sdk in sdks.SDKS if sdk in names]
-    bootstrap.check_machine(sdks.needs(built))
-    if shutil.which("git") is None:
-        raise bootstrap.BootstrapError("git says what belongs into a package, and is not installed: ./themis doctor")
-    sdks.ensure([sdk for sdk in built if sdk == "javascript"])  # the compiler is an npm package
-    if "encryption" in names:
-        bootstrap.ensure("encryption")
-    shutil.rmtree(recipes.DIST, ignore_errors=True)
-    recipes.DIST.mkdir()
-    steps.run([recipes.PACKAGES[name]() for name in names], None, bootstrap.environment(), "Packing")
-
-
-def write_checksums(folder: Path) -> list[str]:
-    """Write SHA256SUMS over all files of a folder, as `sha256sum` does, and return its lines."""
-    files = sorted(path for path in folder.rglob("*") if path.is_file() and path.name != _SUMS)
-    lines = [f"{hashlib.sha256(path.read_bytes()).hexdigest()}  {path.relative_to(folder)}" for path in files]
-    (folder / _SUMS).write_text("".join(f"{line}\n" for line in lines), encoding="utf-8")
-    return lines
 
 
 if __name__ == "__main__":

@@ -24,53 +24,69 @@ def commit() -> str:
     return subprocess.run(command, capture_output=True, text=True, check=True).stdout.strip()
 
 
-def _server() -> Task:
+def _server(_url: str | None) -> Task:
     # In it is the Raft core: server/hatch_build.py.
-    return Task("package-server", "themis-server", (), lambda: [_hatch("wheel")], folder=tree.SERVER)
+    return Task("package-server", "themis-server", (), _hatch, folder=tree.SERVER)
 
 
-def _encryption() -> Task:
+def _encryption(_url: str | None) -> Task:
     # The same wheel that the tests run on.
     return Task(
         "package-encryption", "themis-rocks", (), lambda: [["cp", *map(str, rocks.WHEELS.iterdir()), str(DIST)]]
     )
 
 
-def _python() -> Task:
-    return Task("package-python", "themis-python", (), lambda: [_hatch("wheel"), _hatch("sdist")], folder=tree.CLIENT)
+def _python(_url: str | None) -> Task:
+    return Task("package-python", "themis-python", (), _hatch, folder=tree.CLIENT)
 
 
-def _connector(name: str) -> Callable[[], Task]:
+def _connector(name: str) -> Callable[[str | None], Task]:
     about = f"the connector to {name}"
-    return lambda: Task(f"package-{name}", about, (), lambda: [_hatch("wheel")], folder=FOLDERS[name])
+    return lambda _url: Task(f"package-{name}", about, (), _hatch, folder=FOLDERS[name])
 
 
-def _hatch(target: str) -> list[str]:
-    return [str(tree.PYTHON), "-m", "hatchling", "build", "--target", target, "--directory", str(DIST)]
+def _hatch() -> list[list[str]]:
+    targets = ["--target", "wheel", "--target", "sdist"]
+    return [[str(tree.PYTHON), "-m", "hatchling", "build", *targets, "--directory", str(DIST)]]
 
 
-def _javascript() -> Task:
+def described_manifest(text: str, revision: str, url: str | None) -> str:
+    """Add the commit, and the repository if it is known, to a package.json."""
+    manifest = json.loads(text) | {"gitHead": revision}
+    if url:
+        manifest["repository"] = {"type": "git", "url": f"git+{url}.git", "directory": "clients/javascript"}
+    return json.dumps(manifest, indent=2) + "\n"
+
+
+def described_pom(text: str, revision: str, url: str | None) -> str:
+    """Add the commit, and the repository if it is known, to a POM."""
+    scm = {"tag": revision}
+    if url:
+        scm |= {"url": url, "connection": f"scm:git:{url}.git", "developerConnection": f"scm:git:{url}.git"}
+        text = text.replace("<scm>", f"<url>{url}</url>\n  <scm>")
+    return text.replace("<tag>HEAD</tag>", "\n    ".join(f"<{name}>{value}</{name}>" for name, value in scm.items()))
+
+
+def _javascript(url: str | None) -> Task:
     folder = _COPIES / "javascript"
 
     def commands() -> list[list[str]]:
         copy(tree.JAVASCRIPT, folder)
         (folder / "node_modules").symlink_to(tree.JAVASCRIPT / "node_modules")
         manifest = folder / "package.json"
-        said = json.loads(manifest.read_text(encoding="utf-8")) | {"gitHead": commit()}  # npm's own name for it
-        manifest.write_text(json.dumps(said, indent=2) + "\n", encoding="utf-8")
+        manifest.write_text(described_manifest(manifest.read_text(encoding="utf-8"), commit(), url), encoding="utf-8")
         return [["npm", "pack", "--pack-destination", str(DIST)]]
 
     return Task("package-javascript", "themis-js", (), commands, folder=folder)
 
 
-def _java() -> Task:
+def _java(url: str | None) -> Task:
     folder = _COPIES / "java"
 
     def commands() -> list[list[str]]:
         copy(tree.JAVA, folder)
         project = folder / "pom.xml"
-        text = project.read_text(encoding="utf-8")
-        project.write_text(text.replace("<tag>HEAD</tag>", f"<tag>{commit()}</tag>"), encoding="utf-8")
+        project.write_text(described_pom(project.read_text(encoding="utf-8"), commit(), url), encoding="utf-8")
         target = f"-DaltDeploymentRepository=dist::{REPOSITORY.as_uri()}"
         return [[*sdks.MAVEN, "-Dmaven.test.skip", "-Dfmt.skip", "-Dmaven.install.skip", target, "deploy"]]
 
@@ -86,7 +102,7 @@ def copy(source: Path, target: Path) -> None:
         shutil.copy2(path, place)
 
 
-PACKAGES: Mapping[str, Callable[[], Task]] = {
+PACKAGES: Mapping[str, Callable[[str | None], Task]] = {
     "server": _server,
     "encryption": _encryption,
     "python": _python,
@@ -94,4 +110,4 @@ PACKAGES: Mapping[str, Callable[[], Task]] = {
     "java": _java,
     **{name: _connector(name) for name in FOLDERS},
 }
-"""The packages by name; those of SDKs are called like the SDK."""
+"""The packages by name; those of SDKs are called like the SDK. Each recipe takes the public repository's URL."""
