@@ -18,6 +18,7 @@ from themis_server.config import Config, warnings
 from themis_server.node import Node
 from themis_server.node.first_start import instructions
 from themis_server.observability import log
+from themis_server.observability.confidential import hide_user_data
 
 _log = log.get_logger(__name__)
 
@@ -35,6 +36,7 @@ def run(config: Config, notes: Sequence[str] = (), *, reload_config: Callable[[]
     os.umask(_OWNER_ONLY_UMASK)  # also covers an existing data directory and RocksDB's files
     if config.encryption.enabled:
         resource.setrlimit(resource.RLIMIT_CORE, (0, 0))  # a core dump would hold keys and plaintext
+        hide_user_data()
     handler = log.configure(format=config.log.format, level=config.log.level)
     for warning in (*notes, *warnings(config)):
         _log.warning("config.warning", warning=warning)

@@ -131,7 +131,8 @@ def test_a_failure_on_the_way_breaks_the_download_off(node: Node, db: ThemisClie
         failed = [event for event in node.events() if event["event"] == "export.failed"]
         return [event["why"] for event in failed if event["query_id"] == export.query_id]
 
-    assert "late" in wait_for(reasons, "the log to say why")[0]
+    why = "query_failed" if "encryption.key_file" in node.settings else "late"
+    assert why in wait_for(reasons, "the log to say why")[0]
 
 
 def test_rows_are_computed_no_faster_than_they_are_taken(db: ThemisClient) -> None:

@@ -15,6 +15,7 @@ from themis_server.clock import Clock
 from themis_server.gateway.access import AccessControl, AccessEvent
 from themis_server.gateway.node_calls import NodeCalls
 from themis_server.metadata.topology import TopologyView
+from themis_server.observability.confidential import user_text
 from themis_server.observability.log import get_logger
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
@@ -66,7 +67,8 @@ class Refusals:
 
     def _record(self, event: AccessEvent) -> None:
         if self._access.records.mode != "open":
-            _log.info(f"access.{event.kind}", **{k: v for k, v in event._asdict().items() if v and k != "kind"})
+            shown = event._replace(user=user_text(event.user), target=user_text(event.target))
+            _log.info(f"access.{event.kind}", **{k: v for k, v in shown._asdict().items() if v and k != "kind"})
         if event.kind in ("refused", "would_refuse"):
             new = Refusal(
                 event.user, event.role, event.namespace, event.operation, event.address, 1, self._clock.unix_ms()

@@ -35,6 +35,7 @@ from themis_server.gateway.features import Feature
 from themis_server.gateway.read_session import ReadSession
 from themis_server.ids import RequestIds
 from themis_server.lru import LruCache
+from themis_server.observability.confidential import user_text
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
 from themis_server.security.rights import Principal
@@ -350,7 +351,7 @@ class QueryManager:
         except ThemisServerError as error:
             self._failed_builds.put(request.text, None)
             if not self._closing:
-                _log.warning("query.preparing.failed", code=error.code, why=error.detail)
+                _log.warning("query.preparing.failed", code=error.code, why=user_text(error.detail))
         finally:
             self._index_build = None
 

@@ -6,6 +6,7 @@ from collections import deque
 from typing import Final
 
 from themis_server.coordinator.query_info import QueryInfo
+from themis_server.observability.confidential import is_hiding, keyed_hash
 from themis_server.observability.log import get_logger
 
 _ENTRIES_MAX: Final = 100
@@ -25,11 +26,13 @@ class SlowQueryLog:
         if not self._slow_s or query.running_s < self._slow_s:
             return
         self._latest.appendleft(query)
+        text = {"query_hash": keyed_hash(query.query)} if is_hiding() else {"query": query.query}
         _log.warning(
             "query.slow",
             query_id=query.query_id,
             namespace=query.namespace,
-            query=query.query,
+            exc=None,
+            **text,
             duration_s=round(query.running_s, 3),
             rows=query.rows,
             state=query.state,

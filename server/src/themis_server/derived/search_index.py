@@ -26,6 +26,7 @@ from themis_server.derived.segment_jobs import JobError, JobRunner, LocalShards,
 from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.indexes.formats import FORMATS, IndexKind
 from themis_server.indexes.segments import Part, merge_start
+from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
 from themis_server.statemachine import collection_stats
 from themis_server.statemachine.events import UnreadableEvent
@@ -291,7 +292,8 @@ class SearchIndex:
         if not isinstance(error, JobError):
             _log.error("query.file.failed", path=str(self._path), exc=error)
         elif not isinstance(error, ShardsUnreadableError):
-            _log.warning("query.index.failed", path=str(self._path), why=str(error), cause=str(error.__cause__ or ""))
+            cause = describe_error(error.__cause__) if error.__cause__ else ""
+            _log.warning("query.index.failed", path=str(self._path), why=describe_error(error), cause=cause)
 
     def _paths(self, files: Iterable[SegmentFile]) -> list[str]:
         return [str(self._path.with_name(file.name)) for file in files]

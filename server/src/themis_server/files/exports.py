@@ -20,6 +20,7 @@ from themis_server.files.children import ChildLauncher
 from themis_server.files.messages import ListRows, RowBlockHeader, WriteCsv
 from themis_server.files.spool import Spool
 from themis_server.metadata.catalog import Collection
+from themis_server.observability.confidential import describe_error, user_text
 from themis_server.observability.log import get_logger
 from themis_server.security.rights import SYSTEM, Principal
 
@@ -183,7 +184,7 @@ class Exports:
             else:
                 await self._as_lines(export, send_if_permitted)
         except (ThemisServerError, OSError, EOFError) as error:
-            _log.warning("export.failed", query_id=export.query_id, why=str(error))
+            _log.warning("export.failed", query_id=export.query_id, why=describe_error(error))
             return False
         finally:
             self._end(export)
@@ -218,7 +219,7 @@ class Exports:
         if header.error is not None:
             raise ChildProcessError(header.error)
         for loss in header.losses:
-            _log.warning("export.inexact", collection=task.collection, why=loss)
+            _log.warning("export.inexact", collection=task.collection, why=user_text(loss))
 
     async def _as_array(self, export: Export, send: Send) -> None:
         has_begun = False

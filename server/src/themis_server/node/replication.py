@@ -19,6 +19,7 @@ from themis_server.node.driver_observer import DriverObserver
 from themis_server.node.peer_port import PeerPort
 from themis_server.node.replica_manager import GroupFactory
 from themis_server.node.stores import Stores
+from themis_server.observability.confidential import describe_error, is_hiding
 from themis_server.observability.log import get_logger, write_final_message
 from themis_server.peer import PeerAddress
 from themis_server.replication.driver import Driver
@@ -197,11 +198,12 @@ def _submit(thread: DriverThread, step: Callable[[Driver], None]) -> None:
 
 
 def _log_step_failure(error: BaseException | None) -> None:
-    _log.warning("replication.step.failed", why=repr(error))
+    _log.warning("replication.step.failed", why=describe_error(error) if error else "")
 
 
 def fatal(error: BaseException) -> None:
     """Exit immediately: after a failed fsync or corruption, no response from this process can be trusted."""
     _log.error("node.fatal", exc=error)
-    write_final_message(f"themis-server: stopped at once: {type(error).__name__}: {error}")
+    why = describe_error(error) if is_hiding() else f"{type(error).__name__}: {error}"
+    write_final_message(f"themis-server: stopped at once: {why}")
     os._exit(_FATAL_EXIT)

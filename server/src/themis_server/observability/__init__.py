@@ -2,7 +2,7 @@
 
 Both are designed to be cheap: a metric is a plain number with a single writer, and a log call below the configured
 level costs one comparison. Invariants: no secret is logged or exported, and a failed measurement never fails a request.
-This package imports no other part of the server; components pass in functions that read their statistics.
+This package imports only `errors`; components pass in functions that read their statistics.
 
     metrics                           counters, gauges, histograms and their registry
     exposition                        the Prometheus text format
@@ -11,4 +11,5 @@ This package imports no other part of the server; components pass in functions t
     history, sampling                 seven days of key metrics for the console
     monitors, looplag, process, rocksdb   the collectors
     log, logformat, logwriter, redaction  structured logging
+    confidential                      what the log of an encrypted node leaves out
 """

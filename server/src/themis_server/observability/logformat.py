@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import json
 import logging
+import re
 import time
 from typing import Final
 
 import orjson
 
+from themis_server.observability.confidential import format_traceback, is_hiding
 from themis_server.observability.redaction import redact_fields, redact_text
 
 __all__ = ["ConsoleFormatter", "JsonFormatter"]
@@ -25,6 +27,8 @@ _RESET: Final = "\x1b[0m"
 _OWN_PREFIX: Final = "themis_server."
 _RESERVED: Final = frozenset({"time", "level", "logger", "event", "exception"})
 _TRACEBACK_LENGTH_MAX: Final = 65_536
+_QUOTATION: Final = re.compile(r"""[\n(<'"].*""", re.DOTALL)
+"""Where libraries begin to quote objects in a message."""
 _NEEDS_QUOTES: Final = frozenset(' "=\\')
 
 
@@ -33,7 +37,9 @@ class _EventFormatter(logging.Formatter):
 
     def _message(self, record: logging.LogRecord) -> str:
         """Return the event name, or the formatted and redacted message of a third-party record."""
-        return record.msg if hasattr(record, "fields") else redact_text(record.getMessage())
+        if hasattr(record, "fields"):
+            return str(record.msg)
+        return redact_text(_QUOTATION.sub("", str(record.msg)) if is_hiding() else record.getMessage())
 
     def _fields(self, record: logging.LogRecord) -> dict[str, object]:
         return redact_fields(getattr(record, "fields", {}))
@@ -41,7 +47,9 @@ class _EventFormatter(logging.Formatter):
     def _exception(self, record: logging.LogRecord) -> str | None:
         if not record.exc_info or record.exc_info[0] is None:  # uvloop passes False
             return None
-        return redact_text(self.formatException(record.exc_info), _TRACEBACK_LENGTH_MAX)
+        error = record.exc_info[1]
+        text = format_traceback(error) if is_hiding() and error is not None else self.formatException(record.exc_info)
+        return redact_text(text, _TRACEBACK_LENGTH_MAX)
 
     def _time(self, record: logging.LogRecord, pattern: str) -> str:
         seconds, milliseconds = divmod(round(record.created * 1000), 1000)

@@ -411,6 +411,8 @@ _decoder = msgspec.msgpack.Decoder(Entry)
 class UnreadableEntry(Exception):
     """A committed entry cannot be decoded: it is corrupt, or its format is newer than this release."""
 
+    holds_no_user_data = True
+
 
 def encode_command(command: Command) -> bytes:
     """Encode a command for inclusion in an entry."""

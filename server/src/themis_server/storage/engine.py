@@ -11,6 +11,9 @@ from themis_server.storage.pages import PagedReader
 class EngineError(Exception):
     """An engine operation failed; assume that the store is damaged or its disk is failing."""
 
+    holds_no_user_data = True
+    """Messages name files and positions, never keys or values, so an encrypted node logs them too."""
+
 
 class DiskFull(EngineError):
     """No space is left. Nothing of the write took effect; the same write may be tried again later."""

@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 from typing import Final
 
+from themis_server.observability.confidential import hide_user_data
 from themis_server.query import engine
 from themis_server.query.values.patterns import set_match_timeout
 from themis_server.storage.binding import load_extension
@@ -25,4 +26,5 @@ if __name__ == "__main__":
     set_match_timeout(None)  # a query that times out is killed with its process
     if ENCRYPTED in sys.argv[3:]:
         load_extension()
+        hide_user_data()  # standard error is the node's log
     ForkServer(socket.socket(fileno=int(sys.argv[1])), lambda sock: run_worker(sock, engine, Path(sys.argv[2]))).run()

@@ -20,7 +20,6 @@ import signal
 import socket
 import struct
 import sys
-import traceback
 from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
@@ -119,8 +118,8 @@ class ForkServer:
                 for inherited in (self._control, self._woken, self._wake):
                     inherited.close()
                 self._work(sock)
-            except BaseException:
-                traceback.print_exc()
+            except BaseException as error:
+                sys.excepthook(type(error), error, error.__traceback__)
             finally:
                 os._exit(1)
         sock.close()

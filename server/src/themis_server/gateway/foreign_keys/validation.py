@@ -24,6 +24,7 @@ from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.service import TransactionService
 from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.metadata.foreign_keys import ForeignKey, InvalidReference, Reference
+from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
 from themis_server.shard.read_guard import STRONG
 from themis_server.shard.replica import Replica
@@ -157,7 +158,7 @@ class ReferenceValidator:
             try:
                 has_more |= await self._step(replica, definition)
             except ThemisServerError as error:  # the next run tries again
-                _log.warning("foreign_keys.validation.failed", why=str(error))
+                _log.warning("foreign_keys.validation.failed", why=describe_error(error))
         return has_more
 
     async def _step(self, replica: Replica, definition: _Definition) -> bool:

@@ -29,6 +29,7 @@ from themis_server.gateway.unique.claims import Holder, IndexClaims, Value, cond
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.metadata.catalog_records import BuildFailure, Duplicate, IndexRecord, Uniqueness
+from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
@@ -107,7 +108,7 @@ class UniqueIndexBuilder:
             try:
                 await self._step(collection_id, number)
             except ThemisServerError as error:
-                _log.warning("index.build.delayed", collection=collection_id, index=number, why=str(error))
+                _log.warning("index.build.delayed", collection=collection_id, index=number, why=describe_error(error))
                 await asyncio.sleep(_RETRY_S)
         return bool(builds)
 
