@@ -7,13 +7,14 @@ from __future__ import annotations
 
 import io
 import re
+import shlex
 import signal
 import ssl
 import stat
 import sys
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import contextmanager, redirect_stdout
 from datetime import UTC, datetime
 from pathlib import Path
 
@@ -46,8 +47,17 @@ def connected(node: Node, ca: Path | None = None) -> Iterator[Caller]:
         yield Caller(http)
 
 
+def secret_of(node: Node, name: str) -> str:
+    if "encryption.key_file" not in node.settings:
+        return (node.data / name).read_text()
+    key = ["--encryption-key-file", str(node.settings["encryption.key_file"])]
+    with redirect_stdout(io.StringIO()) as output:
+        assert themis_server(["print-secret", name, "--data", str(node.data), *key]) == 0
+    return output.getvalue()
+
+
 def one_time_password(node: Node) -> str:
-    return (node.data / "first-login").read_text().strip()
+    return secret_of(node, "first-login").strip()
 
 
 def log_in(nobody: Caller, password: str, new_password: str | None = None) -> httpx.Response:
@@ -100,6 +110,25 @@ def test_a_new_cluster_opens_only_to_the_one_time_password_and_only_once(fleet: 
         assert [one.get("user") for one in failed if one["status"] == 403] == ["admin", "admin"]
     wait_for(lambda: not (node.data / "first-login").exists(), "the used password to be deleted")
     assert once not in node.log.read_text()
+
+
+@pytest.mark.usefixtures("encrypted_nodes")
+def test_an_encrypted_node_says_how_to_read_its_password_and_reloads_its_certificate(
+    fleet: Fleet, capsys: pytest.CaptureFixture[str]
+) -> None:
+    node = exposed(fleet).start()
+    (command,) = wait_for(lambda: re.findall(r"themis-server (print-secret .*)", node.output()), "the instructions")
+    node.signal(signal.SIGHUP)
+    assert wait_for(lambda: logged(node, "node.reloaded"), "the reload")[0]["certificates"] == ["http"]
+    assert themis_server(["print-secret", "first-login", "--data", str(node.data)]) == 1
+    assert "give its master key" in capsys.readouterr().err
+
+    assert themis_server(shlex.split(command)) == 0
+    with connected(node) as nobody:
+        assert outcome(log_in(nobody, capsys.readouterr().out.strip(), PASSWORD)) == 201
+    wait_for(lambda: not (node.data / "first-login").exists(), "the used password to be deleted")
+    assert themis_server(shlex.split(command)) == 1
+    assert "reset-admin" in capsys.readouterr().err
 
 
 KILLED_AT = """
@@ -199,6 +228,7 @@ def test_a_secured_node_grows_into_a_cluster_whose_admin_can_be_reset_on_any_nod
         return {"node.id": name, "peer.port": ports.single(), **paths}
 
     first.stop()
+    (first.data / "tls" / "ca-key.pem").write_text(secret_of(first, "tls/ca-key.pem"))
     (first.data / "tls").rename(tmp_path / "certs")
     first.settings |= peer("node-1")
     first.start()

@@ -8,12 +8,12 @@ from pathlib import Path
 from typing import Final
 
 from themis_server.cli import (
-    audit,
     certs,
     configuration,
     encryption,
     health,
     metadata,
+    printing,
     recover,
     reset_admin,
     start,
@@ -51,6 +51,7 @@ def _parser() -> argparse.ArgumentParser:
     _add_keys(commands)
     _add_encrypt(commands)
     _add_print_audit(commands)
+    _add_print_secret(commands)
     _add_reset_admin(commands)
     _add_metadata(commands)
     _add_recover(commands)
@@ -137,7 +138,15 @@ def _add_print_audit(commands: argparse._SubParsersAction[argparse.ArgumentParse
     command = commands.add_parser("print-audit", help=summary, description=summary, epilog=_EPILOG, allow_abbrev=False)
     command.add_argument("log", choices=("administration", "logins", "refusals", "data"), help="the log to print")
     _add_source_flags(command)
-    command.set_defaults(verb=audit.print_log)
+    command.set_defaults(verb=printing.print_log)
+
+
+def _add_print_secret(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
+    summary = "print the one-time password or the CA's key that a node generated, decrypted if need be"
+    command = commands.add_parser("print-secret", help=summary, description=summary, epilog=_EPILOG, allow_abbrev=False)
+    command.add_argument("file", choices=tuple(printing.SECRETS), help="its path in the data directory")
+    _add_source_flags(command)
+    command.set_defaults(verb=printing.print_secret)
 
 
 def _add_reset_admin(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:

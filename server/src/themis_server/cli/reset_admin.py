@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import shlex
 import sys
 import time
 from pathlib import Path
@@ -12,8 +11,8 @@ from typing import Final
 from themis_server.cli.output import print_text
 from themis_server.cli.sources import load_config
 from themis_server.config import ConfigError
-from themis_server.security.admin_files import AdminFiles
-from themis_server.storage.directory import DataDirectoryError, is_in_use
+from themis_server.security.admin_files import AdminFiles, password_command
+from themis_server.storage.directory import DataDirectoryError, is_encrypted, is_in_use
 
 __all__ = ["run"]
 
@@ -24,7 +23,7 @@ _POLL_S: Final = 0.05
 _NEXT: Final = """\
 {state} Read it, and log in to replace it:
 
-    cat {file}
+    {read_password}
     export THEMIS_TOKEN=$(themis-admin login admin)
 """
 
@@ -32,8 +31,10 @@ _NEXT: Final = """\
 def run(arguments: argparse.Namespace) -> int:
     """Leave the request, and wait for a running node to serve it."""
     try:
-        data_path = load_config(arguments).config.node.data_path
+        config = load_config(arguments).config
+        data_path = config.node.data_path
         is_running = is_in_use(data_path)
+        read_password = password_command(config, is_encrypted=is_encrypted(data_path))
         files = AdminFiles(data_path)
         request = files.reset_and_enforce if arguments.enforce else files.reset
         request.touch()
@@ -47,7 +48,7 @@ def run(arguments: argparse.Namespace) -> int:
         if is_running
         else "Start the node: it will give the user admin a new one-time password."
     )
-    return print_text(_NEXT.format(state=state, file=shlex.quote(str(files.password))))
+    return print_text(_NEXT.format(state=state, read_password=read_password))
 
 
 def _await_removal(request: Path) -> None:

@@ -19,8 +19,9 @@ from typing import Final, NamedTuple
 
 import msgspec
 
-from themis_server.files.messages import ChildTask
+from themis_server.files.messages import ChildTask, Start
 from themis_server.files.spool import Spool
+from themis_server.security.data_keys import THROWAWAY
 from themis_server.security.rights import Principal
 from themis_server.worker.pool import child_environment
 
@@ -65,7 +66,8 @@ class ChildLauncher:
             # The loop closes the socket it is given, at a time of its choosing.
             reader, writer = await asyncio.open_unix_connection(sock=stdio.dup(), limit=_LINE_BYTES_MAX)
             stack.callback(writer.transport.abort)
-            writer.write(msgspec.json.encode(task) + b"\n")
+            key = None if self._spool.keys is None else self._spool.keys.by_number[THROWAWAY]
+            writer.write(msgspec.json.encode(Start(task, key)) + b"\n")
             yield Child(process, reader, writer)
 
     def _spawn(self, stdio: socket.socket, control: socket.socket) -> subprocess.Popen[bytes]:

@@ -16,6 +16,7 @@ from themis_server.files.children import ChildLauncher
 from themis_server.files.messages import ImportStatus, Read
 from themis_server.files.spool import Spool, remove
 from themis_server.files.upload import Upload
+from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
 from themis_server.security.rights import Principal
 
@@ -44,7 +45,7 @@ class ImportJob:
         self._resources = resources
         self._folder = resources.spool.path / import_id
         self._rejects = self._folder / "rejects"
-        self.upload = Upload(self._folder / "file", size, resources.part_bytes)
+        self.upload = Upload(self._folder / "file", size, resources.part_bytes, resources.spool.keys)
         self.status = ImportStatus("receiving")
         self._task: Read | None = None
         self._work: asyncio.Task[None] | None = None
@@ -80,7 +81,7 @@ class ImportJob:
 
     async def list_rejects(self, cursor: str, limit: int) -> models.RejectList:
         """Return a page of the rows that the latest run rejected."""
-        return await asyncio.to_thread(rejects.read_page, self._rejects, cursor, limit)
+        return await asyncio.to_thread(rejects.read_page, self._rejects, self._resources.spool.keys, cursor, limit)
 
     async def upload_part(self, part: models.ImportPart) -> None:
         """Store a part of the file."""
@@ -152,7 +153,7 @@ class ImportJob:
                 ImportStatus("failed", error=f"Timed out after {resources.runtime_s:g} s (files.runtime_max_s).")
             )
         except Exception as error:  # this task is never awaited, so report through the status
-            _log.warning("import.failed", import_id=self.id, why=repr(error))
+            _log.warning("import.failed", import_id=self.id, why=describe_error(error))
             self._update_status(ImportStatus("failed", error=f"The node could not read the file: {error}"))
 
     def _update_status(self, status: ImportStatus) -> None:

@@ -1,4 +1,4 @@
-"""The protocol between a node and a child process: one JSON message per line, starting with the task."""
+"""The protocol between a node and a child process: one JSON message per line, starting with `Start`."""
 
 from __future__ import annotations
 
@@ -38,6 +38,13 @@ class ListRows(msgspec.Struct, frozen=True, tag=True):
 
 
 ChildTask: TypeAlias = WriteCsv | Read | ListRows
+
+
+class Start(msgspec.Struct, frozen=True):
+    """The first message to a child. On an encrypted node, `key` is the throwaway key of the spool."""
+
+    task: ChildTask
+    key: bytes | None
 
 
 class RowBlockHeader(msgspec.Struct, frozen=True):

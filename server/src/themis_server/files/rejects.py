@@ -2,14 +2,19 @@
 
 from __future__ import annotations
 
+import io
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from itertools import islice
 from pathlib import Path
-from typing import BinaryIO, Final
+from typing import Final
 
 import msgspec
 
 from themis_server._generated.models import RejectedRow, RejectList
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.security.data_keys import DataKeys
+from themis_server.security.encrypted_files import EncryptedReader, EncryptedWriter
 
 _SHOWN: Final = 20
 _ROWS_MAX: Final = 100_000
@@ -21,8 +26,9 @@ _CURSOR_DIGITS_MAX: Final = 12
 class RejectLog:
     """Counts all rejected rows, logs them up to a limit, and keeps the `first` few in memory."""
 
-    def __init__(self, file: BinaryIO) -> None:
-        self._file = file
+    def __init__(self, append: Callable[[bytes], None]) -> None:
+        self._append = append
+        self._size_bytes = 0
         self.count = 0
         self.first: list[RejectedRow] = []
 
@@ -31,18 +37,35 @@ class RejectLog:
         self.count += 1
         if self.count <= _SHOWN:
             self.first.append(row)
-        if self.count <= _ROWS_MAX and self._file.tell() < _BYTES_MAX:
-            self._file.write(msgspec.json.encode(row) + b"\n")
-            self._file.flush()
+        if self.count <= _ROWS_MAX and self._size_bytes < _BYTES_MAX:
+            line = msgspec.json.encode(row) + b"\n"
+            self._append(line)
+            self._size_bytes += len(line)
 
 
-def read_page(path: Path, cursor: str, limit: int) -> RejectList:
+@contextmanager
+def create_log(path: Path, keys: DataKeys | None) -> Iterator[RejectLog]:
+    """Create the log, encrypted if there are `keys`; each row is readable at once. Raises `OSError`."""
+    if keys is not None:
+        with EncryptedWriter(path, keys) as writer:
+            yield RejectLog(writer.write)
+        return
+    with path.open("wb") as file:
+
+        def append(line: bytes) -> None:
+            file.write(line)
+            file.flush()
+
+        yield RejectLog(append)
+
+
+def read_page(path: Path, keys: DataKeys | None, cursor: str, limit: int) -> RejectList:
     """Return rows from `cursor`, which is a file offset; raises invalid_cursor."""
     if not cursor.isdecimal() or len(cursor) > _CURSOR_DIGITS_MAX:
         raise _invalid_cursor()
     offset = int(cursor)
     try:
-        with path.open("rb") as file:
+        with path.open("rb") if keys is None else io.BufferedReader(EncryptedReader(path, keys)) as file:
             file.seek(max(offset - 1, 0))
             if offset and file.read(1) != b"\n":
                 raise _invalid_cursor()

@@ -6,12 +6,18 @@ import shutil
 from contextlib import suppress
 from pathlib import Path
 
+from themis_server.security.data_keys import DataKeys
+
 
 class Spool:
-    """The spool directory, which leaves `reserve_bytes` of its disk free for the database."""
+    """The spool directory, which leaves `reserve_bytes` of its disk free for the database.
 
-    def __init__(self, path: Path, reserve_bytes: int) -> None:
+    On an encrypted node, `keys` holds the throwaway key of its files.
+    """
+
+    def __init__(self, path: Path, reserve_bytes: int, keys: DataKeys | None = None) -> None:
         self.path = path
+        self.keys = keys
         self._reserve_bytes = reserve_bytes
         remove(path)
 

@@ -8,13 +8,20 @@ import errno
 from pathlib import Path
 
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.security.data_keys import DataKeys
+from themis_server.security.encrypted_files import EncryptedReader, EncryptedWriter
 
 
 class Upload:
-    """A file of `size` bytes at `path`. Parts must be written one at a time."""
+    """A file of `size` bytes at `path`. Parts must be written one at a time.
 
-    def __init__(self, path: Path, size: int, part_bytes: int) -> None:
+    With `keys`, `path` is a directory with an encrypted file for each part, named by its number: a part may be sent
+    again with other bytes, which then need another file key.
+    """
+
+    def __init__(self, path: Path, size: int, part_bytes: int, keys: DataKeys | None = None) -> None:
         self.path = path
+        self._keys = keys
         self.size = size
         self.part_bytes = part_bytes
         self.parts = -(-size // part_bytes)
@@ -71,12 +78,21 @@ class Upload:
         return data
 
     def _read(self, part: int) -> bytes:
+        if self._keys is not None:
+            with EncryptedReader(self.path / str(part), self._keys) as reader:
+                return reader.readall()
         with self.path.open("rb") as file:
             file.seek(part * self.part_bytes)
             return file.read(self.part_bytes)
 
     def _write(self, part: int, data: bytes) -> None:
         self.path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+        if self._keys is not None:
+            self.path.mkdir(mode=0o700, exist_ok=True)
+            (self.path / str(part)).unlink(missing_ok=True)
+            with EncryptedWriter(self.path / str(part), self._keys) as writer:
+                writer.write(data)
+            return
         self.path.touch(mode=0o600)
         with self.path.open("r+b") as file:
             file.seek(part * self.part_bytes)

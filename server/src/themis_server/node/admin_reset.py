@@ -12,6 +12,7 @@ from themis_server.errors import ThemisServerError
 from themis_server.metadata.catalog import Catalog
 from themis_server.observability.log import get_logger
 from themis_server.security.admin_files import ADMIN, AdminFiles
+from themis_server.security.data_keys import DataKeys
 from themis_server.security.private_files import write_private
 
 _PASSWORD_BYTES: Final = 16
@@ -24,8 +25,9 @@ _failures = _log.limited(burst=1, interval_s=10.0)
 class AdminReset:
     """Keeps the files of `AdminFiles` and the user `admin` in step. Event loop only."""
 
-    def __init__(self, data_path: Path, users: Users, catalog: Catalog) -> None:
+    def __init__(self, data_path: Path, keys: DataKeys | None, users: Users, catalog: Catalog) -> None:
         self._files = AdminFiles(data_path)
+        self._keys = keys
         self._users = users
         self._catalog = catalog
 
@@ -33,7 +35,7 @@ class AdminReset:
         """Set a new one-time password; raises `ThemisServerError` or `OSError`."""
         password = secrets.token_hex(_PASSWORD_BYTES)
         # The file comes first: after a crash, no password may be in force that nobody can read.
-        await asyncio.to_thread(write_private, self._files.password, f"{password}\n".encode())
+        await asyncio.to_thread(write_private, self._files.password, f"{password}\n".encode(), self._keys)
         await self._users.reset_admin(password, enforce=enforce)
         _log.info("access.admin.reset", file=str(self._files.password), mode=self._catalog.access.mode)
 

@@ -33,7 +33,8 @@ CHECKPOINT_PREFIX: Final = "before-"
 _MARKER: Final = "encrypting"
 _PARTIAL_SUFFIX: Final = ".encrypting"
 _CONVERTED: Final = ("raft", "data", "snapshots", "columns", "vectors", "words", "audit")
-_DISPOSABLE: Final = ("queries", "spool", "before.partial")
+_DISPOSABLE: Final = ("queries", "spool", "before.partial", "tls.partial")
+_SINGLE_FILES: Final = ("history", "first-login", "tls/ca-key.pem", "tls/server.pem")
 _HOW_TO_GIVE_A_KEY: Final = "--encryption-key-file, encryption.key_file or encryption.key_command"
 
 
@@ -103,9 +104,11 @@ def _convert(directory: DataDirectory, keys: DataKeys) -> int:
     for name in _CONVERTED:
         if (path / name).exists():
             count += _convert_tree(path / name, keys)
-    (path / "history.partial").unlink(missing_ok=True)
-    if (path / "history").exists():
-        count += _convert_file(path / "history", keys)
+    for name in _SINGLE_FILES:
+        (path / f"{name}.partial").unlink(missing_ok=True)
+        if (path / name).exists():
+            count += _convert_file(path / name, keys)
+            sync_directory((path / name).parent)
     for checkpoint in sorted(path.glob(f"{CHECKPOINT_PREFIX}*")):
         write_private(checkpoint / KEYRING, (path / KEYRING).read_bytes())
         with closing(DataDirectory(checkpoint)) as nested:

@@ -20,8 +20,9 @@ from themis_server.node.admin_reset import AdminReset
 from themis_server.node.services import client_tls
 from themis_server.observability.log import get_logger
 from themis_server.security import default_tls
-from themis_server.security.admin_files import AdminFiles
+from themis_server.security.admin_files import AdminFiles, password_command
 from themis_server.security.client_port import client_port_warnings
+from themis_server.security.data_keys import DataKeys
 from themis_server.security.pem import TlsFilesError
 
 _STAGE: Final = "first-start"
@@ -40,7 +41,7 @@ ThemisDB is ready at {endpoint}, with TLS and access control.
 
 1. On this machine, read the one-time password of the user admin:
 
-    cat {password_file}
+    {read_password}
 
 2. On any machine, connect and log in. You will be asked to choose a new password.
 
@@ -60,16 +61,16 @@ _log = get_logger(__name__)
 class FirstStart:
     """The checks between opening a node's directory and opening its client port."""
 
-    def __init__(self, config: Config, local: LocalCache, *, is_new: bool) -> None:
+    def __init__(self, config: Config, local: LocalCache, keys: DataKeys | None, *, is_new: bool) -> None:
         """Call this before a new node creates or joins its cluster; raises `StartRefusedError`."""
         self._config = config
         self._local = local
         if is_new and (config.http.requires_login or config.cluster.join):
             local.save(_STAGE, _PENDING)
-        _ensure_certificate(config)
+        _ensure_certificate(config, keys)
         if default_tls.authority_file(config) is not None:  # the preflight saw only configured files
-            client_tls(config.http)
-            for warning in client_port_warnings(config.http):
+            client_tls(config.http, keys)
+            for warning in client_port_warnings(config.http, keys):
                 _log.warning("config.warning", warning=warning)
 
     async def secure(self, catalog: Catalog, admin: AdminReset, *, is_alone: bool) -> None:
@@ -119,10 +120,10 @@ async def _catch_up(catalog: Catalog) -> None:
         await asyncio.sleep(_RETRY_S)
 
 
-def _ensure_certificate(config: Config) -> bool:
+def _ensure_certificate(config: Config, keys: DataKeys | None) -> bool:
     """Create or renew the generated certificate, and return whether it is new; raises `StartRefusedError`."""
     try:
-        is_new = default_tls.ensure_certificate(config, datetime.now(UTC))
+        is_new = default_tls.ensure_certificate(config, datetime.now(UTC), keys)
     except TlsFilesError as error:
         raise StartRefusedError(str(error)) from error
     if is_new:
@@ -130,11 +131,12 @@ def _ensure_certificate(config: Config) -> bool:
     return is_new
 
 
-async def renew_certificate(config: Config, edge: Edge) -> None:
+async def renew_certificate(config: Config, keys: DataKeys | None, edge: Edge) -> None:
     """Renew the generated certificate before it expires, until canceled."""
     while True:
         await asyncio.sleep(_RENEWAL_CHECK_S)
-        if await asyncio.to_thread(_ensure_certificate, config) and (tls := client_tls(config.http)) is not None:
+        is_new = await asyncio.to_thread(_ensure_certificate, config, keys)
+        if is_new and (tls := client_tls(config.http, keys)) is not None:
             edge.renew_tls(tls)
 
 
@@ -146,4 +148,5 @@ def instructions(config: Config, endpoint: str) -> str:
     connect = _CONNECT.format(endpoint=shlex.quote(endpoint))
     if (authority := default_tls.authority_file(config)) is not None:
         connect += _TRUST.format(fingerprint=default_tls.fingerprint(default_tls.read_authority(authority)))
-    return _INSTRUCTIONS.format(endpoint=endpoint, password_file=shlex.quote(str(password_file)), connect=connect)
+    read_password = password_command(config, is_encrypted=config.encryption.enabled)
+    return _INSTRUCTIONS.format(endpoint=endpoint, read_password=read_password, connect=connect)

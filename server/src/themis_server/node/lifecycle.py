@@ -140,8 +140,9 @@ class Node:
             self._edge = self._serve()
             await self._first_start.secure(self._catalog, self._admin, is_alone=len(self._view.current.nodes) == 1)
             self._spawn("admin-reset", run_forever("admin-reset", self._admin.run))
+            tls = client_tls(self.config.http, self._stores.keys)
             try:
-                self._edge.listen(listener, client_tls(self.config.http), connections_max=self._budget.connections)
+                self._edge.listen(listener, tls, connections_max=self._budget.connections)
             except OSError as error:  # another process bound the port concurrently
                 raise StartRefusedError(f"cannot listen on {self.endpoint}: {error.strerror or error}") from error
         except BaseException:
@@ -166,7 +167,8 @@ class Node:
 
     def reload(self, read: Callable[[], Config]) -> None:
         """Reload the configuration, which `read` returns, and apply what can change at run time."""
-        reload_config(self.config, lambda: with_defaults(read(), self._bound_host, self.port), self._edge, self._port)
+        edge, keys = self._edge, None if self._edge is None else self._stores.keys
+        reload_config(self.config, lambda: with_defaults(read(), self._bound_host, self.port), edge, self._port, keys)
 
     async def _abort_start(self) -> None:
         """Stop the components already started, after a failed startup."""
@@ -230,8 +232,9 @@ class Node:
         self._groups = GroupFactory(log, self._stores.state, self._me, config.raft)
         first = self._groups.recover_all()
         self._is_new = not first and self._fence.seen is None
-        self._external: MetadataStore | None = open_external_store(config, DiskMetadataCache(self._stores.state))
-        self._first_start = FirstStart(config, DiskMetadataCache(self._stores.state), is_new=self._is_new)
+        local = DiskMetadataCache(self._stores.state)
+        self._external: MetadataStore | None = open_external_store(config, local)
+        self._first_start = FirstStart(config, local, self._stores.keys, is_new=self._is_new)
         if self._is_new and not config.cluster.join:
             first = await self._bootstrap()
         self._observer = DriverObserver(self._instruments)
@@ -463,7 +466,7 @@ class Node:
         )
         self._operations: ClusterOperations = services.operations
         self._end_work = services.stop_work
-        self._admin = AdminReset(self.config.node.data_path, services.access.users, self._catalog)
+        self._admin = AdminReset(self.config.node.data_path, self._stores.keys, services.access.users, self._catalog)
         if self._port is not None:
             self._port.handlers |= services.methods
             self._port.has_all_handlers = True
@@ -477,7 +480,7 @@ class Node:
         keeper = CacheKeeper(self._stores, self._catalog, storage.pinned_collections)
         jobs = {**maintenance.tasks(), **keeper.tasks(), **services.jobs}
         indexing = IndexBuilder(self._replicas, self._catalog, self._groups.step_sizes)
-        jobs["certificate-renewal"] = partial(renew_certificate, self.config, services.edge)
+        jobs["certificate-renewal"] = partial(renew_certificate, self.config, self._stores.keys, services.edge)
         jobs["indexing"] = partial(build_indexes, indexing, self._clock)
         for name, work in jobs.items():
             self._spawn(name, run_forever(name, work))

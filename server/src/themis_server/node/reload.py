@@ -6,6 +6,7 @@ All other settings keep their startup values; changed ones are logged as requiri
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from functools import partial
 from typing import Final
 
 from themis_server.api.edge import Edge
@@ -14,6 +15,7 @@ from themis_server.errors import StartRefusedError
 from themis_server.node.peer_port import PeerPort
 from themis_server.node.services import client_tls
 from themis_server.observability.log import get_logger, set_level
+from themis_server.security.data_keys import DataKeys
 
 _RELOADABLE: Final = frozenset({"log.level"}) | {
     f"{port}.{file}"
@@ -23,7 +25,9 @@ _RELOADABLE: Final = frozenset({"log.level"}) | {
 _log = get_logger(__name__)
 
 
-def reload_config(started: Config, read: Callable[[], Config], edge: Edge | None, port: PeerPort | None) -> None:
+def reload_config(
+    started: Config, read: Callable[[], Config], edge: Edge | None, port: PeerPort | None, keys: DataKeys | None
+) -> None:
     """Apply the reloadable settings; values that would fail at startup are rejected and the old ones stay.
 
     Open connections keep their certificates.
@@ -33,6 +37,7 @@ def reload_config(started: Config, read: Callable[[], Config], edge: Edge | None
         read: Reads the configuration again; raises `ConfigError`.
         edge: The client port; None while it is not open.
         port: The peer port, if there is one.
+        keys: Decrypt a generated certificate.
     """
     try:
         config = read()
@@ -46,9 +51,9 @@ def reload_config(started: Config, read: Callable[[], Config], edge: Edge | None
         if need_restart:
             _log.warning("config.waits", settings=need_restart, why="these settings take effect at the next start")
     renewed = []
-    for name, renew in (("http", _renew_http), ("peer", _renew_peer)):
+    for name, renew in (("http", partial(_renew_http, edge, keys)), ("peer", partial(_renew_peer, port))):
         try:
-            if renew(config, edge, port):
+            if renew(config):
                 renewed.append(name)
         except StartRefusedError as error:
             _log.error("certificates.refused", port=name, why=str(error))
@@ -61,12 +66,11 @@ def _check_protection(started: Config, config: Config) -> None:
         raise ConfigError([f"http.tls_client_ca: protects {started.http.host}; restart the node to remove it"])
 
 
-def _renew_http(config: Config, edge: Edge | None, _port: PeerPort | None) -> bool:
-    tls = client_tls(config.http)
-    return tls is not None and edge is not None and edge.renew_tls(tls)
+def _renew_http(edge: Edge | None, keys: DataKeys | None, config: Config) -> bool:
+    return edge is not None and (tls := client_tls(config.http, keys)) is not None and edge.renew_tls(tls)
 
 
-def _renew_peer(config: Config, _edge: Edge | None, port: PeerPort | None) -> bool:
+def _renew_peer(port: PeerPort | None, config: Config) -> bool:
     return port is not None and port.renew_tls(config)
 
 

@@ -94,6 +94,7 @@ from themis_server.observability.monitors import Monitors
 from themis_server.peer import Handler
 from themis_server.replication.views import GroupStatus
 from themis_server.security.client_port import client_port
+from themis_server.security.data_keys import DataKeys
 from themis_server.security.keyring import Keyring
 from themis_server.security.pem import TlsFilesError
 from themis_server.security.rights import Principal
@@ -354,7 +355,8 @@ def _build_file_services(
 ) -> tuple[Exports, Imports]:
     """Build the export and import services."""
     config, files = components.config, components.config.files
-    spool = Spool(config.node.data_path / "spool", config.storage.disk_reserve_bytes)
+    keys = components.keyring.keys.throwaway if components.keyring else None
+    spool = Spool(config.node.data_path / "spool", config.storage.disk_reserve_bytes, keys)
     children = ChildLauncher(spool, files.memory_bytes_max, admit)
     part_bytes = min(_PART_BYTES_MAX, config.limits.body_bytes_max // 2)  # in base64 a part is a third longer
     resources = ImportResources(
@@ -433,11 +435,11 @@ def _query_limits(config: Config) -> QueryLimits:
     )
 
 
-def client_tls(http: Http) -> ssl.SSLContext | None:
+def client_tls(http: Http, keys: DataKeys | None = None) -> ssl.SSLContext | None:
     """Return the TLS context of the client port, None without TLS; raises `StartRefusedError`."""
     if not http.tls:
         return None
     try:
-        return client_port(http, lambda reason: _log.warning("http.tls_failed", reason=reason))
+        return client_port(http, lambda reason: _log.warning("http.tls_failed", reason=reason), keys)
     except TlsFilesError as error:
         raise StartRefusedError(str(error)) from error

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import shlex
 from pathlib import Path
 from typing import Final
 
-__all__ = ["ADMIN", "AdminFiles"]
+from themis_server.config import Config
+
+__all__ = ["ADMIN", "AdminFiles", "password_command"]
 
 ADMIN: Final = "admin"
 
@@ -17,3 +20,12 @@ class AdminFiles:
         self.password = data_path / "first-login"
         self.reset = data_path / "reset-admin"
         self.reset_and_enforce = data_path / "reset-admin-and-enforce"
+
+
+def password_command(config: Config, *, is_encrypted: bool) -> str:
+    """Return the shell command that prints the one-time password. It holds no secret."""
+    data_path, key_file = config.node.data_path, config.encryption.key_file
+    if not is_encrypted:
+        return shlex.join(["cat", str(AdminFiles(data_path).password)])
+    key = ["--encryption-key-file", key_file] if key_file else ["--config", "FILE_WITH_THE_KEY_SETTING"]
+    return shlex.join(["themis-server", "print-secret", "first-login", "--data", str(data_path), *key])

@@ -24,7 +24,9 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import pkcs12
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
+from themis_server.security.data_keys import DataKeys
 from themis_server.security.names import CertificateName
+from themis_server.security.private_files import create_encrypted
 from themis_server.security.text_files import read_normalized
 
 __all__ = [
@@ -64,6 +66,8 @@ class Authority(NamedTuple):
     certificate: x509.Certificate
     key: ec.EllipticCurvePrivateKey
     file: Path
+    data_keys: DataKeys | None = None
+    """Those of an encrypted node. They encrypt the CA's key, and the keys and certificates that it issues."""
 
 
 class CertificateFiles(NamedTuple):
@@ -74,7 +78,9 @@ class CertificateFiles(NamedTuple):
     ca: Path
 
 
-def make_ca(directory: Path, cluster: str, *, now: datetime, valid_days: int = CA_DAYS) -> Authority:
+def make_ca(
+    directory: Path, cluster: str, *, now: datetime, valid_days: int = CA_DAYS, data_keys: DataKeys | None = None
+) -> Authority:
     """Create a certificate authority in `directory`, which is created if missing.
 
     Args:
@@ -82,6 +88,7 @@ def make_ca(directory: Path, cluster: str, *, now: datetime, valid_days: int = C
         cluster: `node.cluster` of the nodes that will get certificates.
         now: The current time, with a time zone.
         valid_days: The validity period.
+        data_keys: See `Authority`.
 
     Raises CertificateError if one exists already, since a new one would lock out every node with a certificate from it.
     Raises InvalidName if `cluster` is not a valid cluster name.
@@ -105,12 +112,12 @@ def make_ca(directory: Path, cluster: str, *, now: datetime, valid_days: int = C
         .sign(key, hashes.SHA256())
     )
     # Write the key first: a certificate without its key is useless and would block the next attempt.
-    _write(directory / _CA_KEY_FILE, _key_pem(key), private=True)
+    _write(directory / _CA_KEY_FILE, _key_pem(key), data_keys, private=True)
     _write(directory / _CA_FILE, _certificate_pem(certificate))
-    return Authority(cluster, certificate, key, directory / _CA_FILE)
+    return Authority(cluster, certificate, key, directory / _CA_FILE, data_keys)
 
 
-def load_ca(directory: Path) -> Authority:
+def load_ca(directory: Path, data_keys: DataKeys | None = None) -> Authority:
     """Read the certificate authority that `make_ca` wrote into `directory`.
 
     Raises CertificateError if it is missing, its key is readable by other users, or the key does not match.
@@ -120,7 +127,7 @@ def load_ca(directory: Path) -> Authority:
         if key_file.stat().st_mode & (stat.S_IRWXG | stat.S_IRWXO):
             raise CertificateError(f"{key_file} can be read by other users; make it `chmod 600` (or a new authority)")
         certificate = x509.load_pem_x509_certificate(read_normalized(file))
-        key = serialization.load_pem_private_key(read_normalized(key_file), password=None)
+        key = serialization.load_pem_private_key(read_normalized(key_file, data_keys), password=None)
     except OSError as error:
         raise CertificateError(
             f"no certificate authority in {directory}: {error.strerror}: {error.filename}"
@@ -132,7 +139,7 @@ def load_ca(directory: Path) -> Authority:
         raise CertificateError(f"{key_file} is not the key of {file}")
     if len(organizations) != 1:
         raise CertificateError(f"{file} does not name a cluster")
-    return Authority(str(organizations[0].value), certificate, key, file)
+    return Authority(str(organizations[0].value), certificate, key, file, data_keys)
 
 
 def issue_node(
@@ -191,20 +198,20 @@ def write_pkcs12(issued: CertificateFiles, file: Path, passphrase: str) -> None:
     _write(file, pkcs12.serialize_key_and_certificates(name, key, certificate, [authority], encryption), private=True)
 
 
-def hosts_of(certificate: Path) -> set[str]:
+def hosts_of(certificate: Path, data_keys: DataKeys | None = None) -> set[str]:
     """Return the names and addresses that a certificate is for. Raises CertificateError if it cannot be read."""
     try:
-        loaded = x509.load_pem_x509_certificate(read_normalized(certificate))
+        loaded = x509.load_pem_x509_certificate(read_normalized(certificate, data_keys))
         names = loaded.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
     except (OSError, ValueError, x509.ExtensionNotFound) as error:
         raise CertificateError(f"{certificate} cannot be read: {error}") from error
     return {*names.get_values_for_type(x509.DNSName), *map(str, names.get_values_for_type(x509.IPAddress))}
 
 
-def expiry_of(certificate: Path) -> datetime:
+def expiry_of(certificate: Path, data_keys: DataKeys | None = None) -> datetime:
     """Return when a certificate expires. Raises CertificateError if it cannot be read."""
     try:
-        return x509.load_pem_x509_certificate(read_normalized(certificate)).not_valid_after_utc
+        return x509.load_pem_x509_certificate(read_normalized(certificate, data_keys)).not_valid_after_utc
     except (OSError, ValueError) as error:
         raise CertificateError(f"{certificate} cannot be read: {error}") from error
 
@@ -259,8 +266,8 @@ def _issue(
         .sign(authority.key, hashes.SHA256())
     )
     directory.mkdir(parents=True, exist_ok=True)
-    _write(issued.key, _key_pem(key), private=True)
-    _write(issued.certificate, _certificate_pem(certificate))
+    _write(issued.key, _key_pem(key), authority.data_keys, private=True)
+    _write(issued.certificate, _certificate_pem(certificate), authority.data_keys)
     if not issued.ca.exists():
         _write(issued.ca, ca_pem)
     return issued
@@ -319,9 +326,12 @@ def _certificate_pem(certificate: x509.Certificate) -> bytes:
     return certificate.public_bytes(serialization.Encoding.PEM)
 
 
-def _write(file: Path, content: bytes, *, private: bool = False) -> None:
+def _write(file: Path, content: bytes, data_keys: DataKeys | None = None, *, private: bool = False) -> None:
     """Write a new file; a private one is never open to others, not even for a moment."""
     try:
+        if data_keys is not None:
+            create_encrypted(file, content, data_keys)
+            return
         descriptor = os.open(file, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600 if private else 0o644)
     except FileExistsError as error:
         raise CertificateError(f"{file} already exists; it is not overwritten") from error

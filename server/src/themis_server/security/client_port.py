@@ -13,6 +13,7 @@ from typing import Final
 from urllib.parse import urlsplit
 
 from themis_server.config import Http
+from themis_server.security.data_keys import DataKeys
 from themis_server.security.handshake import handshake_in_memory
 from themis_server.security.pem import PemFile, load_authorities, load_pair
 from themis_server.security.tls import expires_ms, expiry_warning
@@ -71,12 +72,13 @@ class _Context(ssl.SSLContext):
         return connection
 
 
-def client_port(http: Http, on_rejected: Callable[[str], None]) -> ssl.SSLContext:
+def client_port(http: Http, on_rejected: Callable[[str], None], keys: DataKeys | None = None) -> ssl.SSLContext:
     """Return the TLS context of the client port.
 
     Args:
         http: The `http` settings, with the certificate and key.
         on_rejected: Called with the reason when a handshake fails.
+        keys: Decrypt a generated certificate.
 
     Raises TlsFilesError.
     """
@@ -85,22 +87,22 @@ def client_port(http: Http, on_rejected: Callable[[str], None]) -> ssl.SSLContex
     context.sslobject_class = _AlertingConnection
     context.on_rejected = on_rejected
     context.minimum_version = ssl.TLSVersion.TLSv1_2
-    _load_pair(context, http)
+    _load_pair(context, http, keys)
     if http.tls_client_ca:
         load_authorities(context, PemFile("http.tls_client_ca", http.tls_client_ca))
         context.verify_mode = ssl.CERT_REQUIRED
     return context
 
 
-def client_port_warnings(http: Http) -> list[str]:
+def client_port_warnings(http: Http, keys: DataKeys | None = None) -> list[str]:
     """Return one warning for each problem that lets the node start but will make client handshakes fail."""
     warnings = []
     client = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     # Clients are expected to trust the issuer, so check only the certificate itself.
     client.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
-    load_authorities(client, PemFile("http.tls_cert", http.tls_cert))
+    load_authorities(client, PemFile("http.tls_cert", http.tls_cert, keys))
     server = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    _load_pair(server, http)
+    _load_pair(server, http, keys)
     now_ms = int(time.time() * 1000)
     try:
         certificate = handshake_in_memory(client, server, urlsplit(http.endpoint()).hostname)
@@ -118,8 +120,8 @@ def client_port_warnings(http: Http) -> list[str]:
     return warnings
 
 
-def _load_pair(context: ssl.SSLContext, http: Http) -> None:
-    load_pair(context, PemFile("http.tls_cert", http.tls_cert), PemFile("http.tls_key", http.tls_key))
+def _load_pair(context: ssl.SSLContext, http: Http, keys: DataKeys | None) -> None:
+    load_pair(context, PemFile("http.tls_cert", http.tls_cert, keys), PemFile("http.tls_key", http.tls_key, keys))
 
 
 def _describe_error(error: ssl.SSLError) -> str:

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import secrets
 from collections.abc import Callable, Mapping
 from typing import Final
 
-__all__ = ["KEY_BYTES", "DataKeys"]
+__all__ = ["KEY_BYTES", "THROWAWAY", "DataKeys"]
 
 KEY_BYTES: Final = 32
+THROWAWAY: Final = 0
+"""The number of a key that is never stored."""
 
 
 class DataKeys:
@@ -20,6 +23,12 @@ class DataKeys:
         self.by_number: Mapping[int, bytes] = dict(keys)
         """Replaced, never changed, when a key is added."""
         self._subscribers: list[Callable[[int, bytes], None]] = []
+        self._throwaway = secrets.token_bytes(KEY_BYTES)
+
+    @property
+    def throwaway(self) -> DataKeys:
+        """The key for files that need not outlive this process. It is only in memory, so no rotation waits for them."""
+        return DataKeys({THROWAWAY: self._throwaway})
 
     @property
     def newest(self) -> int:

@@ -19,8 +19,9 @@ from msgspec.structs import replace
 from themis_server.config import Config, is_loopback, machine
 from themis_server.config.addresses import format_host_port, parse_host_port
 from themis_server.config.cluster_checks import is_wildcard
+from themis_server.security.data_keys import DataKeys
 from themis_server.security.pem import TlsFilesError
-from themis_server.security.private_files import rename_durably, write_private
+from themis_server.security.private_files import read_private, rename_durably, write_private
 from themis_server.security.text_files import read_normalized
 
 __all__ = ["AUTHORITY_PATH", "authority_file", "ensure_certificate", "fingerprint", "read_authority", "with_defaults"]
@@ -76,11 +77,11 @@ def fingerprint(authority: bytes) -> str:
     return f"sha256:{hashlib.sha256(authority).hexdigest()}"
 
 
-def ensure_certificate(config: Config, now: datetime) -> bool:
+def ensure_certificate(config: Config, now: datetime, keys: DataKeys | None = None) -> bool:
     """Create the generated certificate if it is used and is missing, expires soon, or lacks the advertised host.
 
     `config` is the result of `with_defaults`, and the caller holds the data directory's lock. Returns whether there is
-    a new certificate. Raises TlsFilesError.
+    a new certificate. With `keys`, only `ca.pem` is readable. Raises TlsFilesError.
     """
     file = _generated_file(config)
     if config.http.tls_cert != str(file):
@@ -92,16 +93,17 @@ def ensure_certificate(config: Config, now: datetime) -> bool:
     try:
         shutil.rmtree(scratch, ignore_errors=True)
         if not directory.exists():
-            certificates.make_ca(scratch, config.node.cluster, now=now)
+            certificates.make_ca(scratch, config.node.cluster, now=now, data_keys=keys)
             rename_durably(scratch, directory)
-        known = certificates.hosts_of(file) if file.exists() else set()
+        known = certificates.hosts_of(file, keys) if file.exists() else set()
         if known and not (directory / "ca-key.pem").exists():
             return False  # the operator has taken the CA's key away, and with it the renewals
-        if advertised in known and certificates.expiry_of(file) - now > _RENEW_BEFORE:
+        if advertised in known and certificates.expiry_of(file, keys) - now > _RENEW_BEFORE:
             return False
         hosts = list(dict.fromkeys([advertised, *filter(certificates.is_host, machine.hosts())]))
-        issued = certificates.issue_node(certificates.load_ca(directory), config.node.id, hosts, scratch, now=now)
-        write_private(file, issued.certificate.read_bytes() + issued.key.read_bytes())
+        authority = certificates.load_ca(directory, keys)
+        issued = certificates.issue_node(authority, config.node.id, hosts, scratch, now=now)
+        write_private(file, read_private(issued.certificate, keys) + read_private(issued.key, keys), keys)
         shutil.rmtree(scratch)
     except (certificates.CertificateError, OSError) as error:
         raise TlsFilesError(f"cannot create {file}: {error}; correct that, or set http.tls_cert") from error

@@ -38,6 +38,7 @@ __all__ = [
     "HeaderError",
     "cipher_at",
     "data_key_number",
+    "has_header",
     "verified_key_number",
 ]
 
@@ -157,6 +158,11 @@ def data_key_number(path: Path) -> int | None:
     with path.open("rb", buffering=0) as file:
         head = file.read(_FIELDS.size)
     return _FIELDS.unpack(head)[1] if len(head) == _FIELDS.size and head.startswith(_MAGIC) else None
+
+
+def has_header(stored: bytes) -> bool:
+    """Return whether these bytes begin like an encrypted file."""
+    return stored.startswith(_MAGIC)
 
 
 def verified_key_number(path: Path, head: bytes, keys: DataKeys) -> int:

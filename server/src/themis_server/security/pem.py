@@ -11,6 +11,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import IO, Final, NamedTuple
 
+from themis_server.security.data_keys import DataKeys
 from themis_server.security.text_files import read_normalized
 
 __all__ = ["PemFile", "TlsFilesError", "load_authorities", "load_pair"]
@@ -29,6 +30,8 @@ class PemFile(NamedTuple):
 
     setting: str
     path: str
+    keys: DataKeys | None = None
+    """Decrypt it, if this node generated it."""
 
     def __str__(self) -> str:
         return f"{self.setting}: {self.path}"
@@ -94,7 +97,7 @@ def _anonymous_file() -> IO[bytes]:
 def _read(file: PemFile, label: str) -> bytes:
     """Read a PEM file, with specific errors where OpenSSL would only report `no start line`."""
     try:
-        content = read_normalized(file.path)
+        content = read_normalized(file.path, file.keys)
     except OSError as error:
         raise TlsFilesError(f"{file} cannot be read: {error.strerror}") from error
     found = {kind.decode() for kind in _BEGIN.findall(content)}

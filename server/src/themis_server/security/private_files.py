@@ -2,20 +2,48 @@
 
 from __future__ import annotations
 
+import errno
 import os
 from pathlib import Path
 
-__all__ = ["rename_durably", "sync_directory", "write_private"]
+from themis_server.security.data_keys import DataKeys
+from themis_server.security.encrypted_files import EncryptedReader, EncryptedWriter, HeaderError, has_header
+
+__all__ = ["create_encrypted", "read_private", "rename_durably", "sync_directory", "write_private"]
 
 
-def write_private(file: Path, content: bytes) -> None:
-    """Create or replace a file with mode 0600; raises `OSError`."""
+def read_private(file: Path, keys: DataKeys | None) -> bytes:
+    """Return a file's content, decrypted if it is encrypted; raises `OSError`."""
+    content = file.read_bytes()  # once only: it may be a pipe
+    if not has_header(content):
+        return content
+    if keys is None:
+        raise OSError(errno.EACCES, "a node has encrypted it; `themis-server print-secret` decrypts it", str(file))
+    try:
+        with EncryptedReader(file, keys) as reader:
+            return reader.readall()
+    except HeaderError as error:
+        raise OSError(errno.EIO, str(error)) from error
+
+
+def create_encrypted(file: Path, content: bytes, keys: DataKeys) -> None:
+    """Create an encrypted file, and sync it; raises `OSError`."""
+    with EncryptedWriter(file, keys) as writer:
+        writer.write(content)
+        writer.sync()
+
+
+def write_private(file: Path, content: bytes, keys: DataKeys | None = None) -> None:
+    """Create or replace a file with mode 0600, encrypted if there are `keys`; raises `OSError`."""
     partial = file.with_name(f"{file.name}.partial")
     partial.unlink(missing_ok=True)
-    with open(os.open(partial, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as stream:
-        stream.write(content)
-        stream.flush()
-        os.fsync(stream.fileno())
+    if keys is not None:
+        create_encrypted(partial, content, keys)
+    else:
+        with open(os.open(partial, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as stream:
+            stream.write(content)
+            stream.flush()
+            os.fsync(stream.fileno())
     rename_durably(partial, file)
 
 

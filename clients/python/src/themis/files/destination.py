@@ -36,7 +36,7 @@ class KeyColumns(NamedTuple):
 
     def key_extractor(self, rows: RowReader, source: InputFile, destination: Destination | None = None) -> KeyExtractor:
         """Create the key extractor for one pass over the file."""
-        count = rows.count or source.path.stat().st_size // _BYTES_PER_ROW
+        count = rows.count or source.size // _BYTES_PER_ROW
         if destination is None:
             return KeyExtractor(self.key, count)
         return KeyExtractor(

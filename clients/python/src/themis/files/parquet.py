@@ -8,7 +8,6 @@ from collections import Counter
 from collections.abc import Generator, Iterator
 from contextlib import contextmanager
 from itertools import islice
-from tempfile import TemporaryFile
 from typing import Any, Final
 
 import msgspec
@@ -98,12 +97,13 @@ class ParquetReader:
     @contextmanager
     def _seekable(self) -> Generator[Any]:
         """Yield a seekable file. Parquet is read from the end, so a compressed file is decompressed first."""
-        with self._source.path.open("rb") as file:
+        with self._source.open_stored() as file:
             is_compressed = file.read(len(_MAGIC)) != _MAGIC
         if not is_compressed:
-            yield self._source.path
+            with self._source.random_access() as data:
+                yield data
             return
-        with self._source.open() as stream, TemporaryFile() as unpacked:
+        with self._source.open() as stream, self._source.temporary_file() as unpacked:
             shutil.copyfileobj(stream, unpacked)
             yield unpacked
 

@@ -37,22 +37,36 @@ _HEAD_BYTES: Final = 16
 
 
 class InputFile:
-    """An input file that can be opened repeatedly.
+    """An input file that can be opened repeatedly. A subclass may store it in another way.
 
     Attributes:
         name: The name used in messages.
         path: The location on disk.
+        size: Its size before decompression.
     """
 
     def __init__(self, path: Path, name: str | None = None) -> None:
         self.path = path
         self.name = name or path.name
-        self._size = path.stat().st_size
+        self.size = path.stat().st_size
         self._raw: BinaryIO | None = None
+
+    def open_stored(self) -> BinaryIO:
+        """Open the content without decompressing it."""
+        return self.path.open("rb")
+
+    @contextmanager
+    def random_access(self) -> Generator[Path | BinaryIO]:
+        """Yield the same content for a library that takes a file or, faster, a path."""
+        yield self.path
+
+    def temporary_file(self) -> BinaryIO:
+        """Create a file for a decompressed copy; it is deleted when closed."""
+        return tempfile.TemporaryFile()
 
     def open(self) -> BinaryIO:
         """Open the decompressed content. Raises FileError for a known unsupported format."""
-        raw = self._raw = self.path.open("rb")
+        raw = self._raw = self.open_stored()
         head = raw.read(_HEAD_BYTES)
         raw.seek(0)
         if head.startswith(_GZIP):
@@ -74,9 +88,9 @@ class InputFile:
 
     def fraction_read(self) -> float:
         """The fraction (0 to 1) of the file read since it was last opened."""
-        if self._raw is None or self._raw.closed or not self._size:
+        if self._raw is None or self._raw.closed or not self.size:
             return 0.0
-        return min(self._raw.tell() / self._size, 1.0)
+        return min(self._raw.tell() / self.size, 1.0)
 
     def _member(self, raw: BinaryIO) -> BinaryIO:
         """Open the only file in a zip archive. Workbooks, which are also zip archives, are returned as they are."""

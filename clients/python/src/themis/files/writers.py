@@ -42,6 +42,8 @@ class WriteOptions(NamedTuple):
     separator: str = ","
     decimal: str = "."
     encoding: str = "utf-8"
+    temporary_file: Callable[[], BinaryIO] = TemporaryFile
+    """Creates the file that holds the rows until all columns are known."""
 
 
 class _RowSpool:
@@ -52,8 +54,8 @@ class _RowSpool:
         with_nulls: The columns that contain an explicit null.
     """
 
-    def __init__(self, rows: Iterable[Any]) -> None:
-        self._file = TemporaryFile()  # noqa: SIM115 (it is closed with this)
+    def __init__(self, rows: Iterable[Any], options: WriteOptions) -> None:
+        self._file = options.temporary_file()
         names: dict[str, None] = {}
         self.with_nulls: dict[str, None] = {}
         self.count = 0
@@ -107,7 +109,7 @@ def _write_json_array(rows: Iterable[Any], out: BinaryIO, options: WriteOptions)
 def _write_csv(rows: Iterable[Any], out: BinaryIO, options: WriteOptions) -> list[str]:
     separator = parse_separator(options.separator)
     kinds: defaultdict[str, set[str]] = defaultdict(set)
-    with _RowSpool(rows) as spool:
+    with _RowSpool(rows, options) as spool:
         # In a single-column file, only quotes distinguish these characters from a separator.
         dialect = Dialect(separator, options.decimal, also_quoted=",;|\t" if len(spool.names) == 1 else "")
         typed = dialect.keeps_types(spool.names)
@@ -159,7 +161,7 @@ def _write_workbook(rows: Iterable[Any], out: BinaryIO, options: WriteOptions) -
             result.number_format = JSON_FORMAT
         return result
 
-    with _RowSpool(rows) as spool:
+    with _RowSpool(rows, options) as spool:
         _check_sheet(spool)
         book = openpyxl.Workbook(write_only=True)
         book.properties.creator = CREATOR
@@ -191,7 +193,7 @@ def _check_sheet(spool: _RowSpool) -> None:
 def _write_parquet(rows: Iterable[Any], out: BinaryIO, options: WriteOptions) -> list[str]:
     pyarrow = import_optional("pyarrow", "parquet", "Writing Parquet")
     parquet = import_optional("pyarrow.parquet", "parquet", "Writing Parquet")
-    with _RowSpool(rows) as spool:
+    with _RowSpool(rows, options) as spool:
         types = {name: ColumnType() for name in spool.names}
         for record in spool.records():
             for name, value in record.items():

@@ -20,6 +20,7 @@ _READABLE: Final = {
     rf"{_IN_CHECKPOINT}node\.json(\.partial)?": "the identity and format of the node",
     rf"{_IN_CHECKPOINT}keyring\.json(\.partial)?": "the data keys, wrapped by the master key",
     rf"{_IN_CHECKPOINT}(lock|raft/LOCK|data/LOCK)": "an empty lock file",
+    r"tls(\.partial)?/ca\.pem": "the public certificate of the generated CA",
 }
 """What stays readable by design, as patterns of paths, and why."""
 _READABLE_BYTES_MAX: Final = 1 << 20
@@ -52,6 +53,8 @@ class Inventory:
     """The files of a data directory."""
 
     encrypted: dict[FileId, EncryptedFile] = field(default_factory=dict)
+    temporary_bytes: int = 0
+    """The size of the files under the throwaway key."""
     empty: dict[FileId, Path] = field(default_factory=dict)
     """Files that have no header yet."""
     readable: list[OtherFile] = field(default_factory=list)
@@ -84,6 +87,7 @@ class _Walk:
     def __init__(self, root: Path, keys: DataKeys | None) -> None:
         self._root = root
         self._keys = keys
+        self._throwaway = None if keys is None else keys.throwaway
         self._seen: set[FileId] = set()
         self.inventory = Inventory()
 
@@ -109,9 +113,11 @@ class _Walk:
         finally:
             os.close(descriptor)
         inventory, name, size, identity = self.inventory, self._name(path), status.st_size, file_id(status)
-        number = self._key_number(path, head)
+        number = _key_number(path, head, self._keys)
         if number is not None:
             inventory.encrypted.setdefault(identity, EncryptedFile([], size, number)).paths.append(path)
+        elif _key_number(path, head, self._throwaway) is not None:
+            inventory.temporary_bytes += size
         elif size <= _READABLE_BYTES_MAX and (reason := _why_readable(name)):
             inventory.readable.append(OtherFile(name, size, reason))
         elif not size:
@@ -120,12 +126,6 @@ class _Walk:
             self._seen.add(identity)
             reason = "the node has no key" if self._keys is None else "not encrypted with a key of this node"
             inventory.plaintext.append(OtherFile(name, size, reason))
-
-    def _key_number(self, path: Path, head: bytes) -> int | None:
-        try:
-            return None if self._keys is None else verified_key_number(path, head, self._keys)
-        except HeaderError:
-            return None
 
     def add_unreadable(self, path: Path, error: OSError) -> None:
         """Record a file or a directory that cannot be read."""
@@ -141,6 +141,13 @@ class _Walk:
 
     def _name(self, path: Path) -> str:
         return os.fsencode(path.relative_to(self._root)).decode(errors="backslashreplace")
+
+
+def _key_number(path: Path, head: bytes, keys: DataKeys | None) -> int | None:
+    try:
+        return None if keys is None else verified_key_number(path, head, keys)
+    except HeaderError:
+        return None
 
 
 def _why_readable(name: str) -> str | None:

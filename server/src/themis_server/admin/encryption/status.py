@@ -18,7 +18,7 @@ def node_status(
     node_id: str, inventory: Inventory, keyring: Keyring | None, activity: str, failure: str | None
 ) -> models.NodeEncryption:
     """Describe a node; `activity` and `failure` are those of its data key rotation."""
-    encrypted = sum([file.size_bytes for file in inventory.encrypted.values()])
+    encrypted = sum([file.size_bytes for file in inventory.encrypted.values()]) + inventory.temporary_bytes
     total = encrypted + sum([file.size_bytes for file in inventory.plaintext])
     is_complete = keyring is not None and not inventory.plaintext
     coverage = models.EncryptionCoverage(

@@ -4,13 +4,17 @@ from __future__ import annotations
 
 import socket
 import sys
+from tempfile import TemporaryFile
 
 import msgspec
 
 from themis.files.writers import WRITERS, WriteOptions
+from themis_server.files.child.encrypted import temporary_file
 from themis_server.files.child.listing import list_rows
 from themis_server.files.child.reading import read
-from themis_server.files.messages import ChildTask, ImportStatus, ListRows, WriteCsv
+from themis_server.files.messages import ImportStatus, ListRows, Start, WriteCsv
+from themis_server.observability.confidential import hide_user_data
+from themis_server.security.data_keys import THROWAWAY, DataKeys
 from themis_server.worker.fork_server import die_with, lower_priority, raise_oom_score
 from themis_server.worker.memory import MemoryLimit, ProcessMemory
 
@@ -21,7 +25,10 @@ def main() -> None:
     die_with(node)
     lower_priority()
     raise_oom_score()
-    task = msgspec.json.Decoder(ChildTask).decode(sys.stdin.buffer.readline())
+    start = msgspec.json.decode(sys.stdin.buffer.readline(), type=Start)
+    task, keys = start.task, None if start.key is None else DataKeys({THROWAWAY: start.key})
+    if keys is not None:
+        hide_user_data()  # standard error is the node's log
     # Use our own buffer, regardless of PYTHONUNBUFFERED.
     with open(sys.stdout.fileno(), "wb", closefd=False) as out, MemoryLimit(ProcessMemory(), memory_bytes_max):
 
@@ -31,11 +38,12 @@ def main() -> None:
 
         if isinstance(task, WriteCsv):
             rows = map(msgspec.json.decode, sys.stdin.buffer)
-            WRITERS["csv"](rows, out, WriteOptions(task.separator, task.decimal, "utf-8-sig"))
+            options = WriteOptions(task.separator, task.decimal, "utf-8-sig", temporary_file if keys else TemporaryFile)
+            WRITERS["csv"](rows, out, options)
         elif isinstance(task, ListRows):
             list_rows(task, socket.socket(fileno=control_fd), out)
         else:
-            report(read(task, socket.socket(fileno=control_fd), report))
+            report(read(task, keys, socket.socket(fileno=control_fd), report))
 
 
 if __name__ == "__main__":

@@ -16,19 +16,25 @@ from themis.files.loading import ImportCounts, build_batch, load
 from themis.files.source import DECOMPRESSION_ERRORS, InputFile
 from themis_server._generated import models
 from themis_server.files.child import convert
+from themis_server.files.child.encrypted import EncryptedUpload
 from themis_server.files.child.transport import SocketPairTransport
 from themis_server.files.messages import ImportStatus, Read, or_default
-from themis_server.files.rejects import RejectLog
+from themis_server.files.rejects import RejectLog, create_log
+from themis_server.security.data_keys import DataKeys
 
 _COLUMNS_MAX: Final = 2000
 _NOTES_MAX: Final = 200
 
 
-def read(task: Read, control: socket.socket, send_status: Callable[[ImportStatus], None]) -> ImportStatus:
+def read(
+    task: Read, keys: DataKeys | None, control: socket.socket, send_status: Callable[[ImportStatus], None]
+) -> ImportStatus:
     """Run a task, sending progress to `send_status`, and return its final status."""
     try:
-        with Path(task.rejects).open("wb") as file:
-            reading = _FileLoader(task, RejectLog(file))
+        with create_log(Path(task.rejects), keys) as rejects:
+            path = Path(task.file)
+            source = InputFile(path, task.name) if keys is None else EncryptedUpload(path, task.name, keys)
+            reading = _FileLoader(task, source, rejects)
             if task.collection is None:
                 return ImportStatus("previewed", preview=reading.preview())
             transport = SocketPairTransport(control)
@@ -64,10 +70,10 @@ def _raise_ambiguity(unclear: AmbiguousInputError) -> NoReturn:
 class _FileLoader:
     """A file whose format and column types have been detected."""
 
-    def __init__(self, task: Read, rejects: RejectLog) -> None:
+    def __init__(self, task: Read, source: InputFile, rejects: RejectLog) -> None:
         options = self._options = task.options
         self._rejects = rejects
-        self._source = InputFile(Path(task.file), task.name)
+        self._source = source
         self._rows = open_reader(self._source, convert.to_reader_options(options), _raise_ambiguity)
         edge = [end for end in (options.edge_from, options.edge_to) if isinstance(end, str)]
         self._naming = KeyColumns.resolve(self._rows, or_default(options.key, []), edge)

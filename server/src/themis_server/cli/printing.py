@@ -1,4 +1,4 @@
-"""`themis-server print-audit`: reads the audit log from a data directory, which may be encrypted."""
+"""`themis-server print-audit` and `print-secret`: read files from a data directory, which may be encrypted."""
 
 from __future__ import annotations
 
@@ -12,10 +12,16 @@ from themis_server.config import Config, ConfigError
 from themis_server.security.data_keys import DataKeys
 from themis_server.security.keyring import KEYRING, Keyring
 from themis_server.security.master_keys import EncryptionKeyError, load_master_key
+from themis_server.security.private_files import read_private
 from themis_server.storage.directory import DataDirectoryError, is_encrypted
 
-__all__ = ["print_log"]
+__all__ = ["SECRETS", "print_log", "print_secret"]
 
+SECRETS: Final = {
+    "first-login": "the password was used, or never made; `themis-server reset-admin` makes a new one",
+    "tls/ca-key.pem": "this node has not generated a CA, or its key was moved away",
+}
+"""The files that `print-secret` prints, and why each may be missing."""
 _EXIT_FAILURE: Final = 1
 
 
@@ -37,6 +43,18 @@ def print_log(arguments: argparse.Namespace) -> int:
     except (ConfigError, DataDirectoryError, EncryptionKeyError, OSError) as error:
         return _fail(str(error))
     return status
+
+
+def print_secret(arguments: argparse.Namespace) -> int:
+    """Print a secret that the node generated. Changes nothing; the node may be running."""
+    try:
+        config = load_config(arguments).config
+        secret = read_private(config.node.data_path / arguments.file, _data_keys(config))
+    except FileNotFoundError as error:
+        return _fail(f"there is no {error.filename}: {SECRETS[arguments.file]}")
+    except (ConfigError, DataDirectoryError, EncryptionKeyError, OSError) as error:
+        return _fail(str(error))
+    return print_text(secret.decode(errors="replace"))
 
 
 def _data_keys(config: Config) -> DataKeys | None:
