@@ -6,6 +6,7 @@ cluster.py   subcommands that inspect and change a cluster
 resharding.py  subcommands that add, remove, rebalance and verify shards
 waiting.py   --wait: polls until an operation has completed
 access.py    subcommands for users, grants, tokens and the access mode
+namespaces.py  subcommands for namespaces
 quotas.py    subcommands for quotas
 audit.py     subcommands that read and verify the audit log
 backup.py    subcommands for backups

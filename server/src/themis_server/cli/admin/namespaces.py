@@ -1,0 +1,78 @@
+"""The subcommands for namespaces."""
+
+from __future__ import annotations
+
+import argparse
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any, Final, TypeAlias
+from urllib.parse import quote, urlencode
+
+from themis_server.cli.admin.client import AdminError, Client, ResponseError
+from themis_server.cli.admin.confirmation import add_yes_flag, confirm
+from themis_server.cli.admin.output import Column, render, table
+from themis_server.cli.output import print_text
+
+_Actions: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
+_Verb: TypeAlias = Callable[[Client, argparse.Namespace], int]
+_AddCommand: TypeAlias = "Callable[[_Actions, str, str, _Verb], argparse.ArgumentParser]"
+
+_PAGE: Final = 100
+_COLUMNS: Final = (
+    Column("NAMESPACE", lambda row: row["name"]),
+    Column("CREATED", lambda row: row["created_at"]),
+    Column("AUTO-CREATES COLLECTIONS", lambda row: row["options"]["auto_create_collections"]),
+)
+
+
+def add_commands(commands: _Actions, add: _AddCommand) -> None:
+    """Declare the subcommands; `add` creates one that connects to a cluster."""
+    group = commands.add_parser("namespace", help="create, list and drop namespaces", allow_abbrev=False)
+    actions = group.add_subparsers(title="commands", metavar="COMMAND", required=True)
+    create = add(actions, "create", "create a namespace", create_namespace)
+    create.add_argument(
+        "--auto-create-collections",
+        action=argparse.BooleanOptionalAction,
+        help="whether a first write creates its collection (default: catalog.auto_create_collections)",
+    )
+    add(actions, "list", "list the namespaces that the caller may see", list_namespaces)
+    drop = add_yes_flag(add(actions, "drop", "drop a namespace and revoke the grants in it", drop_namespace))
+    drop.add_argument("--force", action="store_true", help="also drop its collections and their data")
+    for command in (create, drop):
+        command.add_argument("namespace", metavar="NAMESPACE", help="namespace name")
+
+
+def create_namespace(client: Client, options: argparse.Namespace) -> int:
+    """Create a namespace."""
+    body = {"name": options.namespace}
+    if options.auto_create_collections is not None:
+        body["options"] = {"auto_create_collections": options.auto_create_collections}
+    created = client.request("POST", "/namespaces", body)
+    return _print(created, [created], options)
+
+
+def list_namespaces(client: Client, options: argparse.Namespace) -> int:
+    """List the namespaces."""
+    page = client.get(f"/namespaces?limit={_PAGE}")
+    items = page["items"]
+    while "cursor" in page:
+        page = client.get("/namespaces?" + urlencode({"limit": _PAGE, "cursor": page["cursor"]}))
+        items += page["items"]
+    return _print({"items": items}, items, options)
+
+
+def drop_namespace(client: Client, options: argparse.Namespace) -> int:
+    """Drop a namespace."""
+    name = options.namespace
+    confirm(options, f"Drop the namespace {name!r} with {'all its data and ' if options.force else ''}its grants?")
+    try:
+        dropped = client.request("DELETE", f"/namespaces/{quote(name, safe='')}?force={str(options.force).lower()}")
+    except ResponseError as error:
+        if error.code != "namespace_not_empty":
+            raise
+        raise AdminError(f"namespace {name} has collections; to drop them and their data too, pass --force") from None
+    return print_text(render(dropped, options.output, lambda wide: f"namespace {name} is dropped"))
+
+
+def _print(document: Any, rows: Sequence[Mapping[str, Any]], options: argparse.Namespace) -> int:
+    text = table(rows, _COLUMNS, wide=False) if rows else "no namespaces"
+    return print_text(render(document, options.output, lambda wide: text))
