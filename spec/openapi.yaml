@@ -4174,6 +4174,42 @@ paths:
                             - {number: 2, created_at: '2026-12-23T08:00:00Z', files: 21, size_bytes: 52428800}
                           rotation: {percent: 71.4, remaining_files: 3, remaining_bytes: 20971520, activity: 'rewriting files'}
                       - {node_id: node-2, state: unreachable, problem: 'the node node-2 cannot be reached: connection refused'}
+  /api/admin/encryption/rotate:
+    post:
+      operationId: adminRotateKey
+      tags: [Administration]
+      summary: Rotate the master key or the data key of one node or all.
+      description: |
+        For `master`, a node rewraps its keyring with the last key in its `encryption.key_file`, or in the output of its
+        `encryption.key_command`. No key is sent. For `data`, a node creates a key and rewrites its files in the background,
+        which adminEncryptionStatus shows. Each node succeeds or fails independently, so check `complete`.
+      x-themis-routing: any
+      x-themis-idempotent: false
+      x-themis-body-limit: small
+      x-themis-access: {role: operator, scope: cluster}
+      x-themis-errors: [$every, $body, node_not_found]
+      requestBody:
+        description: Which key, and where.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/KeyRotationRequest'}
+            examples:
+              everywhere:
+                value: {kind: data}
+      responses:
+        '200':
+          description: The outcome on each node.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/KeyRotationResult'}
+              examples:
+                partly:
+                  value:
+                    complete: false
+                    items:
+                      - {node_id: node-1, outcome: rotated, detail: 'data key 2 encrypts new files; the others are being rewritten'}
+                      - {node_id: node-2, outcome: failed, detail: 'the node node-2 cannot be reached: connection refused'}
   /api/admin/backups:
     get:
       operationId: adminBackupSchedule
@@ -8353,6 +8389,42 @@ components:
         remaining_bytes: {$ref: '#/components/schemas/Count', description: 'Their size.'}
         activity: {type: string, description: 'What the node is doing, or waiting for.'}
         failure: {type: string, description: 'Why the last attempt failed; the node keeps trying.'}
+    KeyRotationRequest:
+      type: object
+      description: A key to rotate.
+      additionalProperties: false
+      required: [kind]
+      properties:
+        kind: {$ref: '#/components/schemas/EncryptionKeyKind'}
+        node_id: {description: 'Only on this node. Default: on all.', $ref: '#/components/schemas/NodeId'}
+    EncryptionKeyKind:
+      type: string
+      description: '`master`: the key that wraps the keyring. `data`: the key that encrypts the files.'
+      enum: [master, data]
+    KeyRotationResult:
+      type: object
+      description: The result of a key rotation.
+      required: [complete, items]
+      properties:
+        complete: {type: boolean, description: 'Whether the outcome on every node is `rotated`.'}
+        items:
+          type: array
+          description: 'The nodes that were asked, by id.'
+          items: {$ref: '#/components/schemas/NodeKeyRotation'}
+    NodeKeyRotation:
+      type: object
+      description: The result of a key rotation on one node.
+      required: [node_id, outcome, detail]
+      properties:
+        node_id: {$ref: '#/components/schemas/NodeId'}
+        outcome: {$ref: '#/components/schemas/KeyRotationOutcome'}
+        detail: {type: string, description: 'What happened, and what to do next.'}
+    KeyRotationOutcome:
+      type: string
+      description: |
+        `rotated`: the node uses the new key. `failed`: see `detail`. `unknown`: the node received the request, and did not
+        respond.
+      enum: [rotated, failed, unknown]
     JoinTokenCreate:
       type: object
       description: A join token to create.

@@ -53,14 +53,14 @@ _OF_RESHARDING = (
 
 
 def test_every_write_takes_an_idempotency_key_and_may_be_a_replay(spec: Spec) -> None:
-    """But for agents' lines, resharding, and operations on queries other than running one. A download is no write."""
+    """But for agents' lines, resharding, key rotation, and operations on queries other than running one."""
     for operation in spec.api.operations:
         takes_key = "Idempotency-Key" in [parameter.name for parameter in operation.parameters]
         writes = not operation.idempotent and operation.method != "GET"
         writes = writes and (operation.tag != QUERIES or operation.operation_id == "queryAql")
-        assert takes_key == (writes and operation.operation_id not in _OF_AGENTS + _OF_RESHARDING), (
-            operation.operation_id
-        )
+        assert takes_key == (
+            writes and operation.operation_id not in (*_OF_AGENTS, *_OF_RESHARDING, "adminRotateKey")
+        ), operation.operation_id
         replayed = any(header.name == "Idempotency-Replayed" for header in operation.success.headers)
         assert replayed == takes_key, operation.operation_id
 

@@ -9,6 +9,7 @@
 #include <rocksdb/sst_file_writer.h>
 #include <rocksdb/utilities/checkpoint.h>
 
+#include <algorithm>
 #include <cstring>
 
 #include "encrypted_file_system.h"
@@ -140,6 +141,7 @@ PyMethodDef batch_methods[] = {
 
 struct OpenDatabase {
   std::shared_ptr<rocksdb::Env> env;
+  rocksdb::Options options;
   std::unique_ptr<rocksdb::DB> db;
   bool is_secondary = false;
 };
@@ -234,6 +236,7 @@ PyObject* OpenRdict(PyTypeObject*, PyObject* arguments, PyObject* keywords) {
   }
   const auto database = std::make_shared<OpenDatabase>();
   database->env = options.env;
+  database->options = options.parsed;
   database->is_secondary = !secondary_path.empty();
   rocksdb::DB* db = nullptr;
   const Status status = database->is_secondary ? rocksdb::DB::OpenAsSecondary(options.parsed, path, secondary_path, &db)
@@ -374,6 +377,35 @@ PyObject* CompactRange(const Database& database, PyObject* arguments) {
   return CallWithoutGil([&] { return database->db->CompactRange(options, &start, &end); });
 }
 
+// Returns -1 if the table is not part of the current state.
+int LevelOf(rocksdb::DB& db, const std::string& name) {
+  std::vector<rocksdb::LiveFileMetaData> tables;
+  db.GetLiveFilesMetaData(&tables);
+  for (const auto& table : tables) {
+    if (table.relative_filename == name) return table.level;
+  }
+  return -1;
+}
+
+PyObject* CompactFile(const Database& database, PyObject* argument) {
+  std::string name;
+  if (!ToPath(argument, &name)) return nullptr;
+  rocksdb::DB& db = *database->db;
+  rocksdb::CompactionJobInfo job;
+  Status status;
+  {
+    GilRelease release;
+    const int level = LevelOf(db, name);
+    rocksdb::CompactionOptions options;
+    options.compression = rocksdb::kDisableCompressionOption;  // that of the level
+    if (level == 0) options.output_file_size_limit = database->options.target_file_size_base;
+    if (level >= 0) status = db.CompactFiles(options, {name}, std::max(level, 1), -1, nullptr, &job);
+    // Another compaction has taken the table, or one that overlaps it.
+    if (status.IsAborted() || (status.IsInvalidArgument() && LevelOf(db, name) != level)) status = Status::OK();
+  }
+  return status.ok() ? PyLong_FromUnsignedLongLong(job.stats.total_output_bytes) : NoneOrRaise(status);
+}
+
 PyObject* Ingest(const Database& database, PyObject* arguments) {
   PyObject *files, *given;
   long move_files = 0;
@@ -427,8 +459,28 @@ PyObject* Close(PyObject* self, PyObject*) {
   });
 }
 
+// Holds the GIL throughout, so that no other thread finds the database closed, unless it fails to open.
+PyObject* ReopenIfUnused(PyObject* self, PyObject*) {
+  Database& database = ValueOf<Database>(self);
+  if (!database) return PyErr_Format(closed_error, "the database is closed");
+  if (database.use_count() > 1 || database->is_secondary) Py_RETURN_FALSE;
+  Status status = database->db->FlushWAL(true);
+  if (!status.ok()) return NoneOrRaise(status);
+  const std::string path = database->db->GetName();
+  database->db.reset();
+  rocksdb::DB* db = nullptr;
+  status = rocksdb::DB::Open(database->options, path, &db);
+  if (!status.ok()) {
+    database.reset();
+    return NoneOrRaise(status);
+  }
+  database->db.reset(db);
+  Py_RETURN_TRUE;
+}
+
 PyMethodDef database_methods[] = {
     {"close", Close, METH_NOARGS},
+    {"compact_file", IfOpen<CompactFile>, METH_O},
     {"compact_range", IfOpen<CompactRange>, METH_VARARGS},
     {"create_checkpoint", IfOpen<CreateCheckpoint>, METH_O},
     {"flush", IfOpen<Flush>, METH_O},
@@ -440,6 +492,7 @@ PyMethodDef database_methods[] = {
     {"keys", Method(Iterate<Yield::kKeys>), METH_VARARGS | METH_KEYWORDS},
     {"latest_sequence_number", IfOpen<LatestSequenceNumber>, METH_NOARGS},
     {"property_int_value", IfOpen<IntegerProperty>, METH_O},
+    {"reopen_if_unused", ReopenIfUnused, METH_NOARGS},
     {"try_catch_up_with_primary", IfOpen<CatchUp>, METH_NOARGS},
     {"values", Method(Iterate<Yield::kValues>), METH_VARARGS | METH_KEYWORDS},
     {"write", IfOpen<Write>, METH_O},

@@ -433,6 +433,44 @@ export const EncryptionState = {
  */
 export type EncryptionState = (typeof EncryptionState)[keyof typeof EncryptionState];
 
+/**
+ * `master`: the key that wraps the keyring. `data`: the key that encrypts the
+ * files.
+ */
+export const EncryptionKeyKind = {
+  /** `master`. */
+  MASTER: "master",
+  /** `data`. */
+  DATA: "data",
+} as const;
+
+// prettier-ignore
+/**
+ * `master`: the key that wraps the keyring. `data`: the key that encrypts the
+ * files.
+ */
+export type EncryptionKeyKind = (typeof EncryptionKeyKind)[keyof typeof EncryptionKeyKind];
+
+/**
+ * `rotated`: the node uses the new key. `failed`: see `detail`. `unknown`: the
+ * node received the request, and did not respond.
+ */
+export const KeyRotationOutcome = {
+  /** `rotated`. */
+  ROTATED: "rotated",
+  /** `failed`. */
+  FAILED: "failed",
+  /** `unknown`. */
+  UNKNOWN: "unknown",
+} as const;
+
+// prettier-ignore
+/**
+ * `rotated`: the node uses the new key. `failed`: see `detail`. `unknown`: the
+ * node received the request, and did not respond.
+ */
+export type KeyRotationOutcome = (typeof KeyRotationOutcome)[keyof typeof KeyRotationOutcome];
+
 /** The outcome of a write. */
 export interface WriteResult {
   /** The URN, normalized. */
@@ -3989,6 +4027,42 @@ export interface EncryptionStatus {
 
   /** All nodes, by id. */
   readonly items: readonly NodeEncryption[];
+}
+
+/** A key to rotate. */
+export interface KeyRotationRequest {
+  /**
+   * `master`: the key that wraps the keyring. `data`: the key that encrypts the
+   * files.
+   */
+  readonly kind: EncryptionKeyKind;
+
+  /** Only on this node. Default: on all. */
+  readonly node_id?: string;
+}
+
+/** The result of a key rotation on one node. */
+export interface NodeKeyRotation {
+  /** The id of a node. Case-sensitive. */
+  readonly node_id: string;
+
+  /**
+   * `rotated`: the node uses the new key. `failed`: see `detail`. `unknown`:
+   * the node received the request, and did not respond.
+   */
+  readonly outcome: string;
+
+  /** What happened, and what to do next. */
+  readonly detail: string;
+}
+
+/** The result of a key rotation. */
+export interface KeyRotationResult {
+  /** Whether the outcome on every node is `rotated`. */
+  readonly complete: boolean;
+
+  /** The nodes that were asked, by id. */
+  readonly items: readonly NodeKeyRotation[];
 }
 
 /** A join token to create. */

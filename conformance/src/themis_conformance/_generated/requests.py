@@ -119,6 +119,7 @@ REQUESTS: Final[dict[str, tuple[str, str]]] = {
     "adminRollBackRebalance": ("POST", "/api/admin/rebalance/rollback"),
     "adminSetReplicas": ("PUT", "/api/admin/replicas"),
     "adminEncryptionStatus": ("GET", "/api/admin/encryption"),
+    "adminRotateKey": ("POST", "/api/admin/encryption/rotate"),
     "adminBackupSchedule": ("GET", "/api/admin/backups"),
     "adminBackUp": ("POST", "/api/admin/backups"),
     "adminRequestBackup": ("POST", "/api/admin/backups/request"),

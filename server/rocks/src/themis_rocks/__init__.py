@@ -1,7 +1,10 @@
 """RocksDB with every file encrypted, behind the part of rocksdict's interface that ThemisDB's server uses.
 
-The one addition is `EncryptedEnv`, which every `Options` needs: `add_key(number, key)` gives it a data key of 32 bytes,
-also while databases are open, and the key with the highest number encrypts new files.
+One addition is `EncryptedEnv`, which every `Options` needs: `add_key(number, key)` gives it a data key of 32 bytes,
+also while databases are open, and the key with the highest number encrypts new files. Two more serve key rotation:
+
+    Rdict.compact_file(name)    rewrites an SST file unless it is obsolete or being compacted; returns the bytes written
+    Rdict.reopen_if_unused()    starts new logs and a new manifest; returns False during an iteration or another call
 """
 
 from themis_rocks._native import DbClosedError, EncryptedEnv, Rdict, RdictIter, ReadOptions, SstFileWriter, WriteBatch

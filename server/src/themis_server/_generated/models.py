@@ -71,6 +71,7 @@ __all__ = [
     "EdgeDefinition",
     "EdgeDirection",
     "EncryptionCoverage",
+    "EncryptionKeyKind",
     "EncryptionKeys",
     "EncryptionState",
     "EncryptionStatus",
@@ -126,6 +127,9 @@ __all__ = [
     "JoinTokenCreated",
     "JoinTokenList",
     "JoinTokenRevoked",
+    "KeyRotationOutcome",
+    "KeyRotationRequest",
+    "KeyRotationResult",
     "LeaderTransfer",
     "LeaderTransferred",
     "ListedEntity",
@@ -146,6 +150,7 @@ __all__ = [
     "NodeEncryption",
     "NodeGroup",
     "NodeHistory",
+    "NodeKeyRotation",
     "NodeRemoved",
     "OidcClient",
     "OidcLogin",
@@ -343,6 +348,14 @@ AuditLogName: TypeAlias = Literal["administration", "logins", "refusals", "data"
 EncryptionState: TypeAlias = Literal["encrypted", "partial", "plaintext", "unsupported", "unreachable"]
 """`encrypted`: every file but the `readable_files` is. `partial`: the node has a key, and also plaintext files.
 `plaintext`: it has no key. `unsupported`: its release cannot encrypt. `unreachable`: it did not report.
+"""
+
+EncryptionKeyKind: TypeAlias = Literal["master", "data"]
+"""`master`: the key that wraps the keyring. `data`: the key that encrypts the files."""
+
+KeyRotationOutcome: TypeAlias = Literal["rotated", "failed", "unknown"]
+"""`rotated`: the node uses the new key. `failed`: see `detail`. `unknown`: the node received the request, and
+did not respond.
 """
 
 
@@ -3857,6 +3870,46 @@ class EncryptionStatus(msgspec.Struct, kw_only=True, frozen=True):
 
     items: list[NodeEncryption]
     """All nodes, by id."""
+
+
+class KeyRotationRequest(
+    msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False
+):
+    """A key to rotate."""
+
+    kind: EncryptionKeyKind
+    """`master`: the key that wraps the keyring. `data`: the key that encrypts the files."""
+
+    node_id: (
+        Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]
+        | msgspec.UnsetType
+    ) = msgspec.UNSET
+    """Only on this node. Default: on all."""
+
+
+class NodeKeyRotation(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """The result of a key rotation on one node."""
+
+    node_id: str
+    """The id of a node. Case-sensitive."""
+
+    outcome: KeyRotationOutcome
+    """`rotated`: the node uses the new key. `failed`: see `detail`. `unknown`: the node received the request, and
+    did not respond.
+    """
+
+    detail: str
+    """What happened, and what to do next."""
+
+
+class KeyRotationResult(msgspec.Struct, kw_only=True, frozen=True):
+    """The result of a key rotation."""
+
+    complete: bool
+    """Whether the outcome on every node is `rotated`."""
+
+    items: list[NodeKeyRotation]
+    """The nodes that were asked, by id."""
 
 
 class JoinTokenCreate(

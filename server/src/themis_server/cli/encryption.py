@@ -12,7 +12,7 @@ from themis_server.cli.sources import load_config
 from themis_server.clock import SystemClock
 from themis_server.config import ConfigError
 from themis_server.security.keyring import KEYRING, Keyring, public_key_of
-from themis_server.security.master_keys import EncryptionKeyError, create_key_file, load_master_key, read_key_file
+from themis_server.security.master_keys import EncryptionKeyError, create_key_file, load_master_keys, read_key_file
 from themis_server.storage.directory import DataDirectoryError, is_encrypted
 
 __all__ = ["check_keys", "encrypt", "new_key"]
@@ -53,21 +53,28 @@ def check_keys(arguments: argparse.Namespace) -> int:
     for is_recovery in (False, True):
         name = "recovery key" if is_recovery else "master key"
         try:
-            key = (
-                (recovery_file and read_key_file(recovery_file)) if is_recovery else load_master_key(config.encryption)
-            )
-            print_text(f"{name}: {'not given' if key is None else _check_key(path, key, is_recovery=is_recovery)}\n")
+            if is_recovery:
+                keys = [] if recovery_file is None else [read_key_file(recovery_file)]
+            else:
+                keys = load_master_keys(config.encryption)
+            print_text(f"{name}: {_check_keys(path, keys, is_recovery=is_recovery) if keys else 'not given'}\n")
         except EncryptionKeyError as error:
             status = _fail(f"{name}: {error}")
     return status
 
 
-def _check_key(path: Path, key: bytes, *, is_recovery: bool) -> str:
-    keyring = Keyring.unlock(path, key)
+def _check_keys(path: Path, keys: list[bytes], *, is_recovery: bool) -> str:
+    keyring = Keyring.unlock(path, *keys)
     if keyring.is_recovering != is_recovery:
         raise EncryptionKeyError(f"it is the {'master' if is_recovery else 'recovery'} key of {path}")
-    without_recovery = "; the node has no recovery key" if keyring.recovery_public_key is None else ""
-    return f"unlocks {len(keyring.keys.by_number)} data key(s){without_recovery}"
+    notes = [f"unlocks {len(keyring.keys.by_number)} data key(s)"]
+    if len(keys) > 1 and keyring.is_master_key(keys[-1]):
+        notes.append(f"it is the last of {len(keys)} keys, and the others can be removed")
+    elif len(keys) > 1:
+        notes.append(f"it is NOT the last of {len(keys)} keys: keep it until `encryption rotate master-key` succeeds")
+    if keyring.recovery_public_key is None:
+        notes.append("the node has no recovery key")
+    return "; ".join(notes)
 
 
 def encrypt(arguments: argparse.Namespace) -> int:

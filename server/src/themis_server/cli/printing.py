@@ -11,7 +11,7 @@ from themis_server.cli.sources import load_config
 from themis_server.config import Config, ConfigError
 from themis_server.security.data_keys import DataKeys
 from themis_server.security.keyring import KEYRING, Keyring
-from themis_server.security.master_keys import EncryptionKeyError, load_master_key
+from themis_server.security.master_keys import EncryptionKeyError, load_master_keys
 from themis_server.security.private_files import read_private
 from themis_server.storage.directory import DataDirectoryError, is_encrypted
 
@@ -63,10 +63,10 @@ def _data_keys(config: Config) -> DataKeys | None:
         raise DataDirectoryError(f"{path} is not the data directory of a node; name it with --data")
     if not is_encrypted(path):
         return None
-    key = load_master_key(config.encryption)
-    if key is None:
+    keys = load_master_keys(config.encryption)
+    if not keys:
         raise EncryptionKeyError(f"{path} is encrypted: give its master key with --encryption-key-file")
-    return Keyring.unlock(path / KEYRING, key).keys
+    return Keyring.unlock(path / KEYRING, *keys).keys
 
 
 def _fail(message: str) -> int:

@@ -21,7 +21,8 @@ class Encryption(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         Meta(
             extra=PATH,
             description="File with the master key, from `themis-server keys new`, outside the data directory. With a "
-            "key, a new node is encrypted; `themis-server encrypt` converts an existing one.",
+            "key, a new node is encrypted; `themis-server encrypt` converts an existing one. During a rotation it "
+            "holds the old key and then the new one.",
         ),
     ] = ""
     key_command: Annotated[
@@ -34,6 +35,9 @@ class Encryption(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     key_command_timeout_s: Annotated[
         float, Meta(ge=0.1, le=3600, description="The node does not start if key_command takes longer.")
     ] = 30.0
+    rotation_bytes_per_s: Annotated[
+        int, Meta(ge=1 << 10, le=1 << 40, description="How fast a data key rotation rewrites files, on average.")
+    ] = 32 << 20
     recovery_public_key: Annotated[
         str,
         Meta(

@@ -1,7 +1,7 @@
 """Writes and memory-maps derived files: column files, the segments of search indexes, and their manifests.
 
-A file is written as `NAME.partial` and then renamed. Nothing writes to it afterwards, so `reencrypt` can replace it at
-any time. Sizes, offsets and checksums are those of the content, whether or not it is encrypted.
+A file is written as `NAME.partial` and then renamed. Nothing writes to it afterwards, so a key rotation can replace it
+at any time. Sizes, offsets and checksums are those of the content, whether or not it is encrypted.
 """
 
 from __future__ import annotations
@@ -201,31 +201,6 @@ class EncryptedFiles:
 def partial_path(path: Path) -> Path:
     """Return the name of a file while it is being written."""
     return path.with_name(path.name + _PARTIAL_SUFFIX)
-
-
-def reencrypt(path: Path, keys: DataKeys) -> None:
-    """Replace a derived file with a copy under the newest data key, while the node serves. Raises `OSError`.
-
-    Does nothing to a file that is still being written, or that is deleted or replaced meanwhile. If that happens just
-    before the rename, an obsolete file or an earlier manifest comes back, as it may after a crash.
-    """
-    if path.suffix == _PARTIAL_SUFFIX:
-        return
-    copy = partial_path(path.with_name(f"{path.name}.{keys.newest}"))
-    try:
-        before = path.stat()
-        with _decrypting(path, keys) as source:  # while it is open, no other file gets its inode
-            with EncryptedWriter(copy, keys) as writer:
-                while piece := source.read(PIECE_BYTES):
-                    writer.write(piece)
-                writer.sync()
-            os.utime(copy, ns=(before.st_atime_ns, before.st_mtime_ns))  # recovery orders column files by age
-            if os.path.samestat(before, path.stat()):
-                copy.replace(path)
-    except FileNotFoundError:
-        return
-    finally:
-        copy.unlink(missing_ok=True)
 
 
 class _EncryptingStream(io.RawIOBase):

@@ -20,7 +20,7 @@ from themis_server.config import Encryption
 from themis_server.security.data_keys import DataKeys
 from themis_server.security.encrypted_files import EncryptedWriter, data_key_number
 from themis_server.security.keyring import KEYRING, Keyring
-from themis_server.security.master_keys import EncryptionKeyError, load_master_key
+from themis_server.security.master_keys import EncryptionKeyError, load_master_keys
 from themis_server.security.private_files import sync_directory, write_private
 from themis_server.storage.binding import PLAINTEXT, Binding, load_extension
 from themis_server.storage.directory import ENCRYPTED_FORMAT, DataDirectory, DataDirectoryError
@@ -82,12 +82,11 @@ def encrypt(path: Path, settings: Encryption, now_ms: int, output: Callable[[str
 
 def _keyring(path: Path, settings: Encryption, now_ms: int, *, is_new: bool) -> Keyring:
     load_extension()
-    master_key = load_master_key(settings)
-    assert master_key is not None
+    master_keys = load_master_keys(settings)
     recovery = bytes.fromhex(settings.recovery_public_key) or None
     if is_new:
-        return Keyring.create(path / KEYRING, master_key, recovery, now_ms)
-    keyring = Keyring.unlock(path / KEYRING, master_key)
+        return Keyring.create(path / KEYRING, master_keys[-1], recovery, now_ms)
+    keyring = Keyring.unlock(path / KEYRING, *master_keys)
     if recovery is not None and recovery != keyring.recovery_public_key:
         keyring.set_recovery_public_key(recovery)
     return keyring

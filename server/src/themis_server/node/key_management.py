@@ -1,18 +1,18 @@
-"""Builds the services that report on a node's encryption."""
+"""Builds the services that report on a node's encryption and rotate its keys."""
 
 from __future__ import annotations
 
-import asyncio
-from collections.abc import Mapping
+from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from themis_server._generated import models
-from themis_server.admin.encryption.cluster import ClusterEncryption
-from themis_server.admin.encryption.inventory import take_inventory
-from themis_server.admin.encryption.status import node_status
+from themis_server.admin.audit.recorder import Recorder
+from themis_server.admin.encryption.cluster import ClusterEncryption, LocalEncryption
+from themis_server.admin.encryption.rewriting import FileOwners
+from themis_server.admin.encryption.rotation import KeyRotator, PlaintextNode
 from themis_server.api.handlers.encryption import EncryptionHandlers
 from themis_server.peer import Handler
+from themis_server.worker.pool import WorkerPool
 
 if TYPE_CHECKING:
     from themis_server.node.services import Components
@@ -20,19 +20,24 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class KeyManagement:
-    """The HTTP handlers and peer methods of encryption at rest."""
+    """The HTTP handlers, peer methods and background jobs of encryption at rest."""
 
     handlers: EncryptionHandlers
     methods: Mapping[str, Handler]
+    jobs: Mapping[str, Callable[[], Awaitable[None]]]
 
 
-def build_key_management(components: Components) -> KeyManagement:
+def build_key_management(components: Components, workers: WorkerPool, audit: Recorder) -> KeyManagement:
     """Build them, also for a plaintext node."""
-    node, keyring = components.config.node, components.keyring
-
-    async def status() -> models.NodeEncryption:
-        inventory = await asyncio.to_thread(take_inventory, node.data_path, keyring.keys if keyring else None)
-        return node_status(node.id, inventory, keyring, "", None)
-
-    cluster = ClusterEncryption(node.id, status, components.topology, components.node_calls)
-    return KeyManagement(EncryptionHandlers(cluster), cluster.handlers())
+    config, jobs = components.config, {}
+    local: LocalEncryption = PlaintextNode(config)
+    if components.keyring is not None:
+        owners = FileOwners(
+            databases=components.databases,
+            audit_chains=list(audit.chains.values()),
+            replace_workers=workers.replace_workers,
+        )
+        local = rotator = KeyRotator(config, components.keyring, owners, components.clock, components.instruments)
+        jobs["key-rotation"] = rotator.run
+    cluster = ClusterEncryption(config.node.id, local, components.topology, components.node_calls)
+    return KeyManagement(EncryptionHandlers(cluster, strict_json=config.limits.strict_json), cluster.handlers(), jobs)

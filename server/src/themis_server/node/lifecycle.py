@@ -459,6 +459,7 @@ class Node:
                 monitors=self._monitors,
                 state=self._stores.state,
                 keyring=self._stores.keyring,
+                databases={"raft": self._stores.log, "data": self._stores.state},
                 cache=self._stores.cache,
                 take_view=self._stores.state.snapshot,
                 hold=self._replication.pending.hold,

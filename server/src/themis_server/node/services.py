@@ -11,6 +11,7 @@ from functools import partial
 from typing import Final
 
 from themis_server.admin.cluster import ClusterOperations, MetadataState
+from themis_server.admin.encryption.rewriting import Database
 from themis_server.admin.join_tokens import JoinTokens
 from themis_server.admin.node_status import StatusService
 from themis_server.api.codec import DocumentRules, check_document
@@ -133,6 +134,7 @@ class Components:
     monitors: Monitors
     state: StateDatabase
     keyring: Keyring | None
+    databases: Mapping[str, Database]
     cache: EntityCache
     take_view: Callable[[], ReadView]
     hold: WriteHold
@@ -248,7 +250,7 @@ def build_services(components: Components) -> Services:
     resharding = build_resharding(components, gateway, moves)
     access = build_access(config, gateway, components.node_calls, clock)
     governance = build_governance(components, gateway, changes)
-    key_management = build_key_management(components)
+    key_management = build_key_management(components, workers, governance.recorder)
     families = (
         key_management.handlers,
         *governance.handlers,
@@ -317,6 +319,7 @@ def build_services(components: Components) -> Services:
         "foreign-key-validation": gateway.references.run,
         **resharding.jobs,
         **access.jobs,
+        **key_management.jobs,
         "moves": moves.run,
         "audit": governance.recorder.run,
         "revoked-queries": queries.stop_revoked,

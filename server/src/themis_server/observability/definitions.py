@@ -218,6 +218,18 @@ BACKUP_INTERVAL: Final = MetricSpec(
 BACKUP_FAILURES: Final = MetricSpec(
     "themis_backup_failures_total", Kind.COUNTER, "Scheduled backups on this node that failed, or whose expiry did."
 )
+ENCRYPTION_BYTES: Final = MetricSpec(
+    "themis_encryption_bytes",
+    Kind.GAUGE,
+    "On an encrypted node, the size of its files by key: newest, older, none. Measured every five minutes.",
+    ("key",),
+)
+ENCRYPTION_KEY_SINCE: Final = MetricSpec(
+    "themis_encryption_key_timestamp_seconds",
+    Kind.GAUGE,
+    "When an encrypted node began to use its master key and its oldest data key, in seconds since 1970.",
+    ("kind",),
+)
 REBALANCE_STATE: Final = MetricSpec(
     "themis_rebalance_state",
     Kind.GAUGE,

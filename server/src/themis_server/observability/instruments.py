@@ -121,6 +121,8 @@ class Instruments:
         self.backup_last_success: Final = gauge(definitions.BACKUP_LAST_SUCCESS).labels()
         self.backup_interval: Final = gauge(definitions.BACKUP_INTERVAL).labels()
         self.backup_failures: Final = counter(definitions.BACKUP_FAILURES).labels()
+        self.encryption_bytes: Final = gauge(definitions.ENCRYPTION_BYTES)
+        self.encryption_key_since: Final = gauge(definitions.ENCRYPTION_KEY_SINCE)
         self.rebalance_state: Final = gauge(definitions.REBALANCE_STATE)
         self.rebalance_moves: Final = gauge(definitions.REBALANCE_MOVES)
         self.rebalance_bytes: Final = gauge(definitions.REBALANCE_BYTES)

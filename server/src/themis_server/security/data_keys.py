@@ -21,7 +21,7 @@ class DataKeys:
 
     def __init__(self, keys: Mapping[int, bytes]) -> None:
         self.by_number: Mapping[int, bytes] = dict(keys)
-        """Replaced, never changed, when a key is added."""
+        """Replaced, never changed, when the keys change."""
         self._subscribers: list[Callable[[int, bytes], None]] = []
         self._throwaway = secrets.token_bytes(KEY_BYTES)
 
@@ -40,6 +40,10 @@ class DataKeys:
         self.by_number = {**self.by_number, number: key}
         for subscriber in self._subscribers:
             subscriber(number, key)
+
+    def forget_old(self) -> None:
+        """Drop all keys but the newest. Subscribers keep theirs."""
+        self.by_number = {self.newest: self.by_number[self.newest]}
 
     def subscribe(self, subscriber: Callable[[int, bytes], None]) -> None:
         """Call `subscriber` with every present and future key."""

@@ -62,24 +62,30 @@ class EncryptedWriter:
 
     def __init__(self, path: Path, keys: DataKeys) -> None:
         """Create the file with mode 0600; raises `FileExistsError` if there is one."""
-        number, salt = keys.newest, secrets.token_bytes(_SALT_BYTES)
-        key, check = _derive(keys.by_number[number], number, salt)
-        self._header = _FIELDS.pack(_MAGIC, number, salt, check).ljust(HEADER_BYTES, b"\0")
-        self._cipher = cipher_at(key, 0)
+        self._keys = keys
+        self._cipher: CipherContext | None = None
         self._file = io.FileIO(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "w")
 
     def write(self, content: bytes) -> None:
         """Append content. A failure closes the file."""
+        if not content:
+            return
         try:
-            if self._header and content:
-                # Synced first, so that content behind a bad header is damage and never the result of a crash.
-                self._append(self._header)
-                self.sync()
-                self._header = b""
+            if self._cipher is None:
+                self._cipher = self._write_header()
             self._append(self._cipher.update(content))
         except BaseException:
             self.close()
             raise
+
+    def _write_header(self) -> CipherContext:
+        """Choose the data key only now: a rotation retires one that no header names."""
+        number, data_key = max(self._keys.by_number.items())
+        salt = secrets.token_bytes(_SALT_BYTES)
+        key, check = _derive(data_key, number, salt)
+        self._append(_FIELDS.pack(_MAGIC, number, salt, check).ljust(HEADER_BYTES, b"\0"))
+        self.sync()  # so that content behind a bad header is damage, and never the result of a crash
+        return cipher_at(key, 0)
 
     def _append(self, raw: bytes) -> None:
         rest = memoryview(raw)
@@ -176,9 +182,9 @@ def _file_key(path: Path, head: bytes, keys: DataKeys) -> bytes:
     magic, number, salt, check = _FIELDS.unpack_from(head)
     if magic != _MAGIC:
         raise HeaderError(f"{path}: it is not encrypted, or its header is damaged")
-    if number not in keys.by_number:
+    if (data_key := keys.by_number.get(number)) is None:
         raise HeaderError(f"{path}: its data key {number} is not in the keyring")
-    key, expected = _derive(keys.by_number[number], number, salt)
+    key, expected = _derive(data_key, number, salt)
     if not hmac.compare_digest(check, expected):
         raise HeaderError(f"{path}: it was encrypted with another keyring, or its header is damaged")
     return key

@@ -74,28 +74,25 @@ class Keyring:
         return keyring
 
     @classmethod
-    def unlock(cls, path: Path, key: bytes) -> Self:
-        """Read a keyring with its master key or its recovery key."""
+    def unlock(cls, path: Path, *keys: bytes) -> Self:
+        """Read a keyring with whichever of `keys` is its master key, or else its recovery key."""
         try:
             file = msgspec.json.decode(path.read_bytes(), type=_File)
-            content = _unwrap(file.master, key)
-            if content is not None:
-                return cls(path, content, key)
-            if file.recovery is not None:
-                shared = X25519PrivateKey.from_private_bytes(key).exchange(
-                    X25519PublicKey.from_public_bytes(file.recovery.salt)
-                )
-                content = _unwrap(file.recovery, shared + public_key_of(key))
+            for key in keys:
+                if (content := _unwrap(file.master, key)) is not None:
+                    return cls(path, content, key)
+            for key in keys:
+                if file.recovery is not None and (content := _recover(file.recovery, key)) is not None:
+                    return cls(path, content, None)
         except (OSError, ValueError, msgspec.MsgspecError) as error:
             raise EncryptionKeyError(
                 f"the keyring {path} cannot be read ({error}); restore it, or replace this node's data directory"
             ) from error
-        if content is None:
-            raise EncryptionKeyError(
-                f"the key does not unlock {path}: it is the wrong key, or the file is damaged. Use the master key "
-                f"that this node was encrypted with{', or its recovery key' if file.recovery else ''}"
-            )
-        return cls(path, content, None)
+        raise EncryptionKeyError(
+            f"the key does not unlock {path}: it is the wrong key, or the file is damaged. Use this node's master "
+            f"key{', or its recovery key' if file.recovery else ''}. During a rotation, give the old key and then the "
+            "new one, each on a line"
+        )
 
     @property
     def is_recovering(self) -> bool:
@@ -117,12 +114,26 @@ class Keyring:
         """When the master key was set, in Unix time."""
         return self._content.master_key_since_ms
 
+    @property
+    def is_rotating(self) -> bool:
+        """Whether it has other data keys than the newest."""
+        return len(self._content.data_keys) > 1
+
+    def is_master_key(self, key: bytes) -> bool:
+        """Whether `key` wraps the data keys now."""
+        return self._master_key is not None and secrets.compare_digest(key, self._master_key)
+
     def add_data_key(self, now_ms: int) -> int:
         """Add a data key for all files created from now on, and return its number."""
         added = _DataKey(self.keys.newest + 1, secrets.token_bytes(KEY_BYTES), now_ms)
         self._change(self._master_key, data_keys=(*self._content.data_keys, added))
         self.keys.add(added.number, added.key)
         return added.number
+
+    def retire_old_data_keys(self) -> None:
+        """Destroy all data keys but the newest. A file that still uses one is lost."""
+        self._change(self._master_key, data_keys=self._content.data_keys[-1:])
+        self.keys.forget_old()
 
     def set_master_key(self, master_key: bytes, now_ms: int) -> None:
         """Wrap the data keys under another master key."""
@@ -172,6 +183,11 @@ def _unwrap(wrapped: _Wrapped, secret: bytes) -> _Content | None:
     except InvalidTag:
         return None
     return msgspec.json.decode(text, type=_Content)
+
+
+def _recover(wrapped: _Wrapped, key: bytes) -> _Content | None:
+    shared = X25519PrivateKey.from_private_bytes(key).exchange(X25519PublicKey.from_public_bytes(wrapped.salt))
+    return _unwrap(wrapped, shared + public_key_of(key))
 
 
 def _cipher(secret: bytes, salt: bytes) -> AESGCM:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 import os
+import re
 import secrets
 import shlex
 import subprocess
@@ -15,9 +16,11 @@ from themis_server.security.data_keys import KEY_BYTES
 from themis_server.security.private_files import sync_directory
 from themis_server.security.text_files import read_normalized
 
-__all__ = ["EncryptionKeyError", "create_key_file", "load_master_key", "read_key_file", "run_key_command"]
+__all__ = ["EncryptionKeyError", "create_key_file", "load_master_keys", "read_key_file", "run_key_command"]
 
 _FILE_BYTES_MAX: Final = 1024
+_KEY: Final = re.compile(rb"[0-9a-fA-F]{64}|[A-Za-z0-9+/]{43}=")
+"""It needs no separator: a key may be appended to a file that lacks its final line break."""
 
 
 class EncryptionKeyError(Exception):
@@ -40,26 +43,34 @@ def create_key_file(path: Path) -> bytes:
     return key
 
 
-def load_master_key(settings: Encryption) -> bytes | None:
-    """Return the configured key; None if there is none. Raises `EncryptionKeyError`."""
+def load_master_keys(settings: Encryption) -> list[bytes]:
+    """Return the configured keys, the newest last; there are two during a rotation. Raises `EncryptionKeyError`."""
     if settings.key_file:
-        return read_key_file(Path(settings.key_file))
+        return _parse(_read(Path(settings.key_file)), settings.key_file)
     if settings.key_command:
-        return run_key_command(settings.key_command, "encryption.key_command", settings.key_command_timeout_s)
-    return None
+        return _parse(*_run(settings.key_command, "encryption.key_command", settings.key_command_timeout_s))
+    return []
 
 
 def read_key_file(path: Path) -> bytes:
     """Return the key in a file; raises `EncryptionKeyError`."""
-    try:
-        text = b"" if path.is_file() and path.stat().st_size > _FILE_BYTES_MAX else read_normalized(path)
-    except OSError as error:
-        raise EncryptionKeyError(f"cannot read the key file {path}: {error.strerror}") from error
-    return _parse(text, str(path))
+    return _parse_one(_read(path), str(path))
 
 
 def run_key_command(command_line: str, setting: str, timeout_s: float | None) -> bytes:
     """Return the key that a command prints; `setting` names it in an `EncryptionKeyError`."""
+    return _parse_one(*_run(command_line, setting, timeout_s))
+
+
+def _read(path: Path) -> bytes:
+    try:
+        return b"" if path.is_file() and path.stat().st_size > _FILE_BYTES_MAX else read_normalized(path)
+    except OSError as error:
+        raise EncryptionKeyError(f"cannot read the key file {path}: {error.strerror}") from error
+
+
+def _run(command_line: str, setting: str, timeout_s: float | None) -> tuple[bytes, str]:
+    """Return a command's output, and what to call it in a message."""
     command = shlex.split(command_line)
     name = f"{setting} ({command[0]})"  # its arguments do not belong in a log
     try:
@@ -72,17 +83,20 @@ def run_key_command(command_line: str, setting: str, timeout_s: float | None) ->
         ) from None
     if done.returncode != 0:
         raise EncryptionKeyError(f"{name} failed with exit code {done.returncode}; see its messages above")
-    return _parse(done.stdout, f"the output of {name}")
+    return done.stdout, f"the output of {name}"
 
 
-def _parse(text: bytes, source: str) -> bytes:
-    text = text.strip()
-    try:
-        key = bytes.fromhex(text.decode()) if len(text) == 2 * KEY_BYTES else base64.b64decode(text, validate=True)
-    except ValueError:
-        key = b""
-    if len(key) != KEY_BYTES:
+def _parse(text: bytes, source: str) -> list[bytes]:
+    found = _KEY.findall(text)
+    if not found or _KEY.sub(b"", text).strip():
         raise EncryptionKeyError(
             f"{source} is not a key of {KEY_BYTES} bytes in base64 or hex, such as `themis-server keys new` writes"
         )
+    return [base64.b64decode(key) if key.endswith(b"=") else bytes.fromhex(key.decode()) for key in found]
+
+
+def _parse_one(text: bytes, source: str) -> bytes:
+    key, *others = _parse(text, source)
+    if others:
+        raise EncryptionKeyError(f"{source} holds {len(others) + 1} keys; give only one")
     return key

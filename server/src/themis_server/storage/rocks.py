@@ -38,6 +38,7 @@ _SCAN_READAHEAD_BYTES = 256 << 10
 _OPEN_BYTES = 4 << 20
 """What opening a database writes, in addition to the contents of the write-ahead logs."""
 _RELEASED_WITHIN_S = 10.0
+_IDLE_ATTEMPTS = 500
 _VIEW_SLICE_PAIRS = 256
 _VIEW_SLICE_BYTES = 1 << 20
 _LOAD_FILE_BYTES = 256 << 20
@@ -359,18 +360,44 @@ class RocksEngine:
         except Exception as error:
             raise _translate_error(error, "a compaction failed") from error
 
+    def rewrite_table(self, name: str) -> int:
+        """Compact an encrypted SST file, unless it is obsolete or busy; return the bytes written. Releases the GIL."""
+        try:
+            return int(self._db.compact_file(name))  # type: ignore[attr-defined]
+        except Exception as error:
+            raise _translate_error(error, f"{name} could not be compacted") from error
+
+    def start_new_logs(self) -> None:
+        """Reopen an encrypted database, unnoticed by other threads; do nothing if it stays in use for a second."""
+        if self._views:
+            return
+        self.flush()  # releases the GIL, and leaves little for the reopening, which holds it
+        self._check_space_to_reopen()
+        for _ in range(_IDLE_ATTEMPTS):
+            with self._reopening:
+                try:
+                    if self._db.reopen_if_unused():  # type: ignore[attr-defined]
+                        return
+                except Exception as error:
+                    self._open_when_released()
+                    raise _translate_error(error, f"cannot reopen {self._path}") from error
+            time.sleep(1 / _IDLE_ATTEMPTS)
+
     def reopen(self) -> None:
         """Close and reopen, which clears the error state of the write-ahead log after a full disk.
 
         If there is not enough space to reopen, raises `DiskFull` without closing, so that reads continue.
         """
+        self._check_space_to_reopen()
+        self._release_views()
+        with self._reopening:
+            self._open_when_released()
+
+    def _check_space_to_reopen(self) -> None:
         needed = _OPEN_BYTES + sum(log.stat().st_size for log in self._path.glob("*.log"))
         free = shutil.disk_usage(self._path).free
         if free < needed:
             raise DiskFull(f"cannot reopen {self._path}: {free} bytes are free, up to {needed} are needed")
-        self._release_views()
-        with self._reopening:
-            self._open_when_released()
 
     def _open_when_released(self) -> None:
         """Close and open, waiting for other threads' reads to release the old instance."""

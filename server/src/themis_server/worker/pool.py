@@ -70,6 +70,8 @@ class WorkerPool:
         self._starting = asyncio.Lock()
         self._closed = False
         self._last = 0
+        self._last_outdated = 0
+        """Workers up to this number are not reused."""
         self._idle: dict[WorkerConnection, asyncio.TimerHandle] = {}
         """Idle workers with their timeouts; the most recently used one is reused first."""
         self.all: dict[int, WorkerConnection] = {}
@@ -153,13 +155,23 @@ class WorkerPool:
 
     def release(self, worker: WorkerConnection) -> None:
         """Return a worker to the pool; kill it if the pool is full or the worker holds too much memory."""
-        if worker.lost or len(self._idle) >= self._idle_max or worker.private_bytes > self._keep_bytes_max:
+        is_usable = not worker.lost and worker.number > self._last_outdated
+        if not is_usable or len(self._idle) >= self._idle_max or worker.private_bytes > self._keep_bytes_max:
             self.kill(worker)
         else:
             self._idle[worker] = asyncio.get_running_loop().call_later(self._idle_timeout_s, self._retire, worker)
             worker.is_idle = True
             if self._copies is not None:
                 self._copies.on_idle(worker)
+
+    async def replace_workers(self) -> None:
+        """Return when all present workers have exited: the idle ones at once, the others after their work."""
+        self._last_outdated = self._last
+        exits = [worker.status for worker in self.all.values()]
+        while worker := self._take_idle():
+            self.kill(worker)
+        if exits:
+            await asyncio.wait(exits)
 
     def _retire(self, worker: WorkerConnection) -> None:
         """Kill an idle worker: it may hold files open that the node has deleted."""

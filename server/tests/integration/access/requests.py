@@ -250,6 +250,7 @@ REQUESTS: dict[str, Callable[[Stage], Request]] = {
     "adminCancelRebalance": _fixed(error="rebalance_conflict"),
     "adminRollBackRebalance": _fixed({}, "rebalance_conflict"),
     "adminSetReplicas": _fixed({"replicas": 3}),
+    "adminRotateKey": _fixed({"kind": "master"}),
     "adminRequestBackup": _fixed(error="backup_not_configured"),
     "adminBackUp": lambda _: Request(b"", query="encrypted=true", headers=BYTES),
     "adminRestore": lambda s: Request(_plan(s), headers=BYTES),

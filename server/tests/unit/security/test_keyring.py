@@ -11,7 +11,7 @@ import pytest
 
 from themis_server.config import ConfigError, Encryption, load
 from themis_server.security.keyring import Keyring, public_key_of
-from themis_server.security.master_keys import EncryptionKeyError, create_key_file, load_master_key, read_key_file
+from themis_server.security.master_keys import EncryptionKeyError, create_key_file, load_master_keys, read_key_file
 
 MASTER, RECOVERY, OTHER = (bytes([byte]) * 32 for byte in b"mro")
 
@@ -85,7 +85,7 @@ def test_a_key_file_is_private_and_never_overwritten(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("text", [MASTER.hex(), base64.b64encode(MASTER).decode()])
 def test_a_command_prints_the_key(text: str) -> None:
-    assert load_master_key(Encryption(key_command=shlex.join(["echo", text]))) == MASTER
+    assert load_master_keys(Encryption(key_command=shlex.join(["echo", text]))) == [MASTER]
 
 
 @pytest.mark.parametrize(
@@ -98,13 +98,13 @@ def test_a_command_prints_the_key(text: str) -> None:
 )
 def test_a_failing_command_is_explained_without_its_arguments_or_output(command: str, problem: str) -> None:
     with pytest.raises(EncryptionKeyError, match=problem) as refused:
-        load_master_key(Encryption(key_command=command))
+        load_master_keys(Encryption(key_command=command))
     assert "hunter2" not in str(refused.value)
 
 
 def test_a_command_that_hangs_is_ended() -> None:
     with pytest.raises(EncryptionKeyError, match="did not finish"):
-        load_master_key(Encryption(key_command="tail -f /dev/null", key_command_timeout_s=0.1))
+        load_master_keys(Encryption(key_command="tail -f /dev/null", key_command_timeout_s=0.1))
 
 
 @pytest.mark.parametrize(

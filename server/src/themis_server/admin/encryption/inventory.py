@@ -25,6 +25,7 @@ _READABLE: Final = {
 """What stays readable by design, as patterns of paths, and why."""
 _READABLE_BYTES_MAX: Final = 1 << 20
 """A larger file is not what its name says."""
+_FIELDS_BYTES: Final = 64
 _MOVABLE: Final = frozenset(
     ["raft", "data", "snapshots", "queries", "columns", "vectors", "words", "audit", "history", "spool", "tls"]
 )
@@ -52,11 +53,9 @@ class OtherFile(NamedTuple):
 class Inventory:
     """The files of a data directory."""
 
-    encrypted: dict[FileId, EncryptedFile] = field(default_factory=dict)
+    encrypted: dict[tuple[FileId, bytes], EncryptedFile] = field(default_factory=dict)
     temporary_bytes: int = 0
     """The size of the files under the throwaway key."""
-    empty: dict[FileId, Path] = field(default_factory=dict)
-    """Files that have no header yet."""
     readable: list[OtherFile] = field(default_factory=list)
     plaintext: list[OtherFile] = field(default_factory=list)
     unexamined: list[OtherFile] = field(default_factory=list)
@@ -76,11 +75,6 @@ def take_inventory(root: Path, keys: DataKeys | None) -> Inventory:
         except OSError as error:
             walk.add_unreadable(path, error)
     return walk.inventory
-
-
-def file_id(status: os.stat_result) -> FileId:
-    """Return what all hard links of a file have in common."""
-    return status.st_dev, status.st_ino
 
 
 class _Walk:
@@ -112,17 +106,18 @@ class _Walk:
             head = os.pread(descriptor, HEADER_BYTES, 0)
         finally:
             os.close(descriptor)
-        inventory, name, size, identity = self.inventory, self._name(path), status.st_size, file_id(status)
+        inventory, name, size = self.inventory, self._name(path), status.st_size
+        identity = (status.st_dev, status.st_ino)
         number = _key_number(path, head, self._keys)
         if number is not None:
-            inventory.encrypted.setdefault(identity, EncryptedFile([], size, number)).paths.append(path)
+            # The header tells files apart even if one is deleted during the walk, and another gets its inode.
+            file = inventory.encrypted.setdefault((identity, head[:_FIELDS_BYTES]), EncryptedFile([], size, number))
+            file.paths.append(path)
         elif _key_number(path, head, self._throwaway) is not None:
             inventory.temporary_bytes += size
         elif size <= _READABLE_BYTES_MAX and (reason := _why_readable(name)):
             inventory.readable.append(OtherFile(name, size, reason))
-        elif not size:
-            inventory.empty[identity] = path
-        elif status.st_nlink == 1 or identity not in self._seen:
+        elif size and (status.st_nlink == 1 or identity not in self._seen):
             self._seen.add(identity)
             reason = "the node has no key" if self._keys is None else "not encrypted with a key of this node"
             inventory.plaintext.append(OtherFile(name, size, reason))

@@ -9,6 +9,7 @@ access.py    subcommands for users, grants, tokens and the access mode
 namespaces.py  subcommands for namespaces
 quotas.py    subcommands for quotas
 audit.py     subcommands that read and verify the audit log
+encryption.py  subcommands that report on encryption at rest and rotate keys
 backup.py    subcommands for backups
 backup_keys.py  their flags for keys
 certs.py     subcommands that issue certificates (offline)

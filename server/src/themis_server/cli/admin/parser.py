@@ -10,7 +10,18 @@ from pathlib import Path
 from typing import Final, TypeAlias
 
 from themis_server.backup.errors import BackupError, BackupKeyError
-from themis_server.cli.admin import access, audit, backup, certs, cluster, namespaces, quotas, resharding, trust
+from themis_server.cli.admin import (
+    access,
+    audit,
+    backup,
+    certs,
+    cluster,
+    encryption,
+    namespaces,
+    quotas,
+    resharding,
+    trust,
+)
 from themis_server.cli.admin.backup_keys import add_key_flags, with_remedy
 from themis_server.cli.admin.client import AdminError, Client, TlsFiles
 from themis_server.cli.admin.confirmation import add_yes_flag
@@ -124,6 +135,7 @@ def _parser() -> argparse.ArgumentParser:
     namespaces.add_commands(commands, _add_api_command)
     quotas.add_commands(commands, _add_api_command)
     audit.add_commands(commands, _add_api_command)
+    encryption.add_commands(commands, _add_api_command)
     _add_tokens(commands)
     _add_certs(commands)
     return parser

@@ -23,7 +23,7 @@ def until_settled(client: Client, options: argparse.Namespace, shard: str) -> No
         response = client.get(f"/api/admin/shards/{quote(shard)}")
         return "" if response.get("settled") else f"{shard} is still being changed"
 
-    _poll(options, pending)
+    poll(options, pending)
 
 
 def until_replicated(client: Client, options: argparse.Namespace, count: int) -> None:
@@ -41,7 +41,7 @@ def until_replicated(client: Client, options: argparse.Namespace, count: int) ->
         )
         return f"{changing} shards are still being changed" if changing else ""
 
-    _poll(options, pending)
+    poll(options, pending)
 
 
 def _eligible_nodes(client: Client) -> set[str]:
@@ -93,7 +93,7 @@ def until_drained(client: Client, options: argparse.Namespace, node: str) -> Non
         no_successor = len(others) < _ENOUGH_VOTERS <= factor and any(others <= _voters(group) for group in metadata)
         return f"{node} is still a metadata voter{_NO_SUCCESSOR_HINT if no_successor else ''}" if votes else ""
 
-    _poll(options, pending)
+    poll(options, pending)
 
 
 def _metadata(client: Client) -> list[Any]:
@@ -128,7 +128,7 @@ def until_safe_to_restart(client: Client, options: argparse.Namespace) -> None:
                 return f"a shard led by {node['node_id']} has a lagging replica"
         return ""
 
-    _poll(options, pending)
+    poll(options, pending)
 
 
 def until_up(client: Client, options: argparse.Namespace, node: str) -> None:
@@ -142,10 +142,10 @@ def until_up(client: Client, options: argparse.Namespace, node: str) -> None:
         ready = response["state"] == "up" and response["health"] == "healthy"
         return "" if ready else f"{node} is {response['state']}, {response['health']}"
 
-    _poll(options, pending)
+    poll(options, pending)
 
 
-def _poll(options: argparse.Namespace, pending: Callable[[], str]) -> None:
+def poll(options: argparse.Namespace, pending: Callable[[], str]) -> None:
     """With --wait, poll until `pending` returns "", printing its status whenever it changes.
 
     Raises:

@@ -1576,6 +1576,20 @@ public enum Operation {
       Routing.ANY,
       true),
 
+  /** Rotate the master key or the data key of one node or all. */
+  ADMIN_ROTATE_KEY(
+      "adminRotateKey",
+      "POST",
+      "/api/admin/encryption/rotate",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      false),
+
   /** Describe the backup schedule. */
   ADMIN_BACKUP_SCHEDULE(
       "adminBackupSchedule",
