@@ -15,6 +15,8 @@ from server.tests.encryption import contents, files_below, files_with, need_exte
 from server.tests.process import SERVER, Fleet, Node
 from themis import ThemisClient
 
+pytestmark = pytest.mark.usefixtures("plaintext_nodes")  # these tests choose their own keys
+
 MARKER = "CONFIDENTIAL"
 DOCUMENTS = 300
 
@@ -103,7 +105,6 @@ main(sys.argv[1:])
 """
 
 
-@pytest.mark.usefixtures("plaintext_nodes")
 def test_a_conversion_outlasts_a_kill_and_a_full_disk(fleet: Fleet, key_file: Path, small_disk: Path) -> None:
     node = fleet.start(data=small_disk / "node", settings={"storage.disk_reserve_bytes": 0})
     fill(node)
