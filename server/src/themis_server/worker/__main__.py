@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import gc
 import socket
 import sys
 from pathlib import Path
@@ -17,12 +16,9 @@ from themis_server.worker.process import run_worker
 
 _RECURSION_LIMIT: Final = 10_000
 """Plans are walked recursively, and the parser accepts chains of 500 operators and 100 levels of nesting."""
-_YOUNG_OBJECTS_MAX: Final = 20_000
-"""Rows have no cycles, and at the default of 700 the collector spends a fifth of a large query on them."""
 
 if __name__ == "__main__":
     sys.setrecursionlimit(_RECURSION_LIMIT)
-    gc.set_threshold(_YOUNG_OBJECTS_MAX)
     set_match_timeout(None)  # a query that times out is killed with its process
     if ENCRYPTED in sys.argv[3:]:
         load_extension()

@@ -6,6 +6,7 @@ library that aborts instead kills only that worker.)
 
 from __future__ import annotations
 
+import gc
 import os
 import resource
 from collections.abc import Iterator
@@ -17,6 +18,12 @@ _PAGE_BYTES: Final = resource.getpagesize()
 _KIB: Final = 1024
 _PROC_READ_BYTES: Final = 4096
 _RESET_PEAK: Final = b"5"
+_BYTES_PER_YOUNG_OBJECT: Final = 2048
+_YOUNG_OBJECTS_MAX: Final = 200_000
+"""Rows have no cycles, so the garbage collector waits as long as the memory limit allows: most rows die before it runs.
+
+At Python's default of 700 objects it spends a fifth of a large query on them.
+"""
 
 
 class MemoryUsage(NamedTuple):
@@ -83,6 +90,7 @@ class MemoryLimit:
         _, self._hard = resource.getrlimit(resource.RLIMIT_DATA)
 
     def __enter__(self) -> Self:
+        gc.set_threshold(min(self._bytes_max // _BYTES_PER_YOUNG_OBJECT, _YOUNG_OBJECTS_MAX))
         self._set(self._process.usage().data + self._bytes_max)
         return self
 
