@@ -77,7 +77,7 @@ def execute_query(
         return QueryExecution(replay_result(journal, run), run, run.stats, changes_data=True)
     plan = plan_query(statement, run)
     profiler = Profiler(number_steps(plan.block)) if statement.profile else None
-    program = partial(plan.program if profiler is None else plan.profiled_program(profiler), run, statement.params)
+    program = partial(plan.program if profiler is None else plan.profiled_program(profiler, run), run, statement.params)
     changes_data = bool(plan.writes.collections)
     if changes_data:
         check_searches(run, plan.vector_searches, statement.params)
@@ -131,7 +131,7 @@ def explain(
     if plan.writes.collections:
         raise QueryError(Number.BAD_PARAMETER, "cannot profile a query that writes; explain it without profile")
     profiler = None if statement.warm_up else Profiler(number_steps(plan.block))
-    program = plan.program if profiler is None else plan.profiled_program(profiler)
+    program = plan.program if profiler is None else plan.profiled_program(profiler, run)
     for _ in program(run, statement.params):
         pass
     return _explanation(plan, run, profiler)

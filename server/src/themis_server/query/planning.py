@@ -86,9 +86,11 @@ class Plan(NamedTuple):
     vector_searches: tuple[VectorSearch, ...]
     """The searches to validate (see `vector_check`). Empty for a fragment, which sees too few documents."""
 
-    def profiled_program(self, profiler: Profiler) -> Program:
+    def profiled_program(self, profiler: Profiler, run: Run) -> Program:
         """Compile a variant of the program that reports each step's rows and time."""
-        return compile_plan(self.block, reads_used_attributes=self.reads_used_attributes, profiler=profiler)
+        return compile_plan(
+            self.block, reads_used_attributes=self.reads_used_attributes, profiler=profiler, count=run.store.count
+        )
 
 
 _embedded_names: Final[LruCache[tuple[Any, ...], tuple[str, ...]]] = LruCache(PLAN_CACHE_SIZE)
@@ -182,7 +184,9 @@ def _build_plan(statement: Statement, run: Run) -> tuple[Plan, set[str]]:
         collections.graphs,
         sorted(collections.read),
         writes,
-        compile_plan(block, reads_used_attributes=reads_used_attributes, is_inline=statement.is_inline),
+        compile_plan(
+            block, reads_used_attributes=reads_used_attributes, is_inline=statement.is_inline, count=store.count
+        ),
         list(run.warnings),
         tuple(sorted([collection.id for collection in collections.read.values()])) if is_pure(unoptimized) else None,
         can_inline(block),

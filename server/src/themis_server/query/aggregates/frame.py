@@ -26,10 +26,12 @@ class Frame(Protocol):
         ...
 
 
-def new_frame(make: Callable[[], Aggregate]) -> Frame:
-    """Return an empty frame. Each move takes amortized constant time."""
-    aggregate = make()
-    return _InvertibleFrame(aggregate) if isinstance(aggregate, InvertibleAggregate) else _TwoStackFrame(make)
+def new_frame(make: Callable[[], Aggregate], *, only_grows: bool = False) -> Frame:
+    """Return an empty frame. Each move takes amortized constant time. One that `only_grows` keeps no values to pop."""
+    aggregate, values = make(), deque[Any](maxlen=0 if only_grows else None)
+    if isinstance(aggregate, InvertibleAggregate):
+        return _InvertibleFrame(aggregate, values)
+    return _TwoStackFrame(make, values)
 
 
 class _InvertibleFrame:
@@ -37,9 +39,9 @@ class _InvertibleFrame:
 
     __slots__ = ("_aggregate", "_values")
 
-    def __init__(self, aggregate: InvertibleAggregate) -> None:
+    def __init__(self, aggregate: InvertibleAggregate, values: deque[Any]) -> None:
         self._aggregate = aggregate
-        self._values: deque[Any] = deque()
+        self._values = values
 
     def push(self, run: Run, value: Any) -> None:
         self._values.append(value)
@@ -61,11 +63,11 @@ class _TwoStackFrame:
 
     __slots__ = ("_make", "_newer", "_older", "_values")
 
-    def __init__(self, make: Callable[[], Aggregate]) -> None:
+    def __init__(self, make: Callable[[], Aggregate], values: deque[Any]) -> None:
         self._make = make
         self._older: list[Any] = []
         self._newer = make()
-        self._values: list[Any] = []
+        self._values = values
         """The values in the newer stack."""
 
     def push(self, run: Run, value: Any) -> None:

@@ -7,7 +7,7 @@ loop, because Python allows only twenty nested blocks.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from typing import Final
 
 from themis_server.query.codegen.aggregation import emit_collect
@@ -15,9 +15,10 @@ from themis_server.query.codegen.bindings import DocumentBinding, LocalBinding
 from themis_server.query.codegen.expressions import ExpressionWriter
 from themis_server.query.codegen.function import ONCE, FunctionBuilder
 from themis_server.query.codegen.graph import emit_graph_search
-from themis_server.query.codegen.joins import emit_key_lookup, emit_probe, emit_semi_joins
+from themis_server.query.codegen.joins import emit_documents, emit_key_lookup, emit_probe, emit_semi_joins, is_enforced
 from themis_server.query.codegen.modifications import emit_modify
 from themis_server.query.codegen.projection import Projection, Use, projections_of, variable_uses
+from themis_server.query.codegen.windows import emit_window
 from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES, DocumentReader, FieldReader, decoder
 from themis_server.query.execution.gather import row_decoder
 from themis_server.query.execution.profiling import Profiler
@@ -50,6 +51,7 @@ from themis_server.query.planner.steps import (
     Window,
 )
 from themis_server.query.spill.space import FIRST_CHECK
+from themis_server.query.store import Collection
 from themis_server.query.tree import Binary, Node
 
 _LOOPS_MAX: Final = 15
@@ -66,6 +68,7 @@ class BlockWriter:
         *,
         is_output: bool,
         profiler: Profiler | None = None,
+        count: Callable[[Collection], int] | None = None,
     ) -> None:
         """Create the writer.
 
@@ -75,12 +78,14 @@ class BlockWriter:
             block: the block to generate.
             is_output: whether its rows go into the query result unchanged.
             profiler: collects each step's rows and time, when profiling.
+            count: returns the size of a collection. Without it, hash joins and `DOCUMENT` never read rows ahead.
         """
+        self.count = count
         self.write = write
         self._projections = needs
         self.steps = block.steps
         self._is_output = is_output
-        self._repeats = write.function.repeats
+        self.repeats = write.function.repeats
         """Whether the block may run several times, as a subquery does for each outer row."""
         self._profiler = profiler
         self._at = 0
@@ -95,7 +100,7 @@ class BlockWriter:
         self._live: list[int] = []
         """The live variables that this block has defined."""
         self._invariant: set[str] = set()
-        """The names that the current function sets before its first loop. They stay valid, so no buffer holds them."""
+        """The names that the block sets before its first loop. They stay valid, so no row holds them."""
         self._documents: dict[int, tuple[DocumentBinding, str]] = {}
         self._counters: dict[int, str] = {}
         """By variable, the index scanners that may return empty rows in place of documents that pass the filters."""
@@ -104,12 +109,14 @@ class BlockWriter:
 
     def function(self) -> FunctionBuilder:
         """Return the function that yields the block's rows."""
-        write, outer, profiler = self.write, self.write.function, self._profiler
+        write, outer, computed, profiler = self.write, self.write.function, self.write.computed, self._profiler
         wrapper = FunctionBuilder(write.name("q"))
         self._wrapper = wrapper
         write.function = FunctionBuilder(write.name("w"))
-        write.function.repeats = self._repeats
+        write.function.repeats = self.repeats
         for at, step in enumerate(self.steps):
+            self._at = at - 1  # the step's own inputs must stay live
+            emit_documents(self, step)
             self._at = at
             self._step(step)
             if profiler is not None and not isinstance(step, Result) and not self._stops_early(step):
@@ -119,7 +126,7 @@ class BlockWriter:
         wrapper.functions.append(write.function)
         rows = f"{write.function.name}()"
         wrapper.line(f"return {self._profiled(rows) if isinstance(self.steps[-1], Result) else rows}")
-        write.function = outer
+        write.function, write.computed = outer, computed
         return wrapper
 
     def _step(self, step: Step) -> None:
@@ -137,7 +144,7 @@ class BlockWriter:
             case GraphSearch():
                 self._reserve_loop()
                 emit_graph_search(self, step, self._projections)
-            case Filter(condition) if self._is_enforced(condition) or any(
+            case Filter(condition) if is_enforced(self.steps[: self._at], condition) or any(
                 condition is one for one in self.applied_filters
             ):
                 pass
@@ -159,7 +166,7 @@ class BlockWriter:
             case Collect():
                 emit_collect(self, step)
             case Window():
-                self._window(step)
+                emit_window(self, step)
             case Modify():
                 emit_modify(self, step)
             case Result():
@@ -207,15 +214,22 @@ class BlockWriter:
             found += variable_uses(step, is_output=self._is_output)
         return found
 
+    def may_end_early(self) -> bool:
+        """Whether a LIMIT, here or in an enclosing block, may stop the current loop before its last row."""
+        for step in self.later_steps():
+            if isinstance(step, Limit | Sort | Collect):
+                return isinstance(step, Limit) or bool(self._sort_buffer or self._incremental_sort)
+        return self.repeats or not self._is_output
+
     def live_names(self) -> list[str]:
-        """Return the Python names that later steps need, and drop the block's other variables."""
+        """Return the Python names that a row must carry to later steps, and drop the block's other variables."""
         needs = projections_of(self.later_uses())
         live = [variable for variable in self._live if variable in needs]
         names = sorted({name for variable in live for name in self.write.bindings[variable].names(needs[variable])})
         for variable in live:
             self.write.bindings[variable].retain(frozenset(names))
         self._live = live
-        return names
+        return [name for name in names if name not in self._invariant]
 
     def materialize(self, columns: Sequence[str], *after: str) -> tuple[str, list[str]]:
         """Materialize rows of the given columns and the live names in a list, and close the loops.
@@ -228,7 +242,7 @@ class BlockWriter:
         """
         function = self.write.function
         self._ensure_loop()
-        names = [name for name in self.live_names() if name not in self._invariant]
+        names = self.live_names()
         rows = self._sort_buffer or self.write.name("r")
         if not self._sort_buffer:
             function.prologue(f"{rows} = []")
@@ -268,12 +282,12 @@ class BlockWriter:
             function.line(after)
         self.loop_over(names, self._profiled(self._next_function()))
 
-    def pipe(self, value: str, operator: str) -> str:
+    def pipe(self, value: str, operator: str, carried: Sequence[str] = ()) -> str:
         """Pass the rows through an operator that maps an iterator of (value, row) to one of (result, row).
 
-        Returns: the name of the result.
+        A row has the live names and those `carried`. Returns the name of the result.
         """
-        row, result = f"({''.join([f'{name}, ' for name in self.live_names()])})", self.write.name("t")
+        row, result = f"({''.join([f'{name}, ' for name in (*self.live_names(), *carried)])})", self.write.name("t")
         self.write.function.line(f"yield {value}, {row}")
         self.loop_over([result, row], f"{operator}({self._next_function()})")
         return result
@@ -282,7 +296,9 @@ class BlockWriter:
         """Begin a new function, and return a call of the finished one."""
         finished, self.write.function = self.write.function, FunctionBuilder(self.write.name("w"))
         self._wrapper.functions.append(finished)
-        self._invariant = set()
+        for name in sorted(self._invariant):
+            finished.prologue(f"nonlocal {name}")
+            self._wrapper.prologue(f"{name} = None")
         return f"{finished.name}()"
 
     def _profiled(self, rows: str) -> str:
@@ -309,7 +325,7 @@ class BlockWriter:
         entity, read = self.entity(step)
         collection = write.constant(step.collection)
         if step.key is not None:
-            source = emit_key_lookup(self, step, is_nested=self._repeats or not self._is_output)
+            source = emit_key_lookup(self, step)
         elif step.build_keys:
             source = emit_probe(self, step)
         elif write.function.repeats and not step.is_volatile:
@@ -460,17 +476,6 @@ class BlockWriter:
             write.constants[f"r{documents}{variable}"] = decoder(fields)
         return DocumentBinding(variable, documents, positions), "as_stored"
 
-    def _is_enforced(self, condition: Node) -> bool:
-        """Whether the preceding hash join already enforces a condition."""
-        before = next((step for step in reversed(self.steps[: self._at]) if not isinstance(step, Filter)), None)
-        if not isinstance(before, Scan) or before.index_range is not None:
-            return False
-        if isinstance(condition, Binary) and condition.operator == "==":
-            sides = ((condition.left, condition.right), (condition.right, condition.left))
-            if any(pair in sides for pair in zip(before.build_keys, before.probe_keys, strict=True)):
-                return True
-        return condition in before.build_filters
-
     def _gather(self, step: Gather) -> None:
         decode = self.write.constant(row_decoder(step.kinds))
         self.loop_over([self.local(variable) for variable in step.variables], f"gather_rows(run, {decode}, profiler)")
@@ -560,20 +565,6 @@ class BlockWriter:
         if not isinstance(step, Limit) or not step.count or step.full_count:
             return False
         return not any(map(has_writing_subquery, self.steps[: self._at]))
-
-    def _window(self, step: Window) -> None:
-        write = self.write
-        values = [aggregate.value for aggregate in step.aggregates if aggregate.value is not None]
-        self.read(*values, step.of)
-        columns = [] if step.of is None else [write.value(step.of)]
-        columns += ["1" if aggregate.value is None else write.value(aggregate.value) for aggregate in step.aggregates]
-        rows, carried = self.materialize(columns)
-        names = [self.local(aggregate.variable) for aggregate in step.aggregates]
-        aggregates = "".join([f"{aggregate.aggregate!r}, " for aggregate in step.aggregates])
-        call = "rows_window" if step.of is None else "range_window"
-        self.loop_over(
-            [*names, *carried], f"{call}(run, {rows}, ({aggregates}), {step.preceding!r}, {step.following!r})"
-        )
 
     def _result(self, step: Result) -> None:
         write = self.write

@@ -16,6 +16,7 @@ from themis_server.query.execution import (
     access,
     aggregation,
     distinct,
+    document_join,
     fulltext_search,
     gather,
     geo_search,
@@ -37,9 +38,11 @@ from themis_server.query.execution import (
 from themis_server.query.execution.profiling import Profiler
 from themis_server.query.execution.size_checks import check_value_size, short_span_array
 from themis_server.query.graph import search_operators
+from themis_server.query.planner.analysis import has_writing_subquery
 from themis_server.query.planner.inline_checks import SizeChecks
 from themis_server.query.planner.steps import Block
 from themis_server.query.run import Run
+from themis_server.query.store import Collection
 from themis_server.query.values import arrays, casts, order
 
 Program = Callable[[Run, Mapping[str, Any]], Iterator[Any]]
@@ -62,6 +65,7 @@ _MODULES: Final = (
     rows,
     aggregation,
     distinct,
+    document_join,
     grouping,
     incremental_sort,
     key_join,
@@ -94,7 +98,12 @@ _GLOBALS: Final[dict[str, Any]] = {
 
 
 def generate_source(
-    block: Block, *, reads_used_attributes: bool = True, profiler: Profiler | None = None, is_inline: bool = False
+    block: Block,
+    *,
+    reads_used_attributes: bool = True,
+    profiler: Profiler | None = None,
+    is_inline: bool = False,
+    count: Callable[[Collection], int] | None = None,
 ) -> tuple[str, dict[str, Any]]:
     """Return the Python source of a plan, and its globals."""
     constants: dict[str, Any] = {**_GLOBALS, "profiler": profiler}
@@ -102,9 +111,13 @@ def generate_source(
         constants |= {"span_array": short_span_array, "check_value_size": check_value_size}
     checks = SizeChecks(block) if is_inline else None
     projections = projections_of(variable_uses(block, is_output=True))
+    if is_inline or any(map(has_writing_subquery, block.steps)):
+        count = None  # reading ahead gains nothing in the node, and would reorder reads and writes
 
     def write_block(inner: Block, is_output: bool) -> str:
-        function = BlockWriter(write, projections, inner, is_output=is_output, profiler=profiler).function()
+        function = BlockWriter(
+            write, projections, inner, is_output=is_output, profiler=profiler, count=count
+        ).function()
         write.function.functions.append(function)
         return function.name
 
@@ -114,15 +127,22 @@ def generate_source(
 
 
 def compile_plan(
-    block: Block, *, reads_used_attributes: bool = True, profiler: Profiler | None = None, is_inline: bool = False
+    block: Block,
+    *,
+    reads_used_attributes: bool = True,
+    profiler: Profiler | None = None,
+    is_inline: bool = False,
+    count: Callable[[Collection], int] | None = None,
 ) -> Program:
     """Compile a plan; with `profiler`, instrument each step; with `is_inline`, check the sizes of values.
+
+    `count` returns the size of a collection, and lets joins read rows ahead.
 
     Raises:
         QueryError: the query exceeds Python's nesting limit.
     """
     text, names = generate_source(
-        block, reads_used_attributes=reads_used_attributes, profiler=profiler, is_inline=is_inline
+        block, reads_used_attributes=reads_used_attributes, profiler=profiler, is_inline=is_inline, count=count
     )
     try:
         code = compile(text, "<query>", "exec")

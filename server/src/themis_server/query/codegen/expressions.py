@@ -68,6 +68,8 @@ class ExpressionWriter:
         """The name of CURRENT in each enclosing expansion."""
         self.elements: list[str] = []
         """The name of `Element` in each enclosing expansion."""
+        self.computed: dict[int, str] = {}
+        """The names that already hold the values of calls in the current step, by the `id()` of their nodes."""
         self._block = block
         self._checks = checks
         self._names = 0
@@ -178,6 +180,8 @@ class ExpressionWriter:
                 return self._array(items)
             case Object():
                 return self._object(node, self.value)
+            case Call() if id(node) in self.computed:
+                return self.computed[id(node)]
             case Call(name, arguments):
                 self.constants[f"f_{name}"] = FUNCTIONS[name].call
                 values = ", ".join([self.value(argument) for argument in arguments])

@@ -1,22 +1,39 @@
-"""Generates code for joins: batched key lookups, and a hash join's build function, probe and semi-join filters."""
+"""Generates code for joins: batched key lookups and `DOCUMENT` calls, and the parts of a hash join."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Sequence
+from itertools import chain, takewhile
+from typing import TYPE_CHECKING, Final
 
 from themis_server.query.codegen.expressions import ExpressionWriter
 from themis_server.query.codegen.function import FunctionBuilder
+from themis_server.query.codegen.projection import projections_of, variable_uses
 from themis_server.query.optimizer.scans import following_conditions
 from themis_server.query.planner.analysis import has_writing_subquery
-from themis_server.query.planner.steps import Limit, Scan, Step
-from themis_server.query.tree import Attribute, Binary, Node
+from themis_server.query.planner.steps import (
+    Collect,
+    Compute,
+    Filter,
+    Modify,
+    Result,
+    Scan,
+    Sort,
+    Step,
+    Subplan,
+    Unnest,
+)
+from themis_server.query.tree import Attribute, Binary, Call, Expansion, Match, Node, Quantified, Ternary
+from themis_server.query.walk import children
 
 if TYPE_CHECKING:
     from themis_server.query.codegen.blocks import BlockWriter
 
+_PARTITIONED_MIN: Final = 250_000
+"""A smaller build side fits in memory or has large documents, so its probes need not pay for a chance to partition."""
 
-def emit_key_lookup(blocks: BlockWriter, step: Scan, *, is_nested: bool) -> str:
+
+def emit_key_lookup(blocks: BlockWriter, step: Scan) -> str:
     """Return the expression for the documents with the current row's keys. In a loop, rows are looked up in batches."""
     write, (_, read) = blocks.write, blocks.entity(step)
     assert step.key is not None
@@ -27,10 +44,9 @@ def emit_key_lookup(blocks: BlockWriter, step: Scan, *, is_nested: bool) -> str:
     # A batch evaluates earlier steps ahead of later ones, which would reorder writes and reads.
     if not write.function.has_looped or any(map(has_writing_subquery, blocks.steps)):
         return f"{write.once(f'KeyLookup({arguments})')}({key})"
-    may_end_early = is_nested or any(isinstance(other, Limit) for other in blocks.later_steps())
     equalities = [one for one in following_conditions((step, *blocks.later_steps()), 0) if _is_key_equality(one, step)]
     blocks.applied_filters += equalities
-    options = f"may_end_early={may_end_early}, is_equality={bool(equalities)}"
+    options = f"may_end_early={blocks.may_end_early()}, is_equality={bool(equalities)}"
     return blocks.pipe(key, write.once(f"KeyJoin({arguments}, {options})"))
 
 
@@ -43,6 +59,48 @@ def _is_key_equality(condition: Node, step: Scan) -> bool:
     return False
 
 
+def emit_documents(blocks: BlockWriter, step: Step) -> None:
+    """Evaluate in batches the calls of `DOCUMENT` that a step makes for every row of a loop."""
+    write = blocks.write
+    write.computed = computed = {}
+    if blocks.count is None or not isinstance(step, Compute | Filter | Unnest | Sort | Collect | Result):
+        return
+    before = takewhile(lambda other: other is not step, blocks.steps)
+    if not write.function.has_looped or any(isinstance(other, Modify) for other in before):
+        return
+    for call in _document_calls(step):
+        blocks.read(*call.arguments)
+        arguments = f"({''.join([f'{write.value(argument)}, ' for argument in call.arguments])})"
+        operator = write.once(f"DocumentJoin(run, may_end_early={blocks.may_end_early()})")
+        computed[id(call)] = blocks.pipe(arguments, operator, list(computed.values()))
+
+
+def _document_calls(node: Node) -> Iterator[Call]:
+    """Yield the calls of `DOCUMENT` that are evaluated exactly once whenever the node is, innermost first."""
+    match node:
+        case Subplan() | Expansion() | Match() | Quantified():
+            return
+        case Ternary(first) | Binary("&&" | "||", first):
+            yield from _document_calls(first)
+        case _:
+            for child in children(node):
+                yield from _document_calls(child)
+    if isinstance(node, Call) and node.name == "DOCUMENT":
+        yield node
+
+
+def is_enforced(before: Sequence[Step], condition: Node) -> bool:
+    """Whether some steps end in a hash join that already enforces a filter's condition."""
+    scan = next((step for step in reversed(before) if not isinstance(step, Filter)), None)
+    if not isinstance(scan, Scan) or scan.index_range is not None:
+        return False
+    if isinstance(condition, Binary) and condition.operator == "==":
+        sides = ((condition.left, condition.right), (condition.right, condition.left))
+        if any(pair in sides for pair in zip(scan.build_keys, scan.probe_keys, strict=True)):
+            return True
+    return condition in scan.build_filters
+
+
 def emit_probe(blocks: BlockWriter, step: Scan) -> str:
     """Return the expression that probes the hash table for the current row."""
     write, table = blocks.write, _hash_table(blocks, step)
@@ -50,10 +108,19 @@ def emit_probe(blocks: BlockWriter, step: Scan) -> str:
     key = _key(write, step.probe_keys)
     if step.index_range is not None:  # build the table only if the index is not used
         return f"{table}().get({key}, ())"
+    if _may_partition(blocks, step):
+        return blocks.pipe(key, f"{table}.join")
     find = write.name("j")
     write.function.prologue(f"{find} = None")
     write.function.line(f"if {find} is None: {find} = {table}().get")
     return f"{find}({key}, ())"
+
+
+def _may_partition(blocks: BlockWriter, step: Scan) -> bool:
+    """Whether all probe rows are needed, and the build side is large enough for a Grace join."""
+    if blocks.count is None or blocks.repeats or not blocks.write.function.has_looped or blocks.may_end_early():
+        return False
+    return step.fulltext is None and step.knn is None and blocks.count(step.collection) >= _PARTITIONED_MIN
 
 
 def emit_semi_joins(blocks: BlockWriter, step: Scan) -> str:
@@ -100,6 +167,8 @@ def _build_function(blocks: BlockWriter, step: Scan) -> str:
     blocks.read(*step.build_keys, in_loop=False)
     key, bucket = write.name("t"), write.name("t")
     function.line(f"{bucket} = found.get({key} := {_key(write, step.build_keys)})")
+    if (used := _used_after_join(blocks, step)) is not None:
+        function.line(f"entity = ({used})")
     function.line(f"if {bucket} is None: found[{key}] = [entity]")
     function.line(f"else: {bucket}.append(entity)")
     write.function = outer
@@ -107,6 +176,24 @@ def _build_function(blocks: BlockWriter, step: Scan) -> str:
     if before is not None:
         write.bindings[step.variable.id] = before
     return function.name
+
+
+def _used_after_join(blocks: BlockWriter, step: Scan) -> str | None:
+    """Return a projected entity with nulls for the attributes that only the join uses; None if there are none."""
+    (entity, _), steps = blocks.entity(step), blocks.steps
+    if not entity.is_projected or entity.positions is None or step.index_range is not None:
+        return None
+    first = next(at for at, other in enumerate(steps) if other is step) + 1
+    later = [
+        other
+        for at, other in enumerate(steps[first:], first)
+        if not (isinstance(other, Filter) and is_enforced(steps[:at], other.condition))
+    ]
+    projection = projections_of(chain.from_iterable(map(variable_uses, later))).get(step.variable.id)
+    used = set() if projection is None else projection.fields
+    if used.issuperset(entity.positions):
+        return None
+    return "".join([f"{entity.attribute(name) if name in used else None}, " for name in entity.positions])
 
 
 def _key(write: ExpressionWriter, values: Sequence[Node]) -> str:

@@ -9,8 +9,10 @@ A group is a list; `codegen.aggregation` describes it.
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Iterable, Iterator, Sequence
-from itertools import chain
+from itertools import chain, compress, count
+from operator import eq, itemgetter
 from typing import Any, Final
 
 from themis_server.query.aggregates import AGGREGATES, sets
@@ -24,6 +26,8 @@ from themis_server.query.values.arrays import keys_of
 
 _PIECE_VALUES: Final = 1000
 """A group with more buffered or distinct values is written, or sent by a fragment, in several pieces."""
+_SPARSE: Final = 0.75
+"""With more groups per row a large table saves little. It then holds only one run, and fits the processor's cache."""
 
 Group = list[Any]
 
@@ -118,25 +122,28 @@ class GroupLayout:
 class GroupTable:
     """The groups of one execution of a COLLECT. Generated code fills `table` and calls `check`."""
 
-    __slots__ = ("_layout", "_rows", "_run", "_spilled", "_watch", "table")
+    __slots__ = ("_layout", "_rows", "_rows_max", "_run", "_spilled", "_watch", "table")
 
     def __init__(self, run: Run, layout: GroupLayout) -> None:
         self._run = run
         self._layout = layout
         self._watch = MemoryWatch(run.spill)
         self._rows = FIRST_CHECK
+        self._rows_max = sys.maxsize
         self._spilled: RowBuffer | None = None
         self.table: dict[Any, Group] = {}
 
     def check(self) -> int:
         """Spill if memory is full. Return after how many more rows to call again."""
-        if self._watch.is_full(self._rows):
-            self._spill()
-            self._rows = 0
-        before, self._rows = self._rows, self._watch.check_at
+        if self._rows >= self._rows_max or self._watch.is_full(self._rows):
+            is_sparse = len(self.table) > self._rows * _SPARSE
+            run_rows = self._spill().run_rows
+            self._rows, self._rows_max = 0, run_rows if is_sparse else sys.maxsize
+            self._watch.restart()
+        before, self._rows = self._rows, min(self._watch.check_at, self._rows_max)
         return self._rows - before
 
-    def _spill(self) -> None:
+    def _spill(self) -> RowBuffer:
         layout = self._layout
         if self._spilled is None:
             self._spilled = RowBuffer(self._run, (False,) * layout.columns)
@@ -145,6 +152,7 @@ class GroupTable:
         self._spilled.rows += self.table.values()
         self.table.clear()
         self._spilled.spill(layout.pieces)
+        return self._spilled
 
     def _take_sorted(self) -> list[Group]:
         groups = list(self.table.values())
@@ -160,7 +168,9 @@ class GroupTable:
 
     def groups(self) -> Iterable[Group]:
         """Return the groups in key order."""
-        return self._take_sorted() if self._spilled is None else self._combine(self._merged_runs(self._spilled))
+        if self._spilled is None:
+            return self._take_sorted()
+        return chain.from_iterable(self._combine(self._merged_runs(self._spilled)))
 
     def _merged_runs(self, spilled: RowBuffer) -> Iterator[list[Group]]:
         self._spill()
@@ -168,18 +178,22 @@ class GroupTable:
             self._layout.aggregator.set_flushing(True)
         return spilled.batches()
 
-    def _combine(self, batches: Iterable[list[Group]]) -> Iterator[Group]:
+    def _combine(self, batches: Iterable[list[Group]]) -> Iterator[Iterable[Group]]:
+        """Combine the pieces of each group. The last group of a batch may go on in the next."""
         columns, combine = self._layout.columns, self._layout.combine
-        group: Group | None = None
-        previous: Any = object()
-        for batch in batches:
-            keys = [keys_of([piece[at] for piece in batch]) for at in range(columns)] or [[None] * len(batch)]
-            for key, piece in zip(keys[0] if len(keys) == 1 else zip(*keys, strict=True), batch, strict=True):
-                if group is not None and key == previous:
-                    combine(group, piece)
-                    continue
-                if group is not None:
-                    yield group
-                group, previous = piece, key
-        if group is not None:
-            yield group
+        last: list[Group] = []
+        for batch in filter(None, batches):
+            batch[:0] = last
+            parts = [keys_of(list(map(itemgetter(at), batch))) for at in range(columns)] or [[None] * len(batch)]
+            keys = parts[0] if len(parts) == 1 else list(zip(*parts, strict=True))
+            first = previous = 0
+            # Only pieces with the key of their predecessor need work; they are emptied.
+            for at in compress(count(1), map(eq, keys, keys[1:])):
+                if at - 1 != previous:
+                    first = at - 1
+                combine(batch[first], batch[at])
+                batch[at], previous = [], at
+            groups = list(filter(None, batch))
+            last = [groups.pop()]
+            yield groups
+        yield last

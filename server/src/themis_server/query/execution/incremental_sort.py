@@ -20,7 +20,7 @@ from themis_server.query.values.order import compare
 from themis_server.storage.pages import Pair, paged
 
 _FIRST_BATCH: Final = 16
-_BATCH_SHARE: Final = 16
+_BATCH_SHARE: Final = 6
 """Batches grow to this fraction of the memory limit. Each is read in scan order, so large ones share disk blocks."""
 _STREAMED_MIN: Final = 1000
 _STREAMED_SHARE: Final = 64

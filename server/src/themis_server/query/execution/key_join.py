@@ -1,23 +1,25 @@
-"""A join by `_key`: looks up the documents for many outer rows at once, and caches them while there is memory."""
+"""A join by `_key`: looks up the documents for many outer rows at once, and caches them while there is memory.
+
+If the cache is full and documents are read again and again, the remaining rows go through a hash join.
+"""
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterable, Iterator
-from itertools import chain, islice
+from itertools import chain
 from typing import Any, Final
 
-from themis_server.query.errors import QueryError
 from themis_server.query.execution.documents import DocumentReader
+from themis_server.query.execution.hash_join import HashTable, Table
+from themis_server.query.execution.row_batches import Batch, RowBatches
 from themis_server.query.execution.rows import Row
-from themis_server.query.execution.scan import KEYS_FIRST, KeyLookup, Read, uuid_of, uuids_of
+from themis_server.query.execution.scan import KEYS_FIRST, KeyLookup, Read, as_stored, uuid_of, uuids_of
 from themis_server.query.run import Run
 from themis_server.query.spill.space import MemoryWatch
 from themis_server.query.store import Collection
-from themis_server.storage.pages import page_capacity
+from themis_server.storage.pages import Pair
 
-_BATCH_MAX: Final = 2000
-_SINGLE_ROWS: Final = 64
-"""If a LIMIT may end the join, so many rows are joined one by one, and a batch is at most a quarter of those before."""
 _CACHE_WEIGHT: Final = 2
 """The cache leaves memory to the operators that need it."""
 
@@ -27,48 +29,37 @@ class KeyJoin:
 
     def __init__(self, run: Run, collection: Collection, read: Read, *, may_end_early: bool, is_equality: bool) -> None:
         """`is_equality`: only a document whose `_key` equals the value matches. Otherwise the caller checks again."""
+        self._run = run
+        self._collection = collection
         self._is_equality = is_equality
         self._lookup = KeyLookup(run, collection, read)
         self._read = read
         self._may_end_early = may_end_early
-        self._batch_rows = KEYS_FIRST
-        self._joined = 0
-        self._batch_watch = MemoryWatch(run.spill)
+        self._batches = RowBatches(run, may_end_early=may_end_early)
+        self._lookups = 0
+        self._lookups_max = math.inf
+        """Beyond this many lookups a hash join is cheaper."""
+        self._table = HashTable(run, collection, as_stored, _fill_by_key)
         self._cache: dict[str, tuple[Any, ...]] = {}
         self._cache_watch: MemoryWatch | None = MemoryWatch(run.spill)
         """None once the cache is full."""
 
     def __call__(self, rows: Iterator[tuple[Any, Row]]) -> Iterator[tuple[Iterable[Any], Row]]:
         """Map each (key or array of keys, row) to (entities, row)."""
-        return chain.from_iterable(map(self._join, self._batches(rows)))
+        return chain.from_iterable(self._parts(rows))
 
-    def _batches(self, rows: Iterator[tuple[Any, Row]]) -> Iterator[list[tuple[Any, Row]]]:
-        while True:
-            batch: list[tuple[Any, Row]] = []
-            try:
-                has_more = self._fill(batch, rows)
-            except QueryError:
-                yield batch  # a LIMIT may end the query before the row that failed
-                raise
-            yield batch
-            if not has_more:
-                return
+    def _parts(self, rows: Iterator[tuple[Any, Row]]) -> Iterator[Iterator[tuple[Iterable[Any], Row]]]:
+        yield from map(self._join, self._batches.of(rows, self._prefers_hash_join))
+        if self._prefers_hash_join():
+            self._cache.clear()
+            self._lookup.unload()
+            keyed = ((key if key.__class__ is str else None, row) for key, row in rows)
+            yield self._table.join(keyed, may_end_early=self._may_end_early)
 
-    def _fill(self, batch: list[tuple[Any, Row]], rows: Iterator[tuple[Any, Row]]) -> bool:
-        """Collect the next batch; return False if it is the last."""
-        size, watch = self._batch_rows, self._batch_watch
-        if self._may_end_early:
-            size = 1 if self._joined < _SINGLE_ROWS else min(size, self._joined // 4)
-        watch.restart()
-        while True:
-            wanted = min(size, watch.check_at)
-            batch.extend(islice(rows, wanted - len(batch)))
-            if len(batch) < wanted:
-                return False
-            if wanted == size or watch.is_full(wanted):
-                return True
+    def _prefers_hash_join(self) -> bool:
+        return self._lookups > self._lookups_max
 
-    def _join(self, batch: list[tuple[Any, Row]]) -> Iterator[tuple[Iterable[Any], Row]]:
+    def _join(self, batch: Batch) -> Iterator[tuple[Iterable[Any], Row]]:
         cache = self._cache
         missing = {key: None for key, _ in batch if key.__class__ is str and key not in cache}
         uuids = [uuid_of(key) for key in missing]
@@ -85,6 +76,9 @@ class KeyJoin:
             cache.update(new)
             if len(cache) >= self._cache_watch.check_at and self._cache_watch.is_full(len(cache), _CACHE_WEIGHT):
                 self._cache_watch = None
+                # A transaction validates what it has read by key, which a hash table would hide from it.
+                if self._is_equality and self._read is as_stored and self._run.on_key_reads is None:
+                    self._lookups_max = self._run.store.count(self._collection)
         for key, row in batch:
             if key.__class__ is str:
                 yield cache.get(key) or new.get(key, ()), row
@@ -96,6 +90,11 @@ class KeyJoin:
     def _fetch(self, uuids: list[bytes], rows: int) -> dict[bytes, bytes]:
         """Read the documents of a batch, and size the next batch by them."""
         found = dict(self._lookup.pairs(uuids, len(uuids))) if uuids else {}
-        self._joined += rows
-        self._batch_rows = min(page_capacity(rows, sum(map(len, found.values()))), 2 * self._batch_rows, _BATCH_MAX)
+        self._lookups += len(uuids)
+        self._batches.record(rows, sum(map(len, found.values())))
         return found
+
+
+def _fill_by_key(table: Table, entities: Iterable[Pair]) -> None:
+    for entity in entities:
+        table[DocumentReader.key(*entity)] = [entity]

@@ -72,6 +72,16 @@ class RowBuffer:
         """Whether some rows are on disk."""
         return self._file is not None
 
+    @property
+    def spilled_bytes(self) -> int:
+        """The size of the rows on disk."""
+        return 0 if self._file is None else self._file.size
+
+    @property
+    def run_rows(self) -> int:
+        """How many rows the next run takes."""
+        return max(_RUN_ROWS, 2 * self._spilled // _RUNS_MAX, 4 * (self._limit or 0))
+
     def append(self, row: Any) -> None:
         """Add a row."""
         self.rows.append(row)
@@ -102,13 +112,14 @@ class RowBuffer:
 
     def spill(self, expand: Callable[[list[Any]], Iterable[Any]] | None = None) -> None:
         """Write the rows in memory as sorted runs. `expand` maps the rows of a run to those that are written."""
-        rows, size = self.rows, max(_RUN_ROWS, 2 * self._spilled // _RUNS_MAX, 4 * (self._limit or 0))
+        rows, size = self.rows, self.run_rows
         self._spilled += len(rows)
         while run := rows[:size]:
             del rows[:size]
             kinds = order_rows(run, self._descending)
             self._kinds = [new | old for new, old in zip(kinds, self._kinds or kinds, strict=True)]
-            self._file = self._file or self._new_file()
+            if self._file is None:
+                self._file = self._new_file()
             self._runs.append(self._file.write(islice(run, self._limit) if expand is None else expand(run)))
 
     def _new_file(self) -> RowFile:

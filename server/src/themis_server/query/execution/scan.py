@@ -32,8 +32,10 @@ _CACHE_SHARE: Final = 4
 _LOOKUPS_MIN: Final = 64
 _LOOKUP_COST: Final = 20
 """The cost of one key lookup, in documents scanned."""
-_LOAD_DOCUMENTS_MAX: Final = 200_000
-"""A larger collection is never loaded to serve key lookups."""
+_LOADED_SHARE: Final = 0.5
+"""A collection is loaded to serve key lookups if the query then uses at most this share of its memory limit."""
+_LOADED_ENTRY_BYTES: Final = 150
+"""The memory of a loaded entity beyond its stored value."""
 KEYS_FIRST: Final = 32
 _KEYS_MAX: Final = 2000
 """Long key lists are fetched in pages: a small one first, then sized by the documents seen."""
@@ -123,13 +125,17 @@ def _cache_bytes_max(run: Run) -> int:
 
 
 def load_by_uuid(run: Run, collection: Collection, count: int) -> dict[bytes, bytes] | None:
-    """Load a collection of about `count` entities; None as soon as its projected size exceeds the cache limit."""
+    """Load a collection of about `count` entities; None as soon as its projected size exceeds the room for it."""
+    space = run.spill
+    room = _CACHE_BYTES_MAX if space is None else space.memory_bytes_max * _LOADED_SHARE - space.memory_bytes()
+    if count * _LOADED_ENTRY_BYTES > room:
+        return None
     cached: dict[bytes, bytes] = {}
     size = 0
     for page in scan_pages(run, collection):
         cached.update(page)
-        size += bytes_of(page)
-        if size * max(count, len(cached)) > _cache_bytes_max(run) * len(cached):
+        size += bytes_of(page) + len(page) * _LOADED_ENTRY_BYTES
+        if size * max(count, len(cached)) > room * len(cached):
             return None
     return cached
 
@@ -211,12 +217,14 @@ class KeyLookup:
             run.on_key_reads(collection, uuids, found)
         return [(uuid, stored) for uuid, stored in zip(uuids, found, strict=True) if stored is not None]
 
+    def unload(self) -> None:
+        """Free the loaded collection, if there is one."""
+        self._all = None
+
     def _read_all(self) -> None:
         """Load the collection if that is now cheaper than as many lookups again."""
         count = self._run.store.count(self._collection)
-        if count > _LOAD_DOCUMENTS_MAX:
-            self._lookups_max = math.inf
-        elif count > self._lookups * _LOOKUP_COST:
+        if count > self._lookups * _LOOKUP_COST:
             self._lookups_max = count // _LOOKUP_COST
         else:
             self._all, self._lookups_max = load_by_uuid(self._run, self._collection, count), math.inf

@@ -1,14 +1,21 @@
-"""Executes WINDOW: sliding aggregates over a frame of rows (as in SQL's ROWS) or of values (RANGE)."""
+"""Executes WINDOW: sliding aggregates over a frame of rows (as in SQL's ROWS) or of values (RANGE).
+
+The input may spill. It is read twice at once, at the current row and at the end of the frame, so memory holds only the
+values in the frame, and none if the frame begins at the first row.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections import deque
+from collections.abc import Iterator, Sequence
+from itertools import islice
 from typing import Any, Final
 
 from themis_server.query.aggregates import AGGREGATES
-from themis_server.query.aggregates.frame import new_frame
+from themis_server.query.aggregates.frame import Frame, new_frame
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.execution.rows import Row, sort_rows
+from themis_server.query.execution.row_buffer import RowBuffer
+from themis_server.query.execution.rows import Row
 from themis_server.query.functions.date_arithmetic import date_add, date_subtract
 from themis_server.query.run import Run
 from themis_server.query.values.calendar import parse_date
@@ -16,66 +23,57 @@ from themis_server.query.values.calendar import parse_date
 UNBOUNDED: Final = "unbounded"
 _NUMBERS: Final = (int, float)
 
-FrameBounds = Callable[[int], tuple[int, int]]
-"""Maps a row's position to the start and exclusive end of its frame. Both are monotonic."""
-
 
 def rows_window(
-    run: Run, rows: list[Row], aggregates: Sequence[str], preceding: int | str, following: int | str
+    run: Run, rows: RowBuffer, aggregates: Sequence[str], preceding: int | str, following: int | str
 ) -> Iterator[Row]:
     """Map each row (values to aggregate, ...rest) to (aggregates, ...rest), over a frame of row counts."""
-    count = len(rows)
-    before = count if isinstance(preceding, str) else preceding
-    after = count if isinstance(following, str) else following
-    return _slide(run, rows, aggregates, lambda at: (max(at - before, 0), min(at + after + 1, count)))
+    before = len(rows) if isinstance(preceding, str) else preceding
+    after = len(rows) if isinstance(following, str) else following
+    frames, ahead, width = _frames(aggregates, preceding), iter(rows), len(aggregates)
+    for at, row in enumerate(rows):
+        for entering in islice(ahead, 1 if at else min(after + 1, len(rows))):
+            for frame, value in zip(frames, entering, strict=False):
+                frame.push(run, value)
+        if at > before:
+            for frame in frames:
+                frame.pop(run)
+        yield (*[frame.result(run) for frame in frames], *row[width:])
 
 
-def range_window(run: Run, rows: list[Row], aggregates: Sequence[str], preceding: Any, following: Any) -> Iterator[Row]:
+def range_window(run: Run, rows: RowBuffer, aggregates: Sequence[str], preceding: Any, following: Any) -> Iterator[Row]:
     """Map each row (key, values to aggregate, ...rest) to (aggregates, ...rest), over a frame of nearby keys.
 
     A key is a number, or a date if a bound is a duration. Rows come in key order; those without a valid key come first,
     with null for each aggregate.
     """
-    frame = _RangeFrame(run, preceding, following)
-    keyed: list[Row] = []
+    extent, keyed, rest = _RangeFrame(run, preceding, following), RowBuffer(run, (False,)), 1 + len(aggregates)
     for row in rows:
-        key = frame.key(row[0])
+        key = extent.key(row[0])
         if key is None:
-            yield (*[None] * len(aggregates), *row[1 + len(aggregates) :])
+            yield (*[None] * len(aggregates), *row[rest:])
         else:
             keyed.append((key, *row[1:]))
-    sort_rows(run, keyed, (False,))
-    keys = [row[0] for row in keyed]
-    count = len(keyed)
-    first = last = 0
-
-    def ends(at: int) -> tuple[int, int]:
-        nonlocal first, last
-        low, high = frame.bounds(keys[at])
-        while first < count and low is not None and keys[first] < low:
-            first += 1
-        while last < count and (high is None or keys[last] <= high):
-            last += 1
-        last = max(last, first)  # a negative bound may leave the window empty
-        return first, last
-
-    yield from _slide(run, [row[1:] for row in keyed], aggregates, ends)
-
-
-def _slide(run: Run, rows: list[Row], aggregates: Sequence[str], ends: FrameBounds) -> Iterator[Row]:
-    frames = [new_frame(AGGREGATES[name]) for name in aggregates]
-    width = len(frames)
-    low = high = 0
-    for at, row in enumerate(rows):
-        first, last = ends(at)
-        for entering in rows[high:last]:
-            for frame, value in zip(frames, entering, strict=False):
+    frames, ahead = _frames(aggregates, preceding), iter(keyed)
+    keys = deque[float](maxlen=0 if preceding == UNBOUNDED else None)
+    entering = next(ahead, None)
+    for row in keyed:
+        low, high = extent.bounds(row[0])
+        # With a negative bound, a row may enter only to leave at once.
+        while entering is not None and (high is None or entering[0] <= high or (low is not None and entering[0] < low)):
+            keys.append(entering[0])
+            for frame, value in zip(frames, entering[1:rest], strict=True):
                 frame.push(run, value)
-        for _ in range(first - low):
+            entering = next(ahead, None)
+        while keys and low is not None and keys[0] < low:
+            keys.popleft()
             for frame in frames:
                 frame.pop(run)
-        low, high = first, max(last, high)
-        yield (*[frame.result(run) for frame in frames], *row[width:])
+        yield (*[frame.result(run) for frame in frames], *row[rest:])
+
+
+def _frames(aggregates: Sequence[str], preceding: Any) -> list[Frame]:
+    return [new_frame(AGGREGATES[name], only_grows=preceding == UNBOUNDED) for name in aggregates]
 
 
 class _RangeFrame:

@@ -57,17 +57,15 @@ def _load(run: Run, locations: list[_Location | None]) -> list[Any]:
             by_collection.setdefault(location[0], []).append(location[1])
     documents: dict[tuple[Collection, bytes], Any] = {}
     for collection, uuids in by_collection.items():
-        reader, stored_of = (
-            DocumentReader(collection),
-            run.shared(("documents", collection), partial(_keyed, run, collection)),
-        )
-        for uuid, stored in stored_of.pairs(uuids):
+        reader = DocumentReader(collection)
+        for uuid, stored in shared_lookup(run, collection).pairs(uuids):
             documents[collection, uuid] = reader.whole(uuid, stored)
     return [documents[location] for location in locations if location is not None and location in documents]
 
 
-def _keyed(run: Run, collection: Collection) -> KeyLookup:
-    return KeyLookup(run, collection, as_stored)
+def shared_lookup(run: Run, collection: Collection) -> KeyLookup:
+    """Return the lookup through which all calls of `DOCUMENT` read a collection."""
+    return run.shared(("documents", collection), partial(KeyLookup, run, collection, as_stored))
 
 
 @function("COLLECTION_COUNT", pure=False, collections=(0,))

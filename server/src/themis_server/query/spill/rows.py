@@ -27,6 +27,11 @@ class RowFile:
         self._block_rows = 1
         self.block_bytes_max = block_bytes
         """An upper bound on the size of its blocks. A block has at least one row, however large."""
+        self.size = 0
+        """The size of all blocks, in bytes."""
+
+    def __len__(self) -> int:
+        return len(self._file)
 
     def write(self, rows: Iterable[Any]) -> range:
         """Append rows, and return the numbers of their blocks."""
@@ -51,6 +56,7 @@ class RowFile:
                 yield from self._write_block(rows[start : start + fitting])
         else:
             self._file.append(data)
+            self.size += len(data)
             self.block_bytes_max = max(self.block_bytes_max, len(data))
             yield rows
 

@@ -42,17 +42,17 @@ def test_groups_with_other_uses_are_materialized() -> None:
     assert rows(text) == run_query(text, rules=["-all"]).rows
 
 
-def test_documents_are_looked_up_one_by_one_while_they_are_few() -> None:
+def test_documents_are_looked_up_while_they_are_few() -> None:
     store = MemoryStore()
     store.create("many", [{"_key": f"k{n}", "n": n} for n in range(3000)])
     text = 'FOR n IN 1..@count RETURN DOCUMENT("many", CONCAT("k", n)).n'
 
     assert rows(text, store, count=100) == list(range(1, 101))
-    assert store.asked == ["fetch 1 of many"] * 100
+    assert store.asked == ["fetch 32 of many", "fetch 64 of many", "fetch 4 of many"]
 
     store.asked.clear()
     assert rows(text, store, count=1000) == list(range(1, 1001))
-    assert store.asked == ["fetch 1 of many"] * 150 + ["scan many"]
+    assert store.asked == ["fetch 32 of many", "fetch 64 of many", "scan many"]
 
 
 def test_documents_are_those_that_the_query_has_written() -> None:
