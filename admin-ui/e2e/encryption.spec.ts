@@ -1,6 +1,6 @@
 /** Three plaintext nodes, of which one is converted as the page advises. */
 
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "@playwright/test";
 import { Cluster, python } from "./cluster";
@@ -28,7 +28,7 @@ async function convert(cluster: Cluster, id: string): Promise<void> {
   writeFileSync(file, JSON.stringify(state));
 }
 
-test("coverage and key ages follow a conversion and a stray file", async ({ user, page, cluster }) => {
+test("coverage and key ages follow a conversion, a stray file and a rotation", async ({ user, page, cluster }) => {
   const panel = user.the("region", "Encryption at rest");
   const card = (node: number) => user.the("article", `Encryption of node-${node}`);
   const coverage = (node: number) => user.the("progressbar", `Coverage of node-${node}`);
@@ -44,6 +44,7 @@ test("coverage and key ages follow a conversion and a stray file", async ({ user
 
   await convert(cluster, "node-2");
   await cluster.do("start", "2");
+  await user.press("Check again");
   await expect(coverage(2)).toHaveAttribute("aria-valuenow", "100");
   await expect(card(2)).toContainText(/^node-2encrypted.*Master key: set \d+ (s|min) ago · Recovery key: none/);
   await expect(card(1)).toContainText(/^node-1not encrypted0 %0 B of /);
@@ -58,11 +59,24 @@ test("coverage and key ages follow a conversion and a stray file", async ({ user
   await expect(card(2)).toContainText(/partly encrypted.*Master key: set 40 days ago/);
   await expect(coverage(2)).not.toHaveAttribute("aria-valuenow", "100");
   await expect(user.cells("Data keys of node-2")).toContainText(["1 (current)", "40 days"]);
+  await expect(card(2)).toContainText("encrypted, 2 KiB not");
   await card(2).getByText("1 plaintext file").click();
   await expect(user.cells("Plaintext files of node-2")).toContainText([MARKUP, "2 KiB"]);
-  rmSync(stray);
 
+  // A node keeps its old key while there is a link that it cannot examine, so the rotation lasts until that is removed.
+  rmSync(stray);
+  symlinkSync("nowhere", stray);
+  await cluster.ask("POST", "/api/admin/encryption/rotate", { kind: "data", node_id: "node-2" });
+  await expect.poll(() => cluster.ask("GET", "/api/admin/encryption")).toContain('"failure"');
+  await user.press("Check again");
+  await expect(card(2).getByRole("alert")).toContainText(`${MARKUP} may need the old key`);
+  await expect(user.the("progressbar", "Rotation of node-2")).toBeVisible();
+  await expect(user.rows("Data keys of node-2")).toContainText(["1 (old)", "2 (current)"]);
   expect(await user.barriers()).toEqual([]);
   await page.setViewportSize({ width: 320, height: 800 });
   await expect.poll(() => page.evaluate(() => document.documentElement.scrollWidth)).toBe(320);
+
+  rmSync(stray);
+  await expect(user.rows("Data keys of node-2")).toHaveText([/^2 \(current\)/]);
+  await expect(card(2)).not.toContainText(/Rotating|plaintext/);
 });

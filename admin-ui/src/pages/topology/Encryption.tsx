@@ -24,9 +24,18 @@ const STATES = {
 } as const;
 
 const FILES: Column<Api["UnencryptedFile"]>[] = [
-    { name: "File", value: (file) => file.path },
+    {
+        name: "File",
+        value: (file) => file.path,
+        cell: ({ path, reason }) => (
+            <Stack spacing={0}>
+                <span>{path}</span>
+                <Hint>{reason}</Hint>
+            </Stack>
+        ),
+        wraps: true,
+    },
     figures("Size", (file) => file.size_bytes, bytes),
-    { name: "Reason", value: (file) => file.reason, wraps: true },
 ];
 
 function Files({ label, summary, files }: { label: string; summary: string; files: Api["UnencryptedFile"][] }) {
@@ -125,6 +134,7 @@ function NodeCard({ node: { node_id: id, state, problem, coverage, keys }, now }
                         <Progress label={`Coverage of ${id}`} share={coverage.percent / 100} />
                         <span>
                             {bytes(coverage.encrypted_bytes)} of {bytes(coverage.total_bytes)} encrypted
+                            {state === "partial" && `, ${bytes(coverage.total_bytes - coverage.encrypted_bytes)} not`}
                         </span>
                     </>
                 )}
