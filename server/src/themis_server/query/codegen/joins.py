@@ -62,7 +62,8 @@ def _is_key_equality(condition: Node, step: Scan) -> bool:
 def emit_documents(blocks: BlockWriter, step: Step) -> None:
     """Evaluate in batches the calls of `DOCUMENT` that a step makes for every row of a loop."""
     write = blocks.write
-    write.computed = computed = {}
+    computed: dict[int, str] = {}
+    write.computed = computed
     if blocks.count is None or not isinstance(step, Compute | Filter | Unnest | Sort | Collect | Result):
         return
     before = takewhile(lambda other: other is not step, blocks.steps)

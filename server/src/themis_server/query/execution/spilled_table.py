@@ -80,7 +80,7 @@ class SpilledTable:
         match = self._loaded.get(key)
         if match is None:
             return default
-        return marshal.loads(match) if isinstance(match, bytes) else self._read(key)  # type: ignore[no-any-return]
+        return marshal.loads(match) if isinstance(match, bytes) else self._read(key)
 
     def _read(self, key: Any) -> Iterable[Any]:
         code = hash(key)
