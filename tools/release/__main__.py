@@ -74,7 +74,7 @@ def report(results: Sequence[Result], built: Sequence[Package]) -> int:
         print("Do not publish these packages.")
         return 1
     print("Nothing was uploaded, and no registry was asked whether the names and the version are free.")
-    print("\nOnce what is needed has been supplied, publish with:\n")
+    print("\nSupply what is needed and run this again. Then publish with:\n")
     print("\n".join(f"    {line}" for line in _publishing_commands(built)))
     return 0
 
