@@ -133,6 +133,7 @@ export type {
   IdempotencyKey,
   NamespaceOption,
   ReadOptions,
+  ThemisConfig,
   TlsOptions,
   Token,
   WriteOptions,

@@ -111,6 +111,9 @@ export interface ClientOptions {
   readonly sessions?: boolean;
 }
 
+/** Another name for {@link ClientOptions}. */
+export type ThemisConfig = ClientOptions;
+
 /** What every call takes. */
 export interface CallOptions {
   /** Cancels the call, which then rejects with the signal's reason. */

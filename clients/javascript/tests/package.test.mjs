@@ -100,7 +100,7 @@ test("the browser build needs nothing of Node", () => {
 });
 
 const TYPESCRIPT = `
-  import { type Document, type Entity, NOT_MODIFIED, type QueryResult, type Schema, ThemisClient, PreconditionFailedError } from "themis-js";
+  import { type Document, type Entity, NOT_MODIFIED, type QueryResult, type Schema, ThemisClient, type ThemisConfig, PreconditionFailedError } from "themis-js";
   import { FakeTransport, jsonResponse, LocalNode } from "themis-js/testing";
   interface User { name: string; age?: number }
   export async function use(): Promise<void> {
@@ -138,6 +138,8 @@ const TYPESCRIPT = `
     // @ts-expect-error: no member of a user
     await users.patch("u", { nome: "Alice" });
     new ThemisClient(); new ThemisClient("http://x", { namespace: "n" }); new ThemisClient(["http://x"]);
+    const config: ThemisConfig = { endpoints: ["http://x"], timeout: 30000, maxRetries: 3 };
+    new ThemisClient(config);
     const node: LocalNode = await LocalNode.start({ "node.cluster": "x" });
     await node.stop();
     for (const one of await client.batchGet<User>("document", "users", ["u"])) console.log(one?.age);

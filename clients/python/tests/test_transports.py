@@ -160,6 +160,14 @@ def test_where_the_endpoints_are_from(
     assert (connect() if given is None else connect(given)).endpoints == endpoints
 
 
+def test_a_client_shows_its_timeout_and_retries() -> None:
+    with ThemisClient("http://a:1", timeout=7, max_retries=5) as client:
+        assert (client.timeout, client.max_retries) == (7, 5)
+        assert client.with_options(timeout=2).timeout == 2
+    with ThemisClient("http://a:1", retry=RetryPolicy(retries_max=9)) as client:
+        assert client.max_retries == 9
+
+
 def test_a_variable_that_is_no_address_is_named(connect: Connect, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("THEMIS_URL", "localhost:8080")
     with pytest.raises(

@@ -35,6 +35,16 @@ class ClientState:
         return self._core.options.namespace
 
     @property
+    def timeout(self) -> float:
+        """The default time limit of a call in seconds, including its retries."""
+        return self._core.options.timeout_s
+
+    @property
+    def max_retries(self) -> int:
+        """How often a call is retried after its first attempt."""
+        return self._core.options.retry.retries_max
+
+    @property
     def parallel(self) -> int:
         """How many requests of a batch, or batches of `put_many`, are in flight at once."""
         return self._core.options.parallel
