@@ -733,3 +733,11 @@
   replace: "False"
   cases:
   - unit/coordinator/test_inline_access.py::test_the_write_of_a_reader_is_left_to_a_worker
+
+- name: anybody-rotates-keys
+  about: "Rotating a key needs no role."
+  file: themis_server/api/gate.py
+  find: "elif role is not None and (missing :="
+  replace: "elif role is not None and call.operation.operation_id != 'adminRotateKey' and (missing :="
+  cases:
+  - integration/access/test_table.py::test_row[adminRotateKey]

@@ -133,7 +133,7 @@ class DecryptedCopies:
 
     async def _acquire(self, path: str, holder: Holder) -> Path:
         """Return where the copy of a file can be opened, decrypting it in a thread if need be. Raises `OSError`."""
-        copy = self._copies[path] = self._copies.pop(path, None) or self._decrypt(path)
+        copy = self._copies[path] = self._copies.pop(path) if path in self._copies else self._decrypt(path)
         copy.holders.add(holder)
         copy.is_evicted = False
         await asyncio.shield(copy.decryption)

@@ -116,7 +116,7 @@ def path(tmp_path: Path, key: Encryption) -> Path:
             chain.queue.append(Record(time_of(0), "login", user="alice"))
             chain.write()
         HistoryFile(path, stores.keys).replace(b"history")
-        for name in (COLUMN, "vectors/abandoned.partial", "queries/1/LOG"):
+        for name in (COLUMN, "tls/ca-key.pem", "first-login", "vectors/abandoned.partial", "queries/1/LOG"):
             store(stores, name)
     assert any(table.stat().st_nlink == 2 for table in (path / "data").glob("*.sst"))
     return path

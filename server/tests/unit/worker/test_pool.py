@@ -68,6 +68,23 @@ async def test_a_worker_reads_files_of_a_data_key_that_was_added_since_it_starte
                 pool.release(worker)
 
 
+async def test_replacing_the_workers_waits_for_a_busy_one_and_spares_a_new_one(tmp_path: Path) -> None:
+    async with workers(tmp_path, idle_max=3) as pool:
+        idle, busy = await pool.acquire(), await pool.acquire()
+        pool.release(idle)
+        replacing = asyncio.create_task(pool.replace_workers())
+        await until(lambda: list(pool.all.values()) == [busy])
+        new = await pool.acquire()
+        pool.release(new)
+        assert isinstance(await busy.describe(), LanguageDescription)
+        assert not replacing.done()
+
+        pool.release(busy)
+
+        await until(replacing.done)
+        assert list(pool.all.values()) == [new]
+
+
 async def test_an_idle_worker_times_out(tmp_path: Path) -> None:
     async with workers(tmp_path, idle_timeout_s=0.05) as pool:
         worker = await pool.acquire()

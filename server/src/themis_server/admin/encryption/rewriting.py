@@ -64,6 +64,8 @@ class FileRewriter:
         self._owners = owners
         self._bytes_per_s = bytes_per_s
         self._reserve_bytes = reserve_bytes
+        self._compacted: set[Path] = set()
+        """Tables that are obsolete, and stay only as long as a view pins them."""
 
     async def rewrite(self, paths: Sequence[Path]) -> None:
         """Rewrite those of some files that can be now."""
@@ -76,12 +78,14 @@ class FileRewriter:
 
     async def _rewrite(self, path: Path) -> None:
         top = self._top(path)
-        if self.is_disposable(path):
+        if self.is_disposable(path) or path in self._compacted:
             return
         if (database := self._owners.databases.get(top)) and path.parent == self._root / top:
             if path.suffix == ".sst":
                 await finish_in_thread(partial(self._check_space, path))
-                await self._throttle(await finish_in_thread(partial(database.rewrite_table, path.name)))
+                if written := await finish_in_thread(partial(database.rewrite_table, path.name)):
+                    self._compacted.add(path)
+                    await self._throttle(written)
             elif not _OPEN_IN_ROCKSDB.fullmatch(path.name):
                 await self._copy(path)
         elif top == "audit":
@@ -124,6 +128,7 @@ class FileRewriter:
 
     async def release(self, disposable: Sequence[Path]) -> None:
         """Wait until no worker can hold or write a file under an old key, and delete what was left behind."""
+        self._compacted.clear()
         await self._owners.replace_workers()
         await finish_in_thread(partial(_delete, disposable))
 
