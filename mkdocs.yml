@@ -130,6 +130,7 @@ nav:
       - operate/access.md
       - operate/quotas.md
       - operate/audit.md
+      - operate/encryption.md
       - operate/backup.md
       - operate/data-directory.md
       - operate/recovery.md
