@@ -101,8 +101,14 @@ def test_a_cluster_on_etcd_outlives_a_node_and_does_without_etcd_for_a_while(on_
     refused = cluster.ask(others[0], "POST", "/namespaces/app/collections", json={"name": "late", "model": "document"})
     assert (refused.status_code, refused.json()["code"]) == (503, "metadata_unavailable")
 
+    def findings() -> str:
+        return json.dumps(cluster.ask(others[0], "GET", "/api/admin/status").json()["findings"])
+
+    until(lambda: "the metadata cannot be changed: etcd" in findings(), "the status to report the outage")
+
     # And it is back.
     etcd.start(cluster.state.etcd)
+    until(lambda: "metadata" not in findings(), "the status to report its end")
     cluster.whole()
     all_there(cluster, written)
 

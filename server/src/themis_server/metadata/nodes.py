@@ -52,6 +52,8 @@ class Registration:
         self._lease = 0
         self._written: NodeReport | None = None
         self._renew_at_s = 0.0
+        self.failure = ""
+        """Why the store refused the last step; empty if it did not."""
 
     async def run(self) -> None:
         """Keep the report current until canceled."""
@@ -71,6 +73,9 @@ class Registration:
             self._reset()
         except ThemisServerError as error:
             _log.warning("registration.failed", why=str(error))
+            self.failure = error.detail
+            return
+        self.failure = ""
 
     async def stop(self) -> None:
         """Delete the report at shutdown, so that other nodes need not wait for the lease to expire."""

@@ -136,7 +136,9 @@ class MetadataService:
     def state(self) -> MetadataState:
         """Return the kind of metadata store, and why it is not writable, if so."""
         reason = self.topology_manager.fence.rejection
-        if not reason and isinstance(self._store, EmbeddedStore) and not self._callbacks.metadata_has_leader():
+        if not isinstance(self._store, EmbeddedStore):
+            reason = reason or self._registration.failure
+        elif not reason and not self._callbacks.metadata_has_leader():
             reason = "the metadata has no leader: too few of its voters are reachable"
         return MetadataState(self._config.metadata.store, reason or None)
 
