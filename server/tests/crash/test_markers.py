@@ -30,7 +30,7 @@ from server.tests.integration.queries.asking import children
 from server.tests.integration.test_first_start import exposed
 from server.tests.process import SERVER, Fleet, Node, wait_for
 from server.tests.uploads import ended, sent
-from themis import ThemisClient, TlsOptions
+from themis import Conflict, ThemisClient, TlsOptions
 from themis_server.indexes.fulltext.inverted_index import term_digest
 from themis_server.security.certificates import issue_node, load_ca
 from themis_server.security.master_keys import create_key_file
@@ -190,8 +190,7 @@ class Scenario:
         return httpx.Client(base_url=self.endpoint, verify=context, headers=headers, timeout=60)
 
     def check_coverage(self) -> None:
-        with self.http() as http:
-            coverage = http.get("/api/admin/encryption").json()["items"][0]["coverage"]
+        coverage = json.loads(self.admin("encryption", "status", "-o", "json"))["items"][0]["coverage"]
         assert (coverage["percent"], coverage["plaintext_files"]) == (100, [])
 
     def play(self) -> Findings:
@@ -217,9 +216,9 @@ class Scenario:
             self.back_up()
             self.send_snapshot(db, joiner)
             self.begin_large_results(db, unfinished)
+            unnamed = [unfinished.enter_context(link.open("rb")) for link in unnamed_files(self.node.pid)]
             if self.is_encrypted:
                 self.check_coverage()
-            unnamed = [unfinished.enter_context(link.open("rb")) for link in unnamed_files(self.node.pid)]
             self.node.kill()
             for file in unnamed:
                 self.findings.search("unnamed", file.read())
@@ -299,7 +298,13 @@ class Scenario:
         }
         joiner.wrapper = [sys.executable, "-c", KILLED_BEFORE_INSTALLING]
         joiner.start()
-        db.admin_replace_replica("shard_001", "node-1", "node-2")
+
+        def move_replica() -> object:
+            with suppress(Conflict):  # the first node has yet to see that the joiner is up
+                return db.admin_replace_replica("shard_001", "node-1", "node-2")
+            return None
+
+        wait_for(move_replica, "the joiner to be given a replica", 60, every_s=0.2)
         assert joiner.wait(60) == -signal.SIGKILL, joiner.output()
 
     def begin_large_results(self, db: ThemisClient, unfinished: ExitStack) -> None:
@@ -317,7 +322,7 @@ class Scenario:
 
 def table(plaintext: Findings, encrypted: Findings) -> str:
     rows = [f"{'':<13}{'without a key':>18}{'with a key':>18}", f"{'kind of file':<13}" + "   files  markers " * 2]
-    for kind in sorted(plaintext.files | encrypted.files):
+    for kind in sorted({*plaintext.files, *encrypted.files}):
         counts = "".join([f"{one.files[kind]:>8}{len(one.shown[kind]):>9} " for one in (plaintext, encrypted)])
         rows.append(f"{kind:<13}{counts}  {', '.join(sorted(plaintext.shown[kind]))}".rstrip())
     return "\n".join(rows)
@@ -337,16 +342,29 @@ def test_only_a_node_without_a_key_shows_the_markers(
     ] == []
     assert {kind: names for kind, names in encrypted.shown.items() if names} == {}
     assert encrypted.files.keys() >= plaintext.files.keys()
+    assert encrypted.files["unnamed"] == plaintext.files["unnamed"]
 
-    without_key.node.settings |= node_keys.settings(tmp_path, "converted")
-    without_key.is_encrypted = True
-    assert "Encrypted" in without_key.server("encrypt")
-    converted = Findings(plaintext.markers)
-    converted.search_folder(without_key.node.data)
+    check_conversion_and_rotation(without_key)
+
+
+def check_conversion_and_rotation(scenario: Scenario) -> None:
+    """A conversion leaves no marker. The secrets and an upload then outlast the data key."""
+    node, markers = scenario.node, scenario.findings.markers
+    node.settings |= node_keys.settings(scenario.folder, "converted")
+    scenario.is_encrypted = True
+    assert "Encrypted" in scenario.server("encrypt")
+    converted = Findings(markers)
+    converted.search_folder(node.data)
     assert {kind: names for kind, names in converted.shown.items() if names} == {}
-    without_key.node.start()
-    assert without_key.server("print-secret", "first-login").strip() == plaintext.markers["first password"]
-    without_key.check_coverage()
+
+    node.start()
+    with scenario.client() as db:
+        file = sent(db, b"n\n1\n")
+        scenario.admin("encryption", "rotate", "data-key", "--node", "node-1", "--wait", "--timeout", 60)
+        assert ended(db, db.start_import(file, "rotated")).state == "done"
+    scenario.check_coverage()
+    assert scenario.server("print-secret", "first-login").strip() == markers["first password"]
+    assert str(markers["CA key"]) in scenario.server("print-secret", "tls/ca-key.pem")
 
 
 @pytest.mark.parametrize(
