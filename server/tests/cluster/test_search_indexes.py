@@ -21,7 +21,7 @@ def test_every_node_serves_searches_from_one_build(own_cluster: Cluster) -> None
         return cluster.ask(node, "POST", "/query/aql", json={"query": text, "params": params}).json().get("results")
 
     def built() -> list[set[str]]:
-        return [{path.stem for path in Path(node.data).glob("vectors/*")} for node in cluster.nodes]
+        return [{path.name.partition(".")[0] for path in Path(node.data).glob("vectors/*")} for node in cluster.nodes]
 
     assert query(first, _INSERT, **{"from": 0, "to": 299}) == []
     cluster.ask(first, "POST", _INDEXES, json={"fields": ["at"], "type": "vector", "dimensions": 2}).raise_for_status()

@@ -29,7 +29,7 @@ def test_declared_indexes_are_built_before_the_first_search_and_follow_writes(fl
         ]
 
     def files() -> set[str]:
-        return {path.stem for kind in ("vectors", "words") for path in (node.data / kind).glob("*")}
+        return {path.name.partition(".")[0] for kind in ("vectors", "words") for path in (node.data / kind).glob("*")}
 
     for body in (VECTOR, TEXT, VECTOR):
         shop.client.call("createIndex", body, at=AT, expect=202)
