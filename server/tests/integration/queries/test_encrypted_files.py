@@ -9,7 +9,7 @@ from typing import Any
 import numpy as np
 import pytest
 
-from server.tests.encryption import files_below, files_with, need_extension
+from server.tests.encryption import files_with, need_extension
 from server.tests.integration.queries.asking import NAMESPACE, Asking
 from server.tests.integration.queries.test_spilling import metric
 from server.tests.process import Fleet, Node, wait_for
@@ -57,7 +57,7 @@ def warnings(node: Node) -> list[dict[str, Any]]:
 
 
 def mapped_files(node: Node) -> set[Path]:
-    return {path for path in files_below(*[node.data / kind for kind in KINDS]) if path.suffix != ".note"}
+    return {path for kind in KINDS for path in (node.data / kind).iterdir() if ".note" not in path.suffixes}
 
 
 def exposed(node: Node) -> set[str]:
