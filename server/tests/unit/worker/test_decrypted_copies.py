@@ -128,7 +128,8 @@ async def test_a_file_larger_than_the_budget_evicts_nothing(copies: DecryptedCop
 
 async def test_the_copy_of_a_deleted_file_is_freed(copies: DecryptedCopies, tmp_path: Path) -> None:
     worker = _Worker(copies)
-    assert write(copies, path := tmp_path / "a") == await worker.read(path)
+    path = tmp_path / "a"
+    assert write(copies, path) == await worker.read(path)
     location = copies.locate(path)
     worker.finish()
 
