@@ -26,21 +26,27 @@ def encrypted_nodes(monkeypatch: pytest.MonkeyPatch) -> None:
     """Encrypts the nodes and clusters that a test makes from now on, as `--encrypted` does for all tests."""
     need_extension()
     monkeypatch.setenv(node_keys.VARIABLE, "1")
+    _use_backup_key(monkeypatch)
 
 
 @pytest.fixture(scope="module")
 def backup_key() -> Iterator[None]:
     """Gives `themis-admin` the backup key that nodes require with `--encrypted`."""
     with pytest.MonkeyPatch.context() as patch:
-        for file in node_keys.default_backup_keys():
-            patch.setenv("THEMIS_BACKUP_KEY_FILE", str(file))
+        _use_backup_key(patch)
         yield
+
+
+def _use_backup_key(patch: pytest.MonkeyPatch) -> None:
+    for file in node_keys.default_backup_keys():
+        patch.setenv("THEMIS_BACKUP_KEY_FILE", str(file))
 
 
 @pytest.fixture
 def plaintext_nodes(monkeypatch: pytest.MonkeyPatch) -> None:
     """Exempts a test from `--encrypted`."""
     monkeypatch.delenv(node_keys.VARIABLE, raising=False)
+    monkeypatch.delenv("THEMIS_BACKUP_KEY_FILE", raising=False)
 
 
 @pytest.fixture(params=["plaintext", "encrypted"])
