@@ -68,7 +68,8 @@ def assemble(
     desired: dict[str, Role] = {placement.node_id: placement.role for placement in wanted}
     known = sorted(desired.keys() | (members or desired).keys())
     end = None if status is None else max((status.commit, *status.match.values()))
-    match = {} if status is None else {names.get(raft_id, ""): index for raft_id, index in status.match.items()}
+    # A new leader starts every follower at 0, and learns the real position from its first response.
+    match = {} if status is None else {names.get(member, ""): index for member, index in status.match.items() if index}
     replicas = tuple(
         _replica(
             node_id,

@@ -33,6 +33,14 @@ def test_lag_is_counted_to_the_end_of_the_leaders_log() -> None:
     assert [replica.lag_entries for replica in state.replicas] == [0, 10, 50, 10]
 
 
+def test_the_lag_of_a_follower_that_has_not_responded_to_a_new_leader_is_unknown() -> None:
+    elected = msgspec.structs.replace(LEADER, match={**LEADER.match, RAFT["node-3"]: 0})
+
+    state = assemble(TOPOLOGY, "shard_001", 1, PLACES, Leader("node-1", 7), all_say(node_1=elected))
+
+    assert [replica.lag_entries for replica in state.replicas] == [0, 10, None, 10]
+
+
 def test_of_two_claimed_leaders_the_later_term_wins() -> None:
     later = msgspec.structs.replace(LEADER, term=8, leader=RAFT["node-2"], commit=55)
 
