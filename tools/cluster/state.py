@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Sequence
 from pathlib import Path
-from typing import Protocol
+from typing import Protocol, TypeVar
 
 import msgspec
 
@@ -96,14 +97,11 @@ class ClusterState(msgspec.Struct, kw_only=True):
 
     def node(self, name: str) -> NodeState:
         """Return a node by its id or its number (1 is node-1); raises `ClusterError`."""
-        for node in self.nodes:
-            if name in (node.id, node.id.removeprefix("node-")):
-                return node
-        raise ClusterError(f"There is no node {name!r}; there are {', '.join(node.id for node in self.nodes)}.")
+        return _named(name, self.nodes)
 
     def program(self, name: str) -> NodeState | EtcdState:
         """Return a node as `node` does, or a member of etcd by its id; raises `ClusterError`."""
-        return next((member for member in self.etcd if member.id == name), None) or self.node(name)
+        return _named(name, self.programs)
 
     def save(self) -> None:
         """Write the state file, whole or not at all."""
@@ -111,6 +109,16 @@ class ClusterState(msgspec.Struct, kw_only=True):
         partial = file.with_suffix(".partial")
         partial.write_bytes(msgspec.json.format(msgspec.json.encode(self), indent=2) + b"\n")
         os.replace(partial, file)
+
+
+_ProgramT = TypeVar("_ProgramT", bound=Program)
+
+
+def _named(name: str, programs: Sequence[_ProgramT]) -> _ProgramT:
+    for program in programs:
+        if name in (program.id, program.id.removeprefix("node-")):
+            return program
+    raise ClusterError(f"There is no node {name!r}; there are {', '.join(program.id for program in programs)}.")
 
 
 def load(directory: Path) -> ClusterState:
