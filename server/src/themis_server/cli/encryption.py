@@ -11,7 +11,7 @@ from themis_server.cli.output import print_text
 from themis_server.cli.sources import load_config
 from themis_server.clock import SystemClock
 from themis_server.config import ConfigError
-from themis_server.security.keyring import KEYRING, Keyring, public_key_of
+from themis_server.security.keyring import KEYRING, Keyring, WrongKeyError, public_key_of
 from themis_server.security.master_keys import EncryptionKeyError, create_key_file, load_master_keys, read_key_file
 from themis_server.storage.directory import DataDirectoryError, is_encrypted
 
@@ -64,7 +64,16 @@ def check_keys(arguments: argparse.Namespace) -> int:
 
 
 def _check_keys(path: Path, keys: list[bytes], *, is_recovery: bool) -> str:
-    keyring = Keyring.unlock(path, *keys)
+    try:
+        keyring = Keyring.unlock(path, *keys)
+    except WrongKeyError as error:
+        if not is_recovery:
+            raise
+        why = "the node has another recovery key" if error.has_recovery_key else "the node has no recovery key"
+        raise EncryptionKeyError(
+            f"it does not unlock {path}: {why}. To use this one, restart the node with "
+            f'encryption.recovery_public_key = "{public_key_of(keys[0]).hex()}"'
+        ) from error
     if keyring.is_recovering != is_recovery:
         raise EncryptionKeyError(f"it is the {'master' if is_recovery else 'recovery'} key of {path}")
     notes = [f"unlocks {len(keyring.keys.by_number)} data key(s)"]

@@ -114,7 +114,7 @@ def _add_keys(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> 
     group = commands.add_parser("keys", help="create or check keys for encryption at rest", allow_abbrev=False)
     actions = group.add_subparsers(title="commands", metavar="COMMAND", required=True)
 
-    summary = "write a new master key or recovery key to a file"
+    summary = "write a new master, recovery or backup key to a file"
     command = actions.add_parser("new", help=summary, description=summary, allow_abbrev=False)
     command.add_argument("file", type=Path, metavar="FILE", help="it must not exist yet")
     command.set_defaults(verb=encryption.new_key)

@@ -5,12 +5,15 @@ from __future__ import annotations
 import re
 import shlex
 from pathlib import Path
-from typing import Annotated
+from typing import Annotated, Final
 
 from msgspec import Meta, Struct
 
 from themis_server.config.cluster_sections import PATH
 from themis_server.config.files import check_readable
+
+KEY_PATTERN: Final = "[0-9a-fA-F]{64}|[A-Za-z0-9+/]{43}="
+"""A key of 32 bytes in hex or base64."""
 
 
 class Encryption(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
@@ -74,6 +77,8 @@ def check_encryption(settings: Encryption, data_path: Path) -> list[str]:
 
 def check_key_source(section: str, key_file: str, key_command: str, data_path: Path) -> list[str]:
     """Return one line for each problem of a section's `key_file` and `key_command`."""
+    if is_key(key_file) and not Path(key_file).exists():
+        return [f"{section}.key_file: is a key; give the path of a file that holds it"]
     problems = check_readable(section, {"key_file": key_file})
     if key_file and Path(key_file).resolve().is_relative_to(data_path.resolve()):
         problems.append(
@@ -85,6 +90,11 @@ def check_key_source(section: str, key_file: str, key_command: str, data_path: P
     if key_command and not is_command(key_command):
         problems.append(f"{section}.key_command: is not a command line; check its quotes")
     return problems
+
+
+def is_key(text: str) -> bool:
+    """Return whether a path or a program's name looks like a key, which no message may repeat."""
+    return re.fullmatch(KEY_PATTERN, text.strip()) is not None
 
 
 def is_command(text: str) -> bool:

@@ -10,6 +10,7 @@ A conversion replaces one file at a time, atomically, and tells the converted on
 
 from __future__ import annotations
 
+import os
 import shutil
 from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager
@@ -64,8 +65,7 @@ def encrypt(path: Path, settings: Encryption, now_ms: int, output: Callable[[str
     """Encrypt the files of a stopped node. Idempotent, also after a crash; raises `DataDirectoryError`."""
     if not settings.enabled:
         raise DataDirectoryError(f"give the master key with {_HOW_TO_GIVE_A_KEY}; `themis-server keys new` creates one")
-    if not (path / "node.json").exists():
-        raise DataDirectoryError(f"{path} is not the data directory of a node; name it with --data")
+    _check_owner(path)
     with closing(DataDirectory(path)) as directory, _as_directory_error(path):
         is_plaintext = directory.existing().format != ENCRYPTED_FORMAT
         if is_plaintext:
@@ -78,6 +78,21 @@ def encrypt(path: Path, settings: Encryption, now_ms: int, output: Callable[[str
             return
         count = _convert(directory, keys)
     output(f"Encrypted {count} files in {path}. Start the node with the same key.")
+
+
+def _check_owner(path: Path) -> None:
+    """Refuse what is not a data directory, and a root whose new files the node's user could not read."""
+    try:
+        owner = (path / "node.json").stat().st_uid
+    except (FileNotFoundError, NotADirectoryError) as error:
+        raise DataDirectoryError(f"{path} is not the data directory of a node; name it with --data") from error
+    except OSError as error:
+        raise DataDirectoryError(f"cannot use the data directory {path}: {error.strerror}") from error
+    if owner != 0 and os.geteuid() == 0:
+        raise DataDirectoryError(
+            f"{path} belongs to user {owner}, who could not read files that root writes; "
+            f"run the command as that user, such as with `sudo -u '#{owner}'`"
+        )
 
 
 def _keyring(path: Path, settings: Encryption, now_ms: int, *, is_new: bool) -> Keyring:

@@ -21,11 +21,23 @@ from themis_server.security.data_keys import KEY_BYTES, DataKeys
 from themis_server.security.master_keys import EncryptionKeyError
 from themis_server.security.private_files import write_private
 
-__all__ = ["KEYRING", "Keyring", "public_key_of"]
+__all__ = ["KEYRING", "Keyring", "WrongKeyError", "public_key_of"]
 
 KEYRING: Final = "keyring.json"
 """The file's name in a data directory."""
 _NONCE_BYTES: Final = 12
+
+
+class WrongKeyError(EncryptionKeyError):
+    """None of the given keys unlocks a keyring."""
+
+    def __init__(self, path: Path, *, has_recovery_key: bool) -> None:
+        super().__init__(
+            f"the key does not unlock {path}: it is the wrong key, or the file is damaged. Use this node's master "
+            f"key{', or its recovery key' if has_recovery_key else ''}. During a rotation, give the old key and then "
+            "the new one, each on a line"
+        )
+        self.has_recovery_key = has_recovery_key
 
 
 class _DataKey(msgspec.Struct, frozen=True):
@@ -88,11 +100,7 @@ class Keyring:
             raise EncryptionKeyError(
                 f"the keyring {path} cannot be read ({error}); restore it, or replace this node's data directory"
             ) from error
-        raise EncryptionKeyError(
-            f"the key does not unlock {path}: it is the wrong key, or the file is damaged. Use this node's master "
-            f"key{', or its recovery key' if file.recovery else ''}. During a rotation, give the old key and then the "
-            "new one, each on a line"
-        )
+        raise WrongKeyError(path, has_recovery_key=file.recovery is not None)
 
     @property
     def is_recovering(self) -> bool:

@@ -12,14 +12,15 @@ from pathlib import Path
 from typing import Final
 
 from themis_server.config import Encryption
+from themis_server.config.encryption_sections import KEY_PATTERN, is_key
 from themis_server.security.data_keys import KEY_BYTES
 from themis_server.security.private_files import sync_directory
-from themis_server.security.text_files import read_normalized
+from themis_server.security.text_files import normalize, read_normalized
 
 __all__ = ["EncryptionKeyError", "create_key_file", "load_master_keys", "read_key_file", "run_key_command"]
 
 _FILE_BYTES_MAX: Final = 1024
-_KEY: Final = re.compile(rb"[0-9a-fA-F]{64}|[A-Za-z0-9+/]{43}=")
+_KEY: Final = re.compile(KEY_PATTERN.encode())
 """It needs no separator: a key may be appended to a file that lacks its final line break."""
 
 
@@ -64,8 +65,12 @@ def run_key_command(command_line: str, setting: str, timeout_s: float | None) ->
 
 def _read(path: Path) -> bytes:
     try:
-        return b"" if path.is_file() and path.stat().st_size > _FILE_BYTES_MAX else read_normalized(path)
+        if path.is_file() and path.stat().st_size > _FILE_BYTES_MAX:
+            raise EncryptionKeyError(f"{path} is not a key file: it has more than {_FILE_BYTES_MAX} bytes")
+        return read_normalized(path)
     except OSError as error:
+        if is_key(str(path)):
+            raise EncryptionKeyError("a key was given in place of a key file; give the path of a file") from None
         raise EncryptionKeyError(f"cannot read the key file {path}: {error.strerror}") from error
 
 
@@ -76,6 +81,8 @@ def _run(command_line: str, setting: str, timeout_s: float | None) -> tuple[byte
     try:
         done = subprocess.run(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, timeout=timeout_s, check=False)
     except OSError as error:
+        if is_key(command[0]):
+            raise EncryptionKeyError(f"{setting} is a key; give a command that prints it") from None
         raise EncryptionKeyError(f"cannot run {name}: {error.strerror}") from None
     except subprocess.TimeoutExpired:
         raise EncryptionKeyError(
@@ -83,10 +90,12 @@ def _run(command_line: str, setting: str, timeout_s: float | None) -> tuple[byte
         ) from None
     if done.returncode != 0:
         raise EncryptionKeyError(f"{name} failed with exit code {done.returncode}; see its messages above")
-    return done.stdout, f"the output of {name}"
+    return normalize(done.stdout), f"the output of {name}"
 
 
 def _parse(text: bytes, source: str) -> list[bytes]:
+    if not text.strip():
+        raise EncryptionKeyError(f"{source} is empty; it must hold a key, such as `themis-server keys new` writes")
     found = _KEY.findall(text)
     if not found or _KEY.sub(b"", text).strip():
         raise EncryptionKeyError(

@@ -153,6 +153,21 @@ def test_a_recovery_key_is_checked_and_starts_the_node(
         assert stores.state.get(b"z1") == MARKER
 
 
+@pytest.mark.parametrize(("known", "problem"), [("", "has no recovery key"), ("ab" * 32, "has another recovery key")])
+def test_checking_an_unknown_recovery_key_prints_the_setting_that_installs_it(
+    tmp_path: Path, key: Encryption, capsys: pytest.CaptureFixture[str], known: str, problem: str
+) -> None:
+    path, spare = tmp_path / "node", new_key(tmp_path / "recovery.key")
+    check = ["keys", "check", "--data", str(path), "--recovery-key-file", spare.key_file]
+    with started(path, Encryption(key_file=key.key_file, recovery_public_key=known)):
+        assert cli.main(check) == 1
+    message = capsys.readouterr().err
+    assert problem in message
+
+    with started(path, Encryption(key_file=key.key_file, recovery_public_key=message.split('"')[1])):
+        assert cli.main(check) == 0
+
+
 def test_conversion_encrypts_every_file_once(tmp_path: Path, key: Encryption) -> None:
     path = populate(tmp_path / "node", NO_KEY)
     (path / "spool").mkdir()
@@ -187,6 +202,20 @@ def test_the_audit_log_prints_alike_before_and_after_a_conversion(
 def test_a_running_node_is_not_converted(tmp_path: Path, key: Encryption) -> None:
     with started(tmp_path / "node", NO_KEY), pytest.raises(DataDirectoryError, match="stop it first"):
         encrypt(tmp_path / "node", key)
+
+
+def test_root_does_not_convert_the_directory_of_another_user(
+    tmp_path: Path, key: Encryption, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    path = populate(tmp_path / "node", NO_KEY)
+    if os.geteuid() == 0:
+        os.chown(path / "node.json", 12345, -1)
+    monkeypatch.setattr(os, "geteuid", lambda: 0)
+    before = contents(path)
+
+    with pytest.raises(DataDirectoryError, match="run the command as that user"):
+        encrypt(path, key)
+    assert contents(path) == before
 
 
 def test_conversion_first_cuts_a_torn_log(tmp_path: Path, key: Encryption) -> None:

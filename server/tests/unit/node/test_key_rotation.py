@@ -206,7 +206,7 @@ async def test_a_kill_at_any_step_of_a_master_key_rotation_loses_nothing_and_end
         ("{new}\n{old}", "already the master key; append a new one"),
         ("{old}\n{recovery}", "is the recovery key"),
         ("{old}\n{new}x", "is not a key of 32 bytes"),
-        ("", "is not a key of 32 bytes"),
+        ("", "is empty"),
     ],
 )
 async def test_a_mistake_in_the_key_file_is_named_and_changes_nothing(

@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from themis_server.config import ConfigError, Encryption, load
+from themis_server.config.encryption_sections import check_key_source
 from themis_server.security.keyring import Keyring, public_key_of
 from themis_server.security.master_keys import EncryptionKeyError, create_key_file, load_master_keys, read_key_file
 
@@ -88,9 +89,37 @@ def test_a_command_prints_the_key(text: str) -> None:
     assert load_master_keys(Encryption(key_command=shlex.join(["echo", text]))) == [MASTER]
 
 
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+def test_a_command_may_print_a_key_as_an_editor_saved_it(tmp_path: Path, encoding: str) -> None:
+    file = tmp_path / "key"
+    file.write_bytes(f" {MASTER.hex()}\r\n\r\n".encode(encoding))
+
+    for settings in (Encryption(key_file=str(file)), Encryption(key_command=shlex.join(["cat", str(file)]))):
+        assert load_master_keys(settings) == [MASTER]
+
+
+@pytest.mark.parametrize(("content", "problem"), [("", "is empty"), ("\r\n", "is empty"), ("a" * 2048, "more than")])
+def test_a_file_without_a_key_is_explained(tmp_path: Path, content: str, problem: str) -> None:
+    (tmp_path / "key").write_text(content)
+    with pytest.raises(EncryptionKeyError, match=problem):
+        read_key_file(tmp_path / "key")
+
+
+@pytest.mark.parametrize("text", [MASTER.hex(), base64.b64encode(MASTER).decode()])
+def test_a_key_in_place_of_a_path_or_a_command_is_not_repeated(tmp_path: Path, text: str) -> None:
+    messages = check_key_source("encryption", text, "", tmp_path)
+    for use in (lambda: read_key_file(Path(text)), lambda: load_master_keys(Encryption(key_command=text))):
+        with pytest.raises(EncryptionKeyError) as refused:
+            use()
+        messages.append(str(refused.value))
+
+    assert [("a key" in message, text in message) for message in messages] == [(True, False)] * 3
+
+
 @pytest.mark.parametrize(
     ("command", "problem"),
     [
+        ("true hunter2", "is empty"),
         ("echo hunter2", "is not a key of 32 bytes"),
         ("false hunter2", "exit code 1"),
         ("no-such-program hunter2", "cannot run"),
