@@ -11,6 +11,7 @@ import fcntl
 import hashlib
 import json
 import os
+import re
 import subprocess
 import sys
 import time
@@ -24,6 +25,8 @@ from tools.progress import Step
 _STAMP_FORMAT = "1"
 _POLL_S = 0.1
 _LOG_TAIL_LINES = 25
+_COLOR = re.compile(r"\x1b\[[0-9;]*m")
+"""Maven writes these even to a file."""
 
 
 class BootstrapError(Exception):
@@ -140,7 +143,7 @@ def _last_line(log: Path) -> str:
     with log.open("rb") as output:
         output.seek(0, os.SEEK_END)
         output.seek(max(output.tell() - 400, 0))
-        lines = output.read().decode("utf-8", "replace").replace("\r", "\n").split("\n")
+        lines = _COLOR.sub("", output.read().decode("utf-8", "replace")).replace("\r", "\n").split("\n")
     return next((line.strip() for line in reversed(lines) if line.strip() and not line.startswith("$ ")), "")
 
 

@@ -12,7 +12,7 @@ import pytest
 from tools import bootstrap, machine, tree
 from tools.bootstrap import BootstrapError
 from tools.machine import Finding
-from tools.steps import Task
+from tools.steps import Task, _last_line
 
 
 @dataclasses.dataclass
@@ -80,6 +80,13 @@ def test_a_run_that_failed_goes_on_where_it_stopped(prepared: Tree) -> None:
     bootstrap.ensure()
 
     assert prepared.journal == ["venv", "packages", "packages"]
+
+
+def test_the_progress_note_has_no_color_codes(tmp_path: Path) -> None:
+    log = tmp_path / "log"
+    log.write_text("$ mvn\n\x1b[1;34mCompiling\x1b[m\n\x1b[0m\x1b[0m", encoding="utf-8")
+
+    assert _last_line(log) == "Compiling"
 
 
 def test_a_broken_stamp_counts_as_none(prepared: Tree) -> None:
