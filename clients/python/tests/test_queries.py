@@ -70,6 +70,18 @@ def test_parameters_are_keywords_or_a_mapping(
     assert {asked["namespace"] for asked in queries.bodies} == {"app"}
 
 
+def test_aql_is_the_query_unless_one_is_given_by_position(
+    connect: Connect, server: ScriptedServer, queries: ScriptedQueries
+) -> None:
+    client = connect([server.url()])
+    client.query(aql="RETURN @x", x=1)
+    client.query("RETURN @aql", aql="a")
+    sent = [(asked["query"], asked["params"]) for asked in queries.bodies]
+    assert sent == [("RETURN @x", {"x": 1}), ("RETURN @aql", {"aql": "a"})]
+    with pytest.raises(TypeError, match="needs the query"):
+        client.query(x=1)
+
+
 def test_parameters_that_cannot_be_are_rejected_unsent(connect: Connect, server: ScriptedServer) -> None:
     client = connect([server.url()])
     with pytest.raises(ConfigurationError, match="the parameter x is given twice"):

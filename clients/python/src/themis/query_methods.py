@@ -15,7 +15,7 @@ __all__ = ["QueryMethods"]
 class QueryMethods(Methods):
     """Running and explaining AQL queries."""
 
-    def query(self, text: str, /, mapping: Mapping[str, Any] | None = None, **params: Any) -> Rows:
+    def query(self, text: str | None = None, /, mapping: Mapping[str, Any] | None = None, **params: Any) -> Rows:
         """Run an AQL query and return all rows as a list.
 
             client.query("FOR u IN users FILTER u.age > @age RETURN u", age=25)
@@ -29,7 +29,8 @@ class QueryMethods(Methods):
         `warnings` and issued as a `QueryWarning`.
 
         Args:
-            text: The query. Pass values as bind parameters (`@name`), never in the text.
+            text: The query, which can also be given as `aql=`. Pass values as bind parameters (`@name`), never in the
+                text.
             mapping: Bind parameters by name; the key for a collection parameter `@@name` is `@name`.
             params: Bind parameters whose names are valid Python identifiers.
 
@@ -37,6 +38,11 @@ class QueryMethods(Methods):
             QueryError: The query is invalid, failed or was stopped; the message shows the position.
             QueryConflict: A write hit an existing key or a concurrent change.
         """
+        if text is None:
+            # Not a named argument, because beside a positional text `aql` is a bind parameter like any other.
+            text = params.pop("aql", None)
+            if text is None:
+                raise TypeError("query() needs the query, as its first argument or as aql=")
         rows = self._run(queries.query(self._core, text, queries.merge_params(mapping, params)))
         emit_warnings(rows.warnings)
         return rows
