@@ -246,6 +246,16 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot write its audit log."
           runbook: docs/operate/monitoring.md#themisauditfailing
+      - alert: ThemisShardsImbalanced
+        # The range bridges a change of leader, after which no node reports the shard for up to a minute.
+        expr: >-
+          (max by (job) (max_over_time(themis_shard_bytes[5m])) > 2 ^ 30)
+          / avg by (job) (max by (job, shard) (max_over_time(themis_shard_bytes[5m]))) > 1.5
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: 'The largest shard has {{ $value | printf "%.1f" }} times the mean size.'
+          runbook: docs/operate/monitoring.md#themisshardsimbalanced
       - alert: ThemisRebalanceFailed
         expr: max by (job) (themis_rebalance_state{state="failed"}) == 1
         for: 1m

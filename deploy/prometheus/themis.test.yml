@@ -151,6 +151,31 @@ tests:
               summary: The scheduled backup is more than an hour overdue.
               runbook: docs/operate/monitoring.md#themisbackupold
 
+  - name: a large shard that changes its leader and is then rebalanced, and a small cluster that may be uneven
+    interval: 1m
+    input_series:
+      - series: 'themis_shard_bytes{job="themis", instance="a", shard="shard_001"}'
+        values: "9000000000x30 stale"
+      - series: 'themis_shard_bytes{job="themis", instance="b", shard="shard_001"}'
+        values: "_x33 9000000000x50 5000000000x40"
+      - series: 'themis_shard_bytes{job="themis", instance="b", shard="shard_002"}'
+        values: "1000000000x83 5000000000x40"
+      - series: 'themis_shard_bytes{job="small", instance="c", shard="shard_001"}'
+        values: "9000000x120"
+      - series: 'themis_shard_bytes{job="small", instance="c", shard="shard_002"}'
+        values: "0x120"
+    alert_rule_test:
+      - eval_time: 70m
+        alertname: ThemisShardsImbalanced
+        exp_alerts:
+          - exp_labels: {severity: warning, job: themis}
+            exp_annotations:
+              summary: The largest shard has 1.8 times the mean size.
+              runbook: docs/operate/monitoring.md#themisshardsimbalanced
+      - eval_time: 100m
+        alertname: ThemisShardsImbalanced
+        exp_alerts: []
+
   - name: a rebalance that stalls, and then fails
     interval: 1m
     input_series:

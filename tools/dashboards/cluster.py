@@ -112,6 +112,8 @@ _ROWS: Final[tuple[tuple[str, tuple[Panel, ...]], ...]] = (
                 (Query(f"max by (peer) (themis_replication_lag_entries{_ONE})", "{{peer}}"),),
                 about="Entries, as the leaders know it.",
             ),
+            Panel("Lag of replica reads, p99", (_quantile("themis_replica_read_lag_seconds", 0.99),), "s"),
+            Panel("Shard sizes", (Query(f"max by (shard) (themis_shard_bytes{_ONE})", "{{shard}}"),), "bytes"),
             Panel(
                 "Since a replica was proven current",
                 _each("themis_replica_proven_age_seconds"),

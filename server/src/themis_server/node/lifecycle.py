@@ -264,7 +264,7 @@ class Node:
         self._view = TopologyView(
             self._fence.seen or placeholder_topology(config, self._entry(), identity, embedded=self._external is None)
         )
-        self._replicas = Replicas()
+        self._replicas = Replicas(on_lag=self._instruments.read_path.replica_lag_seconds.observe)
         host = LocalHost(
             self._replicas,
             self._view,

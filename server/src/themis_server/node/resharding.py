@@ -16,6 +16,7 @@ from themis_server.gateway.shard_reaper import ShardReaper
 from themis_server.gateway.shard_usage import UsageMeter
 from themis_server.gateway.verify.replicas import ReplicaScans
 from themis_server.gateway.verify.verifier import ShardVerifier
+from themis_server.node.shard_sizes import ShardSizes
 from themis_server.peer import Handler
 
 if TYPE_CHECKING:
@@ -55,8 +56,11 @@ def build_resharding(components: Components, gateway: Gateway, moves: MoveServic
     reaper = ShardReaper(components.shards, health, calls, components.topology_manager, is_elected)
     scans = ReplicaScans(gateway.routing, calls, components.take_view, components.hold)
     verifier = ShardVerifier(scans, records.topology, health, components.catalog)
+    sizes = ShardSizes(
+        gateway.routing.replicas, components.topology, components.catalog, components.instruments.shard_bytes
+    )
     return Resharding(
         RebalanceHandlers(operations, records, progress, verifier, strict_json=config.limits.strict_json),
         {**usage.handlers(), **reaper.handlers(), **scans.handlers()},
-        {"rebalance": runner.run, "load-sampling": usage.run, "shard-deletion": reaper.run},
+        {"rebalance": runner.run, "load-sampling": usage.run, "shard-sizes": sizes.run, "shard-deletion": reaper.run},
     )

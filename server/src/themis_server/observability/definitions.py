@@ -230,6 +230,12 @@ ENCRYPTION_KEY_SINCE: Final = MetricSpec(
     "When an encrypted node began to use its master key and its oldest data key, in seconds since 1970.",
     ("kind",),
 )
+SHARD_BYTES: Final = MetricSpec(
+    "themis_shard_bytes",
+    Kind.GAUGE,
+    "Size of the entities in each shard that this node leads, without indexes and points. Measured once a minute.",
+    ("shard",),
+)
 REBALANCE_STATE: Final = MetricSpec(
     "themis_rebalance_state",
     Kind.GAUGE,

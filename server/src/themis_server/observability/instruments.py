@@ -123,6 +123,7 @@ class Instruments:
         self.backup_failures: Final = counter(definitions.BACKUP_FAILURES).labels()
         self.encryption_bytes: Final = gauge(definitions.ENCRYPTION_BYTES)
         self.encryption_key_since: Final = gauge(definitions.ENCRYPTION_KEY_SINCE)
+        self.shard_bytes: Final = gauge(definitions.SHARD_BYTES)
         self.rebalance_state: Final = gauge(definitions.REBALANCE_STATE)
         self.rebalance_moves: Final = gauge(definitions.REBALANCE_MOVES)
         self.rebalance_bytes: Final = gauge(definitions.REBALANCE_BYTES)

@@ -1,4 +1,4 @@
-"""The metrics of the read path: the entity cache, index filters and request coalescing."""
+"""The metrics of the read path: the entity cache, index filters, request coalescing and replica lag."""
 
 from __future__ import annotations
 
@@ -53,12 +53,20 @@ COALESCE_WAIT: Final = MetricSpec(
     (),
     (0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025),
 )
+REPLICA_LAG: Final = MetricSpec(
+    "themis_replica_read_lag_seconds",
+    Kind.HISTOGRAM,
+    "Replication lag of the bounded and eventual reads that this node's followers and learners served, as in "
+    "Themis-Lag-Ms. It is an upper bound, which is loose for the first read after an idle period.",
+    (),
+    (0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 30),
+)
 
 READ_PATH_METRICS: Final = tuple(value for value in list(globals().values()) if isinstance(value, MetricSpec))
 
 
 class ReadPathInstruments:
-    """The metric objects. All but the histogram are copied from existing counters once a second."""
+    """The metric objects. All but the histograms are copied from existing counters once a second."""
 
     def __init__(self, registry: Registry) -> None:
         counter, gauge = registry.counter, registry.gauge
@@ -75,3 +83,4 @@ class ReadPathInstruments:
         self.filter_bytes: Final = gauge(FILTER_BYTES).labels()
         self.coalesced: Final = counter(COALESCED).labels()
         self.coalesce_wait_seconds: Final = registry.histogram(COALESCE_WAIT).labels()
+        self.replica_lag_seconds: Final = registry.histogram(REPLICA_LAG).labels()

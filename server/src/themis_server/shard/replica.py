@@ -116,6 +116,8 @@ class Replica:
         """By collection: the bytes of the points that were appended through this replica (see `point_sizes`)."""
         self.rewrites = Counter[int]()
         """By collection: how often this replica has compacted or expired points."""
+        self.on_lag: Callable[[float], None] = lambda _: None
+        """Called with the lag, in seconds, of each bounded or eventual read that it serves while not the leader."""
         self._pending = pending
         self._now_s = clock.monotonic_s
         self._raft_id = raft_id
@@ -356,7 +358,11 @@ class Replica:
 
     def check_read(self, need: ReadRequirement, before: ReadStart) -> ReadGrant | Verdict:
         """Decide, after storage was read, whether the result may be served."""
-        return check_read(self._raft_id, self.view, need, before, self._now_s())
+        verdict = check_read(self._raft_id, self.view, need, before, self._now_s())
+        is_replica_read = need.level != Level.STRONG and not self.view.is_leader
+        if is_replica_read and isinstance(verdict, ReadGrant) and verdict.lag_ms is not None:
+            self.on_lag(verdict.lag_ms / 1000)
+        return verdict
 
     def _barrier_failure(self, need: ReadRequirement) -> ThemisServerError:
         before = self.capture_start()

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 
 from themis_server.shard.replica import Replica
 
@@ -10,7 +10,9 @@ from themis_server.shard.replica import Replica
 class Replicas:
     """The replicas that this node has now. Belongs to the event loop."""
 
-    def __init__(self, replicas: Iterable[Replica] = ()) -> None:
+    def __init__(self, replicas: Iterable[Replica] = (), on_lag: Callable[[float], None] = lambda _: None) -> None:
+        """Serve these replicas; `on_lag` becomes the `Replica.on_lag` of every data shard."""
+        self._on_lag = on_lag
         self.by_shard: dict[str, Replica] = {}
         """The replicas of data shards; any other shard is hosted only on other nodes."""
         self.by_group: dict[int, Replica] = {}
@@ -22,6 +24,7 @@ class Replicas:
         """Serve a replica from now on."""
         self.by_group[replica.group] = replica
         if replica.group:
+            replica.on_lag = self._on_lag
             self.by_shard[replica.shard_id] = replica
 
     def remove(self, group: int) -> None:

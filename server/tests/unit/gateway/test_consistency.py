@@ -16,6 +16,7 @@ from themis_server.gateway.context import BACKGROUND, RequestContext
 from themis_server.gateway.entities import NotWritten
 from themis_server.replication.views import GroupView
 from themis_server.shard.read_guard import Consistency, Level
+from themis_server.shard.replicas import Replicas
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage.memory import MemoryEngine
 
@@ -37,6 +38,23 @@ async def test_an_eventual_read_is_answered_by_the_replica_at_hand(cluster: InPr
 
     assert (found.served.node_id, found.served.role) == (follower.me.node_id, "follower")
     assert found.stored is not None
+
+
+async def test_only_followers_report_the_lag_of_their_reads(cluster: InProcessCluster) -> None:
+    await put(cluster.nodes["node-1"], 1)
+    group = cluster.group_of(1)
+    leader = cluster.leader(group)
+    follower = cluster.others(leader)[0]
+    lags_s: list[float] = []
+    for node in (leader, follower):
+        Replicas(node.replicas.by_group.values(), on_lag=lags_s.append)
+
+    await get(leader, 1, bounded(5000))
+    await get(follower, 1)
+    found = await get(follower, 1, bounded(5000))
+
+    assert found.served.role == "follower"
+    assert lags_s == [found.served.lag_ms / 1000]
 
 
 async def test_a_new_replica_that_was_sent_no_state_yet_leaves_reads_to_others(cluster: InProcessCluster) -> None:
