@@ -69,9 +69,9 @@ def _check_keys(path: Path, keys: list[bytes], *, is_recovery: bool) -> str:
     except WrongKeyError as error:
         if not is_recovery:
             raise
-        why = "the node has another recovery key" if error.has_recovery_key else "the node has no recovery key"
+        why = "another recovery key, or the file is damaged" if error.has_recovery_key else "no recovery key"
         raise EncryptionKeyError(
-            f"it does not unlock {path}: {why}. To use this one, restart the node with "
+            f"it does not unlock {path}: the node has {why}. To use this one, restart the node with "
             f'encryption.recovery_public_key = "{public_key_of(keys[0]).hex()}"'
         ) from error
     if keyring.is_recovering != is_recovery:

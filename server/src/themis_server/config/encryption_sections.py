@@ -5,15 +5,12 @@ from __future__ import annotations
 import re
 import shlex
 from pathlib import Path
-from typing import Annotated, Final
+from typing import Annotated
 
 from msgspec import Meta, Struct
 
 from themis_server.config.cluster_sections import PATH
 from themis_server.config.files import check_readable
-
-KEY_PATTERN: Final = "[0-9a-fA-F]{64}|[A-Za-z0-9+/]{43}="
-"""A key of 32 bytes in hex or base64."""
 
 
 class Encryption(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
@@ -94,7 +91,8 @@ def check_key_source(section: str, key_file: str, key_command: str, data_path: P
 
 def is_key(text: str) -> bool:
     """Return whether a path or a program's name looks like a key, which no message may repeat."""
-    return re.fullmatch(KEY_PATTERN, text.strip()) is not None
+    # As a `Path`, a key in base64 loses its repeated slashes.
+    return re.fullmatch("[0-9a-fA-F]{64}|[A-Za-z0-9+/]{38,43}=", text.strip()) is not None
 
 
 def is_command(text: str) -> bool:

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Final
 
 from themis_server.config import Encryption
-from themis_server.config.encryption_sections import KEY_PATTERN, is_key
+from themis_server.config.encryption_sections import is_key
 from themis_server.security.data_keys import KEY_BYTES
 from themis_server.security.private_files import sync_directory
 from themis_server.security.text_files import normalize, read_normalized
@@ -20,7 +20,7 @@ from themis_server.security.text_files import normalize, read_normalized
 __all__ = ["EncryptionKeyError", "create_key_file", "load_master_keys", "read_key_file", "run_key_command"]
 
 _FILE_BYTES_MAX: Final = 1024
-_KEY: Final = re.compile(KEY_PATTERN.encode())
+_KEY: Final = re.compile(rb"[0-9a-fA-F]{64}|[A-Za-z0-9+/]{43}=")
 """It needs no separator: a key may be appended to a file that lacks its final line break."""
 
 

@@ -105,7 +105,7 @@ def test_a_file_without_a_key_is_explained(tmp_path: Path, content: str, problem
         read_key_file(tmp_path / "key")
 
 
-@pytest.mark.parametrize("text", [MASTER.hex(), base64.b64encode(MASTER).decode()])
+@pytest.mark.parametrize("text", [MASTER.hex(), base64.b64encode(MASTER).decode(), "ab//" + "c" * 39 + "="])
 def test_a_key_in_place_of_a_path_or_a_command_is_not_repeated(tmp_path: Path, text: str) -> None:
     messages = check_key_source("encryption", text, "", tmp_path)
     for use in (lambda: read_key_file(Path(text)), lambda: load_master_keys(Encryption(key_command=text))):
@@ -113,7 +113,7 @@ def test_a_key_in_place_of_a_path_or_a_command_is_not_repeated(tmp_path: Path, t
             use()
         messages.append(str(refused.value))
 
-    assert [("a key" in message, text in message) for message in messages] == [(True, False)] * 3
+    assert [("a key" in message, text[4:] in message) for message in messages] == [(True, False)] * 3
 
 
 @pytest.mark.parametrize(
