@@ -4,7 +4,7 @@
 // server offers. One `ScriptedServer` has several nodes that share their data; its `log` tells which node was asked what.
 
 import { once } from "node:events";
-import { createServer } from "node:net";
+import { connect, createServer } from "node:net";
 import { createServer as createTlsServer } from "node:tls";
 import { TokenTable } from "../dist/esm/index.js";
 import { ScriptedQueries } from "./scripted_queries.mjs";
@@ -32,6 +32,8 @@ export class ScriptedServer {
   connections = 0;
   ports = [];
   #servers = [];
+  /** By stopped node: a socket connected to itself, which keeps other test processes from taking its port. */
+  #reservations = new Map();
   #sockets = new Map(); // socket -> node
   #version = 1000;
   #tls;
@@ -50,6 +52,9 @@ export class ScriptedServer {
 
   async close() {
     await Promise.all(this.#servers.map((_, node) => this.stopNode(node)));
+    for (const node of this.#reservations.keys()) {
+      this.#release(node);
+    }
   }
 
   async startNode(node) {
@@ -57,6 +62,7 @@ export class ScriptedServer {
     const server = this.#tls === null ? createServer(accept) : createTlsServer(this.#tls, accept);
     server.listen(this.ports[node] ?? 0, "127.0.0.1");
     await once(server, "listening");
+    this.#release(node);
     this.#servers[node] = server;
     this.ports[node] = server.address().port;
   }
@@ -66,8 +72,16 @@ export class ScriptedServer {
     if (server?.listening) {
       server.close();
       this.dropConnections(node);
-      await once(server, "close");
+      const port = this.ports[node];
+      const reservation = connect({ host: "127.0.0.1", port, localAddress: "127.0.0.1", localPort: port });
+      this.#reservations.set(node, reservation.unref());
+      await Promise.all([once(server, "close"), once(reservation, "connect")]);
     }
+  }
+
+  #release(node) {
+    this.#reservations.get(node)?.resetAndDestroy();
+    this.#reservations.delete(node);
   }
 
   dropConnections(node = null) {
