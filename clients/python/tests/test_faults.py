@@ -25,12 +25,14 @@ from themis import (
     PreconditionFailed,
     RetryBudget,
     RetryPolicy,
+    ThemisClient,
     TimeoutError,
     TransportError,
     Unauthorized,
     Unavailable,
 )
 from themis.placement import key_hash
+from themis.sync_driver import SyncDriver
 
 QUICK = RetryPolicy(backoff_base_s=0.001, backoff_max_s=0.002)
 
@@ -228,6 +230,20 @@ def test_the_topology_is_loaded_once_by_many_at_once(cluster: ScriptedServer, co
         thread.join(10)
     assert cluster.topology_fetches() == 1
     assert len(cluster.entity_requests()) == 16
+
+
+def test_a_thread_that_is_overtaken_uses_the_topology_of_the_other(cluster, monkeypatch):
+    load = SyncDriver._load_topology
+
+    def overtaken(driver, *args, **options):
+        monkeypatch.setattr(SyncDriver, "_load_topology", load)
+        client.get("document", "users", new_uuid())
+        load(driver, *args, **options)
+
+    monkeypatch.setattr(SyncDriver, "_load_topology", overtaken)
+    with ThemisClient(cluster.urls) as client:
+        client.get("document", "users", new_uuid())
+    assert (cluster.topology_fetches(), len(cluster.entity_requests())) == (1, 2)
 
 
 def test_requests_go_straight_to_the_leader(cluster: ScriptedServer, connect: Connect) -> None:

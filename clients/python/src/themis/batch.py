@@ -301,7 +301,7 @@ def _run(core: Core, job: _Job, items: list[_Item], tracker: _OutcomeTracker) ->
         if core.token_is_fetched and core.token is None:
             # Loading the topology needs the token too. If the fetch times out, each request reports that.
             yield FetchToken(None, job.deadline - core.clock())
-        yield LoadTopology(min(job.deadline - core.clock(), _TOPOLOGY_TIMEOUT_S))
+        yield LoadTopology(min(job.deadline - core.clock(), _TOPOLOGY_TIMEOUT_S), is_refresh=False)
     policy = core.options.retry
     retries = round_number = 0
     wait_s = 0.0

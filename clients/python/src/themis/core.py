@@ -299,7 +299,7 @@ def _attempt_until_done(core: Core, call: Call, state: _CallState, propagated: d
                 yield from _renew_early(core, state)
         remaining = state.deadline - core.clock()
         if call.endpoint is None and router.wants_topology and not call.anonymous:
-            yield LoadTopology(min(remaining, _TOPOLOGY_TIMEOUT_S))
+            yield LoadTopology(min(remaining, _TOPOLOGY_TIMEOUT_S), is_refresh=False)
             remaining = state.deadline - core.clock()
         # Before choosing the node: this may upgrade the read to a strong one, which goes to the leader.
         target = _with_session(core, call, state, headers) if call.read.any_replica else call.target

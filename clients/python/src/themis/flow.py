@@ -36,6 +36,8 @@ class LoadTopology(msgspec.Struct, frozen=True):
     """Try to load the topology; concurrent loads are coalesced. Result: None."""
 
     timeout_s: float
+    is_refresh: bool = True
+    """Whether to replace the topology; otherwise one that another thread has just loaded will do."""
 
 
 class FetchToken(msgspec.Struct, frozen=True):

@@ -122,17 +122,17 @@ class SyncDriver:
         if isinstance(effect, Sleep):
             return time.sleep(effect.seconds)
         if isinstance(effect, LoadTopology):
-            return self._load_topology(effect.timeout_s)
+            return self._load_topology(effect.timeout_s, is_refresh=effect.is_refresh)
         if isinstance(effect, FetchToken):
             return self._fetch_token(effect.stale, effect.timeout_s)
         return self._gather(effect)
 
-    def _load_topology(self, timeout_s: float) -> None:
+    def _load_topology(self, timeout_s: float, *, is_refresh: bool) -> None:
         """Load the topology in one thread; concurrent callers wait for it and reuse the result."""
         if timeout_s <= 0:
             return  # the caller is out of time; a doomed load would only delay the other callers' load
         deadline = self.core.clock() + timeout_s
-        before = self.core.router.view
+        before = self.core.router.view if is_refresh else None
         loading = self._loading
         if not loading.acquire(timeout=timeout_s):
             return

@@ -84,7 +84,7 @@ public final class AsyncDriver implements Refresher.Refreshable, AutoCloseable {
       return (CompletableFuture<E>) timer;
     }
     if (effect instanceof Effect.LoadTopology load) {
-      return (CompletableFuture<E>) loadTopology(load.timeoutNanos());
+      return (CompletableFuture<E>) loadTopology(load.timeoutNanos(), load.isRefresh());
     }
     if (effect instanceof Effect.FetchToken fetch) {
       return (CompletableFuture<E>) fetchToken(fetch.stale(), fetch.timeoutNanos());
@@ -96,7 +96,7 @@ public final class AsyncDriver implements Refresher.Refreshable, AutoCloseable {
   }
 
   /** One load at a time; all that come meanwhile wait for it, and none that gives up stops it. */
-  private CompletableFuture<Boolean> loadTopology(long timeoutNanos) {
+  private CompletableFuture<Boolean> loadTopology(long timeoutNanos, boolean isRefresh) {
     if (timeoutNanos <= 0) {
       // It has no time for its request either; the others' topology is not to suffer for that.
       return CompletableFuture.completedFuture(false);
@@ -104,12 +104,14 @@ public final class AsyncDriver implements Refresher.Refreshable, AutoCloseable {
     CompletableFuture<Boolean> load;
     synchronized (lock) {
       load = loading;
-      if (load == null || load.isDone()) {
-        load = new CompletableFuture<>();
-        loading = load;
-      } else {
+      if (load != null && !load.isDone()) {
         return waiting(load, timeoutNanos);
       }
+      if (!isRefresh && !core.router.wantsTopology()) {
+        return CompletableFuture.completedFuture(true);
+      }
+      load = new CompletableFuture<>();
+      loading = load;
     }
     CompletableFuture<Boolean> started = load;
     var unused =

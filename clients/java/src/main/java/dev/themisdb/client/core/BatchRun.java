@@ -137,7 +137,7 @@ final class BatchRun {
   private Step<BatchItems> loadTopology(List<Item> items) {
     return Step.await(
         new Effect.LoadTopology(
-            Math.min(deadline - core.clock.getAsLong(), RetryLoop.TOPOLOGY_TIMEOUT_NANOS)),
+            Math.min(deadline - core.clock.getAsLong(), RetryLoop.TOPOLOGY_TIMEOUT_NANOS), false),
         (value, failure) -> {
           noInterruption(failure, false);
           return round(items);

@@ -35,8 +35,9 @@ public sealed interface Effect<E> {
    * See to it that a load of the topology has been tried; concurrent ones are one.
    *
    * @param timeoutNanos for waiting
+   * @param isRefresh whether to replace the topology; otherwise one that has just arrived will do
    */
-  record LoadTopology(long timeoutNanos) implements Effect<Boolean> {}
+  record LoadTopology(long timeoutNanos, boolean isRefresh) implements Effect<Boolean> {}
 
   /**
    * Ask the user's token callback. The driver keeps the token in the core, before anybody else can

@@ -160,7 +160,7 @@ final class RetryLoop {
     if (call.endpoint == null && core.router.wantsTopology()) {
       long patience = Math.min(remaining(), TOPOLOGY_TIMEOUT_NANOS);
       return Step.await(
-          new Effect.LoadTopology(patience),
+          new Effect.LoadTopology(patience, false),
           (value, failure) -> {
             noEnd(failure);
             return choose();
@@ -353,7 +353,7 @@ final class RetryLoop {
       }
       long patience = Math.min(remaining(), TOPOLOGY_TIMEOUT_NANOS);
       return Step.await(
-          new Effect.LoadTopology(patience),
+          new Effect.LoadTopology(patience, true),
           (value, failure) -> {
             noEnd(failure);
             return refused(node, response, problem);

@@ -128,7 +128,7 @@ public final class SyncDriver implements Refresher.Refreshable, AutoCloseable {
       return (E) (Boolean) true;
     }
     if (effect instanceof Effect.LoadTopology load) {
-      return (E) loadTopology(load.timeoutNanos());
+      return (E) loadTopology(load.timeoutNanos(), load.isRefresh());
     }
     if (effect instanceof Effect.FetchToken fetch) {
       return (E) fetchToken(fetch.stale(), fetch.timeoutNanos());
@@ -140,13 +140,13 @@ public final class SyncDriver implements Refresher.Refreshable, AutoCloseable {
   }
 
   /** One thread loads; those that come meanwhile wait for it and find it done. */
-  private Boolean loadTopology(long timeoutNanos) throws InterruptedException {
+  private Boolean loadTopology(long timeoutNanos, boolean isRefresh) throws InterruptedException {
     if (timeoutNanos <= 0) {
       // It has no time for its request either; the others' topology is not to suffer for that.
       return false;
     }
     long deadline = core.clock.getAsLong() + timeoutNanos;
-    TopologyView before = core.router.view();
+    TopologyView before = isRefresh ? core.router.view() : null;
     if (!loading.tryLock(timeoutNanos, TimeUnit.NANOSECONDS)) {
       return false;
     }
