@@ -10,7 +10,6 @@ A conversion replaces one file at a time, atomically, and tells the converted on
 
 from __future__ import annotations
 
-import os
 import shutil
 from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager
@@ -24,7 +23,7 @@ from themis_server.security.keyring import KEYRING, Keyring
 from themis_server.security.master_keys import EncryptionKeyError, load_master_keys
 from themis_server.security.private_files import sync_directory, write_private
 from themis_server.storage.binding import PLAINTEXT, Binding, load_extension
-from themis_server.storage.directory import ENCRYPTED_FORMAT, DataDirectory, DataDirectoryError
+from themis_server.storage.directory import ENCRYPTED_FORMAT, DataDirectory, DataDirectoryError, check_owner
 from themis_server.storage.engine import EngineError
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
@@ -65,7 +64,7 @@ def encrypt(path: Path, settings: Encryption, now_ms: int, output: Callable[[str
     """Encrypt the files of a stopped node. Idempotent, also after a crash; raises `DataDirectoryError`."""
     if not settings.enabled:
         raise DataDirectoryError(f"give the master key with {_HOW_TO_GIVE_A_KEY}; `themis-server keys new` creates one")
-    _check_owner(path)
+    check_owner(path)
     with closing(DataDirectory(path)) as directory, _as_directory_error(path):
         is_plaintext = directory.existing().format != ENCRYPTED_FORMAT
         if is_plaintext:
@@ -78,21 +77,6 @@ def encrypt(path: Path, settings: Encryption, now_ms: int, output: Callable[[str
             return
         count = _convert(directory, keys)
     output(f"Encrypted {count} files in {path}. Start the node with the same key.")
-
-
-def _check_owner(path: Path) -> None:
-    """Refuse what is not a data directory, and a root whose new files the node's user could not read."""
-    try:
-        owner = (path / "node.json").stat().st_uid
-    except (FileNotFoundError, NotADirectoryError) as error:
-        raise DataDirectoryError(f"{path} is not the data directory of a node; name it with --data") from error
-    except OSError as error:
-        raise DataDirectoryError(f"cannot use the data directory {path}: {error.strerror}") from error
-    if owner != 0 and os.geteuid() == 0:
-        raise DataDirectoryError(
-            f"{path} belongs to user {owner}, who could not read files that root writes; "
-            f"run the command as that user, such as with `sudo -u '#{owner}'`"
-        )
 
 
 def _keyring(path: Path, settings: Encryption, now_ms: int, *, is_new: bool) -> Keyring:

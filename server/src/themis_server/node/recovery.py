@@ -44,7 +44,7 @@ from themis_server.statemachine.command import (
     encode_entry,
 )
 from themis_server.storage import keys
-from themis_server.storage.directory import DataDirectory, DataDirectoryError, Identity
+from themis_server.storage.directory import DataDirectory, DataDirectoryError, Identity, check_owner
 from themis_server.storage.engine import DiskFull, EngineError, Overlay, Reader
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
@@ -109,9 +109,8 @@ def apply(path: Path, plan: Plan, output: Output, encryption: Encryption = _NO_K
 
 @contextmanager
 def _open_directory(path: Path, encryption: Encryption) -> Iterator[_OpenDirectory]:
-    if not (path / "node.json").exists():
-        raise RecoveryRefused(f"{path} is not the data directory of a node")
     try:
+        check_owner(path)
         directory = DataDirectory(path)
         try:
             identity = directory.existing()

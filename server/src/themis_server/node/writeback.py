@@ -32,7 +32,7 @@ from themis_server.node.encryption import unlock
 from themis_server.node.external_store import check_store_kind, configured_etcd
 from themis_server.node.peer_port import PeerAuthorizer, PeerPort
 from themis_server.node.stores import DiskMetadataCache
-from themis_server.storage.directory import FORMAT, DataDirectory, DataDirectoryError, Identity
+from themis_server.storage.directory import FORMAT, DataDirectory, DataDirectoryError, Identity, check_owner
 from themis_server.storage.engine import EngineError
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
@@ -89,9 +89,8 @@ async def write_back(config: Config, without: Iterable[str], *, confirmed: bool,
 def _read(config: Config) -> _Directory:
     """Read the cached metadata from the data directory of a stopped node."""
     path = config.node.data_path
-    if not (path / "node.json").exists():
-        raise WriteBackRefused(f"{path} is not the data directory of a node")
     try:
+        check_owner(path)
         directory = DataDirectory(path)
     except DataDirectoryError as error:
         raise WriteBackRefused(str(error)) from error

@@ -140,6 +140,21 @@ class DataDirectory:
         os.close(self._lock)
 
 
+def check_owner(path: Path) -> None:
+    """Raise `DataDirectoryError` unless this is a data directory whose owner can read what this process writes."""
+    try:
+        owner = (path / _IDENTITY).stat().st_uid
+    except (FileNotFoundError, NotADirectoryError) as error:
+        raise DataDirectoryError(f"{path} is not the data directory of a node; name it with --data") from error
+    except OSError as error:
+        raise DataDirectoryError(f"cannot use the data directory {path}: {error.strerror}") from error
+    if owner != 0 and os.geteuid() == 0:
+        raise DataDirectoryError(
+            f"{path} belongs to user {owner}, who could not read files that root writes; "
+            f"run the command as that user, such as with `sudo -u '#{owner}'`"
+        )
+
+
 def is_in_use(path: Path) -> bool:
     """Whether a process has a data directory open; raises `DataDirectoryError` if it is none, or cannot be read."""
     try:

@@ -21,7 +21,8 @@ from themis_server.admin.audit.files import AuditFiles
 from themis_server.admin.audit.records import Record, time_of
 from themis_server.clock import SystemClock
 from themis_server.config import Config, Encryption, Node
-from themis_server.node import encryption, rollback_checkpoint
+from themis_server.metadata.recovery import RecoveryRefused
+from themis_server.node import encryption, recovery, rollback_checkpoint
 from themis_server.node.history_file import HistoryFile
 from themis_server.node.stores import Stores, open_stores
 from themis_server.observability.instruments import Instruments
@@ -204,7 +205,7 @@ def test_a_running_node_is_not_converted(tmp_path: Path, key: Encryption) -> Non
         encrypt(tmp_path / "node", key)
 
 
-def test_root_does_not_convert_the_directory_of_another_user(
+def test_root_does_not_convert_or_survey_the_directory_of_another_user(
     tmp_path: Path, key: Encryption, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     path = populate(tmp_path / "node", NO_KEY)
@@ -215,6 +216,8 @@ def test_root_does_not_convert_the_directory_of_another_user(
 
     with pytest.raises(DataDirectoryError, match="run the command as that user"):
         encrypt(path, key)
+    with pytest.raises(RecoveryRefused, match="run the command as that user"):
+        recovery.survey(path)
     assert contents(path) == before
 
 
