@@ -25,7 +25,8 @@ from tools.demo.node import NodeError
 from tools.progress import seconds
 from tools.sdk_suites import Check
 
-_TIMEOUT_S = 900
+_TIMEOUT_S = 2700
+"""Ends a check that hangs. A busy machine takes several times as long as an idle one."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -25,6 +25,8 @@ from tools.sdks import Sdk
 
 # Linux shares a core among sessions first, and `nice` counts only within one.
 _LOW_PRIORITY = ("sh", "-c", 'echo 10 2>/dev/null >/proc/self/autogroup; exec nice -n 10 "$@"', "sh")
+_NO_TEST_FAILED = "no test of its own: see what it said above"
+_BRIEF_CHARACTERS = 240
 _BOTH: tuple[Sdk, ...] = ("javascript", "java")
 _TOOLS: tuple[Program, ...] = ("promtool", "strace", "wrk")
 
@@ -109,13 +111,18 @@ def run_suite(names: Sequence[str], passed_on: Sequence[str]) -> int:
             os.killpg(process.pid, signal.SIGTERM)
         raise
     results.sort(key=lambda result: [part.name for part in chosen].index(result.name))
-    for result in results:
-        if result.failed:
-            why = reports.failures(reports_of(result.name, tree.REPORTS)) or [
-                "no test of its own: see what it said above"
-            ]
-            print("\n".join([f"\nWhat failed in {result.name}:", *why]))
+    failures = {
+        result.name: reports.failures(reports_of(result.name, tree.REPORTS)) or [_NO_TEST_FAILED]
+        for result in results
+        if result.failed
+    }
+    for name, why in failures.items():
+        print("\n".join([f"\nWhat failed in {name}:", *why]))
     print(f"\n{table(results)}\nAll in {seconds(time.monotonic() - begun_s)}.")
+    # Again in brief, since only the end of a long log may be kept.
+    for name, why in failures.items():
+        for failure in why:
+            print(f"FAILED {name}: {' '.join(failure.split())}"[:_BRIEF_CHARACTERS])
     print(closing_line(results), flush=True)
     return 1 if any(result.failed for result in results) else 0
 

@@ -136,7 +136,7 @@ async def leader_of(cluster: EtcdCluster, store: EtcdStore) -> EtcdMember:
     """Poll all members until they agree on a leader."""
 
     def ask(member: Member) -> tuple[int, int]:
-        status = rpc.MaintenanceStub(member.channel).Status(rpc.StatusRequest(), 5)
+        status = rpc.MaintenanceStub(member.channel).Status(rpc.StatusRequest(), _WAIT_S, wait_for_ready=True)
         return status.header.member_id, status.leader
 
     leaders = {0}

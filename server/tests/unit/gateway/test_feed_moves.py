@@ -135,9 +135,15 @@ def list_later_writes(monkeypatch):
 @pytest.mark.parametrize("plant", [skip_moved_entities, overtake_the_source, list_later_writes])
 async def test_the_check_finds_a_planted_fault(plant, monkeypatch):
     plant(monkeypatch)
-    async with InProcess() as node:
-        with pytest.raises(AssertionError, match="feed differs"):
-            await check_moves([node], 0, writes_per_move=15)
+
+    async def search():
+        # A fault shows only in some interleavings, and the move service runs on the real clock.
+        for seed in range(10):
+            async with InProcess() as node:
+                await check_moves([node], seed, writes_per_move=15)
+
+    with pytest.raises(AssertionError, match="feed differs"):
+        await search()
 
 
 async def test_moves_deliver_nothing_and_moved_documents_come_in_batches_of_the_usual_size(monkeypatch):
