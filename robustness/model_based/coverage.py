@@ -71,6 +71,7 @@ PATHS: Final = (
     _rule("ask-once", "uncorrelated"),
     _rule("count-by-index", "count_by_index"),
     _rule("count-groups", "grouping"),
+    _rule("project-groups", "grouping"),
     _rule("count-without-reading", "count"),
     _rule("filter-before-joining", "join"),
     _rule("filter-early", "join_three"),

@@ -17,6 +17,7 @@ from robustness.model_based.model.expressions import (
     attribute,
     call,
     compare,
+    each_row,
     either,
     field,
     literal,
@@ -300,7 +301,7 @@ def _aggregate(build: Builder, name: str, collection: Collection) -> tuple[str, 
 
 def _grouped(build: Builder, body: Sequence[Clause], sources: Sequence[tuple[str, Collection]]) -> Query:
     """End a query with a COLLECT over the variables of some collections."""
-    kind = build.shape.randrange(5)
+    kind = build.shape.randrange(6)
     group_count = build.shape.randint(1 if kind < 2 else 0, 2)
     groups = {f"g{at}": build.operand(*build.shape.choice(sources)) for at in range(group_count)}
     if kind == 0:
@@ -312,6 +313,11 @@ def _grouped(build: Builder, body: Sequence[Clause], sources: Sequence[tuple[str
         collect, totals = clauses.collect(groups, {}), []
     elif kind == 2:
         collect, totals = clauses.collect(groups, {}, count_into="c"), [variable("c")]
+    elif kind == 5:
+        collect = clauses.collect(groups, {}, into=("members", None))
+        name, collection = build.shape.choice(sources)
+        columns = [each_row("members", field(name, path)) for path in build.shape.sample(collection.fields, 2)]
+        totals = [call("MAX", column, function=AGGREGATES["MAX"]) for column in columns[: build.shape.randint(1, 2)]]
     else:
         aggregates = {f"a{at}": _aggregate(build, *build.shape.choice(sources)) for at in range(kind - 2)}
         collect, totals = clauses.collect(groups, aggregates), [variable(name) for name in aggregates]

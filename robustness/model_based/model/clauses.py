@@ -108,9 +108,9 @@ def collect(
     aggregates: Mapping[str, tuple[str, Expression]],
     *,
     count_into: str | None = None,
-    into: tuple[str, Expression] | None = None,
+    into: tuple[str, Expression | None] | None = None,
 ) -> Clause:
-    """`COLLECT groups AGGREGATE aggregates INTO name = value`, or `COLLECT groups WITH COUNT INTO name`."""
+    """`COLLECT groups AGGREGATE aggregates INTO name [= value]`, or `COLLECT groups WITH COUNT INTO name`."""
 
     def apply(rows: Iterable[Row]) -> Iterator[Row]:
         grouped: defaultdict[Key, list[Row]] = defaultdict(list, {} if groups else {(): []})
@@ -123,7 +123,7 @@ def collect(
             if count_into:
                 made[count_into] = len(members)
             if into:
-                made[into[0]] = [into[1].evaluate(row) for row in members]
+                made[into[0]] = members if into[1] is None else [into[1].evaluate(row) for row in members]
             yield made
 
     parts = ["COLLECT", ", ".join(f"{name} = {value.text}" for name, value in groups.items())]
@@ -132,7 +132,7 @@ def collect(
     if count_into:
         parts.append(f"WITH COUNT INTO {count_into}")
     if into:
-        parts.append(f"INTO {into[0]} = {into[1].text}")
+        parts.append(f"INTO {into[0]}" if into[1] is None else f"INTO {into[0]} = {into[1].text}")
     return Clause(" ".join(filter(None, parts)), apply)
 
 

@@ -85,6 +85,11 @@ def field(name: str, path: str) -> Expression:
     return attribute(variable(name), path)
 
 
+def each_row(rows: str, value: Expression) -> Expression:
+    """`rows[*].variable.a`, over the rows that `INTO rows` has collected."""
+    return Expression(f"{rows}[*].{value.text}", lambda row: list(map(value.evaluate, row[rows])))
+
+
 def compare(left: Expression, comparison: str, right: Expression) -> Expression:
     """`left < right` and the like."""
     holds, one, other = COMPARISONS[comparison], left.evaluate, right.evaluate

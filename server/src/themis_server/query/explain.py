@@ -318,6 +318,8 @@ class _Explainer:
             parts.append(f"AGGREGATE {self._aggregates(step.aggregates)}")
         if step.into is not None:
             parts.append(f"INTO {step.into.name}")
+        if step.projection is not None:
+            parts.append(f"= {self._text(step.projection)}")
         return " ".join([part for part in parts if part])
 
     def _aggregates(self, aggregates: tuple[AggregateCall, ...]) -> str:

@@ -15,6 +15,7 @@ and fragmentation after them. The examples in the rules' docstrings are EXPLAIN 
     join_ordering        puts the largest collection on the probe side
     sort_reduction       constant sort keys and top-k sorts
     count_rewrites       counting without reading or retaining rows
+    group_projection     collects only the used attributes of a group's rows
     modify_by_key        retains only the keys of documents to be modified
     subquery_caching     evaluates uncorrelated subqueries once
     fragmentation        splits a plan for distributed execution
@@ -32,6 +33,7 @@ from themis_server.query.optimizer.count_rewrites import count_from_statistics, 
 from themis_server.query.optimizer.edge_index import select_edge_indexes
 from themis_server.query.optimizer.fulltext_search import select_fulltext_search
 from themis_server.query.optimizer.geo_index import select_geo_index, select_geo_nearest
+from themis_server.query.optimizer.group_projection import project_groups
 from themis_server.query.optimizer.hash_join import add_semi_joins, filter_build_side, select_hash_join
 from themis_server.query.optimizer.index_order import select_index_order
 from themis_server.query.optimizer.index_selection import select_index, select_index_count, select_ordered_index
@@ -58,6 +60,7 @@ class Rule(NamedTuple):
 
 RULES: Final = (
     Rule("count-groups", count_groups),
+    Rule("project-groups", project_groups),
     Rule("filter-early", push_down_predicates),
     Rule("look-up-by-key", select_key_lookup),
     Rule("look-up-by-index", select_index),

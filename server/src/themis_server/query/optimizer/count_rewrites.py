@@ -72,14 +72,14 @@ def count_groups(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]:
             continue
         rows, following = step.into, steps[at + 1 :]
         uses = [node for later in following for node in nodes(later)]
-        length_calls = sum([_is_length_of(node, rows) for node in uses])
+        length_calls = sum([is_length_of(node, rows) for node in uses])
         if not length_calls or length_calls != sum(
             [isinstance(node, Variable) and node.id == rows.id for node in uses]
         ):
             continue
 
         def with_number(node: Node, rows: Variable = rows) -> Node:
-            return rows if _is_length_of(node, rows) else map_children(node, with_number)
+            return rows if is_length_of(node, rows) else map_children(node, with_number)
 
         count_call = AggregateCall(variable=rows, aggregate="COUNT", value=None)
         collect = msgspec.structs.replace(
@@ -89,7 +89,7 @@ def count_groups(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]:
     return steps
 
 
-def _is_length_of(node: Node, rows: Variable) -> bool:
+def is_length_of(node: Node, rows: Variable) -> bool:
     """Whether an expression is `LENGTH(rows)`."""
     if not isinstance(node, Call) or node.name not in FUNCTIONS or FUNCTIONS[node.name].name != "LENGTH":
         return False
