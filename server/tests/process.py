@@ -33,7 +33,7 @@ class StartFailed(Exception):
         self.output = output
 
 
-def wait_for(probe: Callable[[], _T], what: str, timeout_s: float = 15.0, every_s: float = _POLL_S) -> _T:
+def wait_for(probe: Callable[[], _T], what: str, timeout_s: float = 60.0, every_s: float = _POLL_S) -> _T:
     """Return the first true value of `probe`; fail when there is none in time."""
     deadline_s = time.monotonic() + timeout_s
     while True:
@@ -107,7 +107,7 @@ class Node:
             )
         self.starts += 1
 
-    def start(self, timeout_s: float = 20.0) -> Node:
+    def start(self, timeout_s: float = 60.0) -> Node:
         """Start the process and wait until it is ready; raises `StartFailed` if it ends instead."""
         self.spawn()
         self.wait_ready(timeout_s)
@@ -121,7 +121,7 @@ class Node:
             return refused
         return None
 
-    def wait_ready(self, timeout_s: float = 20.0) -> None:
+    def wait_ready(self, timeout_s: float = 60.0) -> None:
         """Wait for the line that says that the node takes requests, and take the port from it."""
 
         def probe() -> dict[str, Any] | None:

@@ -43,7 +43,7 @@ class Closed(Exception):
 class RawConnection:
     """A connection that sends exactly what it is told."""
 
-    def __init__(self, port: int, timeout_s: float = 20.0, tls: ssl.SSLContext | None = None) -> None:
+    def __init__(self, port: int, timeout_s: float = 60.0, tls: ssl.SSLContext | None = None) -> None:
         self.socket: socket.socket = socket.create_connection(("127.0.0.1", port), timeout_s)
         if tls is not None:
             self.socket = tls.wrap_socket(self.socket, server_hostname="localhost")

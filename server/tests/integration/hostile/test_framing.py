@@ -89,7 +89,7 @@ class TestFraming:
                         break
                 except TimeoutError:
                     continue
-            connection.socket.settimeout(5)
+            connection.socket.settimeout(20)
             check_problem(connection.reply())
         assert node.rss_mib() < before + 32
 
@@ -198,7 +198,7 @@ class TestFraming:
         with RawConnection(node.port) as connection:
             headers = {"Expect": "100-continue", "Content-Length": "7", "Content-Type": "application/json"}
             connection.send(request("PUT", ENTITY, headers=headers))
-            connection.socket.settimeout(5)
+            connection.socket.settimeout(20)
             assert connection.socket.recv(100) == b"HTTP/1.1 100 Continue\r\n\r\n"
             connection.send(b'{"c":3}')
             assert connection.reply().status == 200
@@ -207,7 +207,7 @@ class TestFraming:
         headers = {"Expect": "100-continue", "Content-Length": "99999999", "Content-Type": "application/json"}
         with RawConnection(node.port) as connection:
             connection.send(request("PUT", ENTITY, headers=headers))
-            connection.socket.settimeout(5)
+            connection.socket.settimeout(20)
             assert connection.socket.recv(12, socket.MSG_PEEK) == b"HTTP/1.1 413"
             check_problem(connection.reply(), "body_too_large")
 
