@@ -39,10 +39,11 @@ def ask(endpoint: str, query: str, key: str | None = None, **request: Any) -> ht
 
 def together(endpoints: list[str], query: str, times: int, key: str | None = None) -> list[Any]:
     """Send a query from twenty clients, and return the rows of all answers."""
-    with ThreadPoolExecutor(20) as pool, httpx.Client(timeout=60) as http:
+    with ThreadPoolExecutor(20) as pool, httpx.Client(timeout=240) as http:
         headers = {} if key is None else {"Idempotency-Key": key}
+        body = {"query": query, "options": {"max_runtime_ms": 180_000}}  # the last one waits for all the others
         urls = [f"{endpoints[number % len(endpoints)]}/query/aql" for number in range(times)]
-        answers = list(pool.map(lambda url: http.post(url, json={"query": query}, headers=headers), urls))
+        answers = list(pool.map(lambda url: http.post(url, json=body, headers=headers), urls))
     assert [answer.text for answer in answers if answer.status_code != 200] == []
     return [row for answer in answers for row in answer.json()["results"]]
 

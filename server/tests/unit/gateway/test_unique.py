@@ -229,6 +229,16 @@ async def test_too_many_values_fail_a_build_a_write_or_a_transaction(monkeypatch
         await refused(write(node, 1), ErrorCode.TRANSACTION_TOO_LARGE)
 
 
+async def test_a_build_lists_duplicates_by_the_equality_of_aql(monkeypatch):
+    monkeypatch.setattr(builder, "STEP_DOCUMENTS", 2)
+    async with InProcess() as node:
+        arrays = [[[1], 1, True], [[1.0, None]], [[1]], [1], [True]]
+        await batch(node, [(n, {"v": array}) for n, array in enumerate(arrays, 1)])
+        await declare(node, "v[*]")
+        listed = [one.keys for one in (await build(node)).failure.duplicates]
+        assert listed == [[uuid(1), uuid(2), uuid(3)], [uuid(1), uuid(4)], [uuid(1), uuid(5)]]
+
+
 async def test_a_build_over_duplicates_names_them_leaves_nothing_and_can_be_repeated(monkeypatch):
     monkeypatch.setattr(builder, "STEP_DOCUMENTS", 3)
     async with InProcess() as node:

@@ -56,13 +56,16 @@ class _Cursor(msgspec.Struct):
     duplicates: list[Duplicate] = []
     oversized_key: str = ""
     """A document that has too many values."""
+    positions: dict[str, int] = {}
+    """Where each claim is in `duplicates`. Equal values may be spelled differently, and different ones shown alike."""
 
-    def add_duplicate(self, value: Value, first: Holder, second: Holder) -> None:
-        known = next((one for one in self.duplicates if one.keys[0] == first.key and one.values == value.shown), None)
-        if known is None and len(self.duplicates) < DUPLICATES_MAX:
+    def add_duplicate(self, claim: bytes, value: Value, first: Holder, second: Holder) -> None:
+        at = self.positions.get(claim.hex())
+        if at is None and len(self.duplicates) < DUPLICATES_MAX:
+            self.positions[claim.hex()] = len(self.duplicates)
             self.duplicates.append(Duplicate(value.shown, [first.key, second.key]))
-        elif known is not None and len(known.keys) < DUPLICATES_MAX:
-            known.keys.append(second.key)
+        elif at is not None and len(self.duplicates[at].keys) < DUPLICATES_MAX:
+            self.duplicates[at].keys.append(second.key)
 
 
 _decode_cursor: Final = msgspec.json.Decoder(_Cursor).decode
@@ -180,7 +183,7 @@ class UniqueIndexBuilder:
                 elif holder.uuid == row.uuid:
                     continue
                 else:
-                    cursor.add_duplicate(value, holder, row)
+                    cursor.add_duplicate(key, value, holder, row)
                     transaction.stage(conditional_write(WriteOp.CHECK, key, committed[key]))
                 transaction.stage(check)
         cursor.is_finished |= bool(cursor.oversized_key) or len(cursor.duplicates) == DUPLICATES_MAX
