@@ -302,7 +302,7 @@ def _aggregate(build: Builder, name: str, collection: Collection) -> tuple[str, 
 def _grouped(build: Builder, body: Sequence[Clause], sources: Sequence[tuple[str, Collection]]) -> Query:
     """End a query with a COLLECT over the variables of some collections."""
     kind = build.shape.randrange(6)
-    group_count = build.shape.randint(1 if kind < 2 else 0, 2)
+    group_count = build.shape.randint(1 if kind in (0, 1, 5) else 0, 2)
     groups = {f"g{at}": build.operand(*build.shape.choice(sources)) for at in range(group_count)}
     if kind == 0:
         collect = clauses.collect(groups, {}, into=("members", build.operand(*sources[0])))
