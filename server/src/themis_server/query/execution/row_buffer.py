@@ -9,7 +9,8 @@ from __future__ import annotations
 from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cmp_to_key
-from itertools import chain, islice
+from heapq import heappop, heappush
+from itertools import chain, compress, islice
 from typing import Any, Final
 
 from themis_server.query.execution.numeric_strings import check_sorting
@@ -21,8 +22,11 @@ from themis_server.query.values.order import compare
 
 _MERGE_SHARE: Final = 64
 """A merge holds one block of each run; together they are this fraction of the memory limit, before decoding."""
-_RUNS_MAX: Final = 64
+_FAN_IN: Final = 64
+"""Blocks and runs are sized for a merge of this many runs. It takes more if their blocks fit."""
 _BLOCK_BYTES: Final = range(1 << 10, 16 << 10)
+_BLOCK_ROWS: Final = 128
+"""Decoded, a block of each run fits the processor's cache."""
 _RUN_ROWS: Final = 32_768
 """Rows are sorted and written this many at a time, which fit the processor's cache; more once there are many runs."""
 _SORT_KEY_WEIGHT: Final = 6
@@ -80,7 +84,7 @@ class RowBuffer:
     @property
     def run_rows(self) -> int:
         """How many rows the next run takes."""
-        return max(_RUN_ROWS, 2 * self._spilled // _RUNS_MAX, 4 * (self._limit or 0))
+        return max(_RUN_ROWS, 2 * self._spilled // _FAN_IN, 4 * (self._limit or 0))
 
     def append(self, row: Any) -> None:
         """Add a row."""
@@ -115,18 +119,19 @@ class RowBuffer:
         rows, size = self.rows, self.run_rows
         self._spilled += len(rows)
         while run := rows[:size]:
-            del rows[:size]
             kinds = order_rows(run, self._descending)
             self._kinds = [new | old for new, old in zip(kinds, self._kinds or kinds, strict=True)]
             if self._file is None:
                 self._file = self._new_file()
             self._runs.append(self._file.write(islice(run, self._limit) if expand is None else expand(run)))
+            # Rows are freed in the order of their allocation, which keeps the next ones adjacent in memory.
+            del run, rows[:size]
 
     def _new_file(self) -> RowFile:
         space = self._run.spill
         assert space is not None
-        size = space.memory_bytes_max // (_MERGE_SHARE * _RUNS_MAX)
-        return RowFile(space, min(max(size, _BLOCK_BYTES.start), _BLOCK_BYTES.stop))
+        size = space.memory_bytes_max // (_MERGE_SHARE * _FAN_IN)
+        return RowFile(space, min(max(size, _BLOCK_BYTES.start), _BLOCK_BYTES.stop), _BLOCK_ROWS)
 
     def __iter__(self) -> Iterator[Any]:
         """Iterate over the rows in order."""
@@ -156,7 +161,7 @@ class RowBuffer:
     def _reduce_runs(self, file: RowFile) -> RowFile:
         """Merge neighboring runs into new files until one merge can take them all."""
         assert self._run.spill is not None
-        width = min(max(self._run.spill.memory_bytes_max // (_MERGE_SHARE * file.block_bytes_max), 2), _RUNS_MAX)
+        width = max(self._run.spill.memory_bytes_max // (_MERGE_SHARE * file.block_bytes_max), 2)
         while len(self._runs) > width:
             merged = self._new_file()
             groups = [self._runs[start : start + width] for start in range(0, len(self._runs), width)]
@@ -165,43 +170,40 @@ class RowBuffer:
         return file
 
 
-class _RunReader:
-    """The next rows of a run."""
-
-    def __init__(self, file: RowFile, blocks: range) -> None:
-        self._file = file
-        self._refill_at = 0
-        self.blocks = blocks
-        """Those not read yet."""
-        self.rows: list[Any] = []
-
-    def fill(self) -> None:
-        """Read a block once half of the last is used, so that each step of the merge gets rows of most runs."""
-        if self.blocks and len(self.rows) <= self._refill_at:
-            block = self._file.read(self.blocks[0])
-            self.rows += block
-            self.blocks, self._refill_at = self.blocks[1:], len(block) // 2
-
-
 def _merge(file: RowFile, runs: Sequence[range], descending: tuple[bool, ...]) -> Iterator[list[Any]]:
-    """Merge runs by sorting, again and again, the rows that no unread row can precede. A heap is slower."""
-    readers, key = [_RunReader(file, blocks) for blocks in runs], _row_key(descending)
+    """Merge runs by sorting, again and again, the rows that no unread row can precede. A heap of rows is slower.
+
+    Blocks are read by forecasting: the next is from the run whose last read row comes first. So each step yields about
+    as many rows as it reads, whether or not the runs overlap.
+    """
+    key, unread = _row_key(descending), list(runs)
+    held: list[list[Any]] = [[] for _ in runs]
+    ends: list[tuple[Any, int]] = []  # a heap: the last read row of each run that has more, and the run
+
+    def read_block(at: int) -> None:
+        held[at] += file.read(unread[at][0])
+        unread[at] = unread[at][1:]
+        if unread[at]:
+            heappush(ends, (key(held[at][-1]), at))
+
+    for at in compress(range(len(runs)), runs):
+        read_block(at)
     while True:
-        for reader in readers:
-            reader.fill()
-        ends = {at: key(reader.rows[-1]) for at, reader in enumerate(readers) if reader.blocks}
-        first = min(ends, key=ends.__getitem__, default=None)
+        bound, first = ends[0] if ends else (None, 0)
         batch: list[Any] = []
-        for at, reader in enumerate(readers):
+        for at, rows in enumerate(held):
             # Rows of later runs that equal the bound must wait for the unread ones of its run.
-            find = bisect_right if first is None or at <= first else bisect_left
-            count = len(reader.rows) if first is None else find(reader.rows, ends[first], key=key)
-            batch += reader.rows[:count]
-            del reader.rows[:count]
+            find = bisect_right if at <= first else bisect_left
+            count = find(rows, bound, key=key) if ends else len(rows)
+            batch += rows[:count]
+            del rows[:count]
         order_rows(batch, descending)
         yield batch
-        if first is None:
+        if not ends:
             return
+        for _ in range((len(runs) + 1) // 2):
+            if ends:
+                read_block(heappop(ends)[1])
 
 
 def _row_key(descending: tuple[bool, ...]) -> Callable[[Any], Any]:

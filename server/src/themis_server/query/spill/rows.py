@@ -7,6 +7,7 @@ file can read it.
 from __future__ import annotations
 
 import pickle
+import sys
 from collections.abc import Iterable, Iterator
 from itertools import islice
 from typing import Any, Final
@@ -21,10 +22,11 @@ _OVERSIZE: Final = 3
 class RowFile:
     """A spill file whose blocks are lists of rows."""
 
-    def __init__(self, space: SpillSpace, block_bytes: int) -> None:
+    def __init__(self, space: SpillSpace, block_bytes: int, block_rows_max: int = sys.maxsize) -> None:
         self._file = SpillFile(space)
         self._block_bytes = block_bytes
         self._block_rows = 1
+        self._block_rows_max = block_rows_max
         self.block_bytes_max = block_bytes
         """An upper bound on the size of its blocks. A block has at least one row, however large."""
         self.size = 0
@@ -49,7 +51,7 @@ class RowFile:
     def _write_block(self, rows: list[Any]) -> Iterator[list[Any]]:
         data = pickle.dumps(rows, pickle.HIGHEST_PROTOCOL)
         fitting = max(len(rows) * self._block_bytes // len(data), 1)
-        self._block_rows = min(fitting, 2 * self._block_rows)
+        self._block_rows = min(fitting, 2 * self._block_rows, self._block_rows_max)
         if len(rows) > 1 and len(data) > _OVERSIZE * self._block_bytes:
             del data
             for start in range(0, len(rows), fitting):

@@ -101,6 +101,31 @@ def test_rows_are_those_of_the_model(name: str, checks: int, tmp_path: Path) -> 
     assert exact(found.rows) == exact([result.evaluate(row) for row in clauses.rows_of(body)])
 
 
+@pytest.mark.parametrize("direction", ["ASC", "DESC"])
+@pytest.mark.parametrize(
+    "key", [lambda n: n, lambda n: 0, lambda n: n % 3, lambda n: n // 70, lambda n: n * 7919 % 997]
+)
+def test_a_merge_is_stable_and_takes_even_steps_however_its_runs_overlap(
+    key: Any, direction: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    rows, steps, merge = [[key(n), n] for n in range(1000)], [], row_buffer._merge
+
+    def observed(file: Any, runs: Any, descending: Any) -> Any:
+        batches = list(merge(file, runs, descending))
+        steps.append((len(runs), list(map(len, batches))))
+        return batches
+
+    monkeypatch.setattr(row_buffer, "_BLOCK_ROWS", 2)
+    monkeypatch.setattr(row_buffer, "_merge", observed)
+
+    found = spilled(f"FOR r IN @rows SORT r[0] {direction} RETURN r", MemoryStore(), tmp_path, params={"rows": rows})
+
+    assert found.rows == sorted(rows, key=lambda row: row[0], reverse=direction == "DESC")
+    assert len(steps) > 1
+    for runs, sizes in steps:
+        assert runs / 2 <= sum(sizes) / len(sizes) <= max(sizes) <= 4 * runs
+
+
 def test_distinct_keeps_the_first_of_equal_values_in_order(tmp_path: Path) -> None:
     values = [*range(100, 130), *[one["a"] for one in documents()]]
 
