@@ -15,7 +15,14 @@ from themis_server.query.codegen.bindings import DocumentBinding, LocalBinding
 from themis_server.query.codegen.expressions import ExpressionWriter
 from themis_server.query.codegen.function import ONCE, FunctionBuilder
 from themis_server.query.codegen.graph import emit_graph_search
-from themis_server.query.codegen.joins import emit_documents, emit_key_lookup, emit_probe, emit_semi_joins, is_enforced
+from themis_server.query.codegen.joins import (
+    emit_documents,
+    emit_key_lookup,
+    emit_probe,
+    emit_semi_joins,
+    is_enforced,
+    key_equalities,
+)
 from themis_server.query.codegen.modifications import emit_modify
 from themis_server.query.codegen.projection import Projection, Use, projections_of, variable_uses
 from themis_server.query.codegen.windows import emit_window
@@ -144,9 +151,7 @@ class BlockWriter:
             case GraphSearch():
                 self._reserve_loop()
                 emit_graph_search(self, step, self._projections)
-            case Filter(condition) if is_enforced(self.steps[: self._at], condition) or any(
-                condition is one for one in self.applied_filters
-            ):
+            case Filter(condition) if is_enforced(self.steps[: self._at], condition) or self._is_applied(step):
                 pass
             case Filter(condition):
                 self.read(condition)
@@ -211,8 +216,12 @@ class BlockWriter:
         """Return the variable uses of the remaining steps."""
         found: list[Use] = []
         for step in self.later_steps():
-            found += variable_uses(step, is_output=self._is_output)
+            if not self._is_applied(step):
+                found += variable_uses(step, is_output=self._is_output)
         return found
+
+    def _is_applied(self, step: Step) -> bool:
+        return isinstance(step, Filter) and any(step.condition is one for one in self.applied_filters)
 
     def may_end_early(self) -> bool:
         """Whether a LIMIT, here or in an enclosing block, may stop the current loop before its last row."""
@@ -322,10 +331,12 @@ class BlockWriter:
     def _scan(self, step: Scan) -> None:
         write = self.write
         self._reserve_loop()
+        equalities = key_equalities(self, step)
+        self.applied_filters += equalities
         entity, read = self.entity(step)
         collection = write.constant(step.collection)
         if step.key is not None:
-            source = emit_key_lookup(self, step)
+            source = emit_key_lookup(self, step, is_equality=bool(equalities))
         elif step.build_keys:
             source = emit_probe(self, step)
         elif write.function.repeats and not step.is_volatile:
@@ -465,7 +476,9 @@ class BlockWriter:
         documents = write.constant(DocumentReader(step.collection), "c")
         if not write.reads_used_attributes:
             return DocumentBinding(variable, documents, None), "as_stored"
-        needs = self._projections.get(variable, Projection())
+        # A join by key checks `_key` itself, so that condition does not need the stored document.
+        projections = self._projections if step.key is None else projections_of(self.later_uses())
+        needs = projections.get(variable, Projection())
         fields = sorted(needs.fields)
         positions = {name: at for at, name in enumerate(fields)}
         if fields and not needs.entity and not needs.whole:

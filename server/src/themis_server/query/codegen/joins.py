@@ -33,7 +33,7 @@ _PARTITIONED_MIN: Final = 250_000
 """A smaller build side fits in memory or has large documents, so its probes need not pay for a chance to partition."""
 
 
-def emit_key_lookup(blocks: BlockWriter, step: Scan) -> str:
+def emit_key_lookup(blocks: BlockWriter, step: Scan, *, is_equality: bool) -> str:
     """Return the expression for the documents with the current row's keys. In a loop, rows are looked up in batches."""
     write, (_, read) = blocks.write, blocks.entity(step)
     assert step.key is not None
@@ -41,13 +41,24 @@ def emit_key_lookup(blocks: BlockWriter, step: Scan) -> str:
     arguments, key = f"run, {write.constant(step.collection)}, {read}", write.value(step.key)
     if step.is_volatile:
         return f"KeyLookup({arguments})({key})"
-    # A batch evaluates earlier steps ahead of later ones, which would reorder writes and reads.
-    if not write.function.has_looped or any(map(has_writing_subquery, blocks.steps)):
+    if not _is_key_join(blocks, step):
         return f"{write.once(f'KeyLookup({arguments})')}({key})"
-    equalities = [one for one in following_conditions((step, *blocks.later_steps()), 0) if _is_key_equality(one, step)]
-    blocks.applied_filters += equalities
-    options = f"may_end_early={blocks.may_end_early()}, is_equality={bool(equalities)}"
+    options = f"may_end_early={blocks.may_end_early()}, is_equality={is_equality}"
     return blocks.pipe(key, write.once(f"KeyJoin({arguments}, {options})"))
+
+
+def _is_key_join(blocks: BlockWriter, step: Scan) -> bool:
+    if step.key is None or step.is_volatile or not blocks.write.function.has_looped:
+        return False
+    # A batch evaluates earlier steps ahead of later ones, which would reorder writes and reads.
+    return not any(map(has_writing_subquery, blocks.steps))
+
+
+def key_equalities(blocks: BlockWriter, step: Scan) -> list[Node]:
+    """Return the conditions that the current scan enforces, if it is a join by key."""
+    if not _is_key_join(blocks, step):
+        return []
+    return [one for one in following_conditions((step, *blocks.later_steps()), 0) if _is_key_equality(one, step)]
 
 
 def _is_key_equality(condition: Node, step: Scan) -> bool:

@@ -7,14 +7,15 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable, Iterator
-from itertools import chain
+from functools import partial
+from itertools import chain, starmap
 from typing import Any, Final
 
 from themis_server.query.execution.documents import DocumentReader
 from themis_server.query.execution.hash_join import HashTable, Table
 from themis_server.query.execution.row_batches import Batch, RowBatches
 from themis_server.query.execution.rows import Row
-from themis_server.query.execution.scan import KEYS_FIRST, KeyLookup, Read, as_stored, uuid_of, uuids_of
+from themis_server.query.execution.scan import KEYS_FIRST, KeyLookup, Read, uuid_of, uuids_of
 from themis_server.query.run import Run
 from themis_server.query.spill.space import MemoryWatch
 from themis_server.query.store import Collection
@@ -39,7 +40,7 @@ class KeyJoin:
         self._lookups = 0
         self._lookups_max = math.inf
         """Beyond this many lookups a hash join is cheaper."""
-        self._table = HashTable(run, collection, as_stored, _fill_by_key)
+        self._table = HashTable(run, collection, partial(_read_keyed, read), _fill_by_key)
         self._cache: dict[str, tuple[Any, ...]] = {}
         self._cache_watch: MemoryWatch | None = MemoryWatch(run.spill)
         """None once the cache is full."""
@@ -77,7 +78,7 @@ class KeyJoin:
             if len(cache) >= self._cache_watch.check_at and self._cache_watch.is_full(len(cache), _CACHE_WEIGHT):
                 self._cache_watch = None
                 # A transaction validates what it has read by key, which a hash table would hide from it.
-                if self._is_equality and self._read is as_stored and self._run.on_key_reads is None:
+                if self._is_equality and self._run.on_key_reads is None:
                     self._lookups_max = self._run.store.count(self._collection)
         for key, row in batch:
             if key.__class__ is str:
@@ -95,6 +96,11 @@ class KeyJoin:
         return found
 
 
-def _fill_by_key(table: Table, entities: Iterable[Pair]) -> None:
-    for entity in entities:
-        table[DocumentReader.key(*entity)] = [entity]
+def _read_keyed(read: Read, pairs: Iterable[Pair]) -> Iterator[tuple[str, Any]]:
+    page = list(pairs)
+    return zip(starmap(DocumentReader.key, page), read(page), strict=True)
+
+
+def _fill_by_key(table: Table, keyed: Iterable[tuple[str, Any]]) -> None:
+    for key, entity in keyed:
+        table[key] = [entity]

@@ -120,6 +120,35 @@ def test_a_join_by_key_that_outgrows_its_cache_becomes_a_hash_join(tail: str, tm
     assert found.execution.stats.documents_looked_up < 1000
 
 
+@pytest.mark.parametrize("profile", [False, True])
+@pytest.mark.parametrize(
+    ("tail", "expected"),
+    [
+        ("RETURN e.a", lambda d, e: e["a"]),
+        ("RETURN d.to", lambda d, e: d["to"]),
+        ("RETURN e", lambda d, e: e),
+        ("FILTER e._key != 'none' RETURN [e._id, e.c]", lambda d, e: [e["_id"], e["c"]]),
+        ("RETURN FIRST(FOR j IN [1] RETURN e.c)", lambda d, e: e["c"]),
+        ("FOR f IN things FILTER f._key == CONCAT('k', e.n) RETURN [f.a, e.b]", lambda d, e: [e["a"], e["b"]]),
+    ],
+)
+def test_a_join_by_key_keeps_what_is_used_later(tail: str, expected: Any, profile: bool, tmp_path: Path) -> None:
+    text = f"FOR i IN 1..4 FOR d IN things FOR e IN things FILTER e._key == d.to {tail}"
+    rows = exact([expected(d, e) for d, e in pairs("to", "_key")] * 4)
+
+    assert exact(run_query(text, filled(), profile=profile).rows) == rows
+    assert exact(spilled(text, filled(), tmp_path, profile=profile).rows) == rows
+
+
+def test_a_join_by_key_does_not_spill_unused_attributes(tmp_path: Path) -> None:
+    store, space = MemoryStore(), tight_space(tmp_path)
+    store.create("wide", [{"_key": f"k{n}", "n": n, "text": "x" * 5000} for n in range(200)])
+    text = "FOR i IN 0..1999 FOR e IN wide FILTER e._key == CONCAT('k', i % 200) RETURN e.n"
+
+    assert run_query(text, store, spill=space).rows == list(range(200)) * 10
+    assert 0 < space.written_bytes < 200 * 5000 // 10
+
+
 def test_a_join_by_key_reports_an_error_wherever_it_changes_its_method(tmp_path: Path) -> None:
     store = MemoryStore()
     store.create("few", [{"_key": f"k{n}"} for n in range(60)])
