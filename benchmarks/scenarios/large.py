@@ -1,7 +1,8 @@
 """Queries over all documents of a large collection, under the default memory limit, beside PostgreSQL.
 
-Each query runs once at a tenth of the size and once at full size, and all its rows are fetched and compared. Reads get
-a longer time limit, so that a busy machine does not end them; the update runs with the default.
+A round runs a query at a tenth of the size, at full size and at a tenth again, so that a machine whose speed drifts
+slows both sizes alike. All rows are fetched and compared. Reads get a longer time limit, so that a busy machine does
+not end them; the update runs with the default.
 """
 
 from __future__ import annotations
@@ -10,17 +11,18 @@ import contextlib
 import http.client
 import math
 import shutil
-import time
-from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from functools import partial
 from pathlib import Path
+from statistics import median
 from typing import Any, Final
 
 import msgspec
 
 from benchmarks import process, servers
 from benchmarks.bench import Bench
-from benchmarks.figures import Figure, Grid, Threshold, number
+from benchmarks.figures import Figure, Grid, Series, Threshold, number
 from benchmarks.load import large
 from benchmarks.load.large import LargeQuery
 from benchmarks.load.orders import NAMESPACE, Index
@@ -31,6 +33,8 @@ from tools import node_keys
 
 BAR: Final = Threshold(3, at_least=False)
 _SMALLER: Final = 10
+_ROUNDS: Final = 3
+_UNIT: Final = "ratio of CPU time"
 _BATCH_ROWS: Final = 10_000
 _WAIT_S: Final = 3600
 _QUIET_S: Final = 300
@@ -91,69 +95,92 @@ def digest(rows: Iterable[Any], *, is_ordered: bool) -> tuple[int, int]:
 def measure(pid: int, rows: Callable[[LargeQuery], Iterable[Any]], query: LargeQuery) -> Answer:
     """Run a query, and count the CPU time of a server's processes until they are quiet again."""
     process.wait_until_quiet(pid, timeout_s=_QUIET_S)
-    before_s = process.cpu_s(pid)
+    clock = process.CpuClock([pid])
     found = digest(rows(query), is_ordered=query.is_ordered)
     process.wait_until_quiet(pid, timeout_s=_QUIET_S)
-    return Answer(process.cpu_s(pid) - before_s, found)
+    return Answer(clock.elapsed_s(), found)
 
 
 @dataclass(frozen=True, slots=True)
-class _Result:
-    ours_s: float
-    theirs_s: float
-    stats: dict[str, Any]
+class Round:
+    """The answers of one database to one query: at the smaller size, at the full one, and at the smaller again."""
+
+    before: Answer
+    full: Answer
+    after: Answer
+
+    @property
+    def small_s(self) -> float:
+        """The mean CPU time at the smaller size."""
+        return (self.before.cpu_s + self.after.cpu_s) / 2
+
+    @property
+    def digests(self) -> list[tuple[int, int]]:
+        """The digest of each answer."""
+        return [answer.digest for answer in (self.before, self.full, self.after)]
+
+
+Contender = Callable[[LargeQuery], Answer]
+
+
+def compare(query: LargeQuery, ours: Sequence[Contender], theirs: Sequence[Contender]) -> tuple[Round, Round]:
+    """Run a round on two databases, each given as (smaller, full); raises `ServerError` if their rows differ."""
+    mine, other = [Round(small(query), full(query), small(query)) for small, full in (ours, theirs)]
+    for found, expected in zip(mine.digests, other.digests, strict=True):
+        if found != expected or (query is not large.UPDATE and not found[0]):
+            raise servers.ServerError(f"{query.name}: {found[0]} rows differ from {expected[0]}")
+    return mine, other
 
 
 def run(bench: Bench) -> list[Figure]:
     """Compare the two databases at two sizes."""
     size, smaller = bench.documents, bench.documents // _SMALLER
-    try:
-        small, full = _compare(bench, smaller), _compare(bench, size)
-    except PeerMissingError as error:
-        return [Figure("large queries, of PostgreSQL", None, "ratio of CPU time", BAR, note=str(error))]
-    growth = Threshold(_SMALLER * math.log(size) / math.log(smaller), at_least=False)
-    head = ("CPU-s", f"{smaller:,}", "PostgreSQL", f"{size:,}", "PostgreSQL", "executed, s", "MiB", "MiB spilled")
-    grid: Grid | None = Grid(head, tuple([_row(name, small[name], full[name]) for name in full]))
-    figures = []
-    for name, result in full.items():
-        ratio, grown = _ratio(result.ours_s, result.theirs_s), _ratio(result.ours_s, small[name].ours_s)
-        figures.append(Figure(f"{name}, of PostgreSQL", ratio, "ratio of CPU time", BAR, grid=grid))
-        figures.append(Figure(f"{name}, of a tenth of the size", grown, "ratio of CPU time", growth))
-        grid = None
-    return figures
+    growth_max = Threshold(_SMALLER * math.log(size) / math.log(smaller), at_least=False)
+    figures, rows = [], []
+    with contextlib.ExitStack() as stack:
+        try:
+            nodes, theirs = zip(*[stack.enter_context(_databases(bench, one)) for one in (smaller, size)], strict=True)
+        except PeerMissingError as error:
+            return [Figure("large queries, of PostgreSQL", None, _UNIT, BAR, note=str(error))]
+        ours = [partial(measure, node.pid, node.rows) for node in nodes]
+        for query in (*large.READS, large.UPDATE):
+            rounds = [compare(query, ours, theirs) for _ in range(1 if query is large.UPDATE else _ROUNDS)]
+            mine, other = zip(*rounds, strict=True)
+            ratios = Series(query.name, _UNIT, tuple([one.full.cpu_s / peer.full.cpu_s for one, peer in rounds]))
+            growth = Series(f"{query.name}, growth", _UNIT, _growth(mine))
+            bench.say(f"{query.name}: {ratios.median:.2f} times PostgreSQL's CPU time, growth {growth.median:.1f}")
+            figures.append(Figure(f"{query.name}, of PostgreSQL", ratios.median, _UNIT, BAR, (ratios,)))
+            figures.append(Figure(f"{query.name}, of a tenth of the size", growth.median, _UNIT, growth_max, (growth,)))
+            stats = nodes[-1].stats[query.name]
+            sizes = (stats["memory_bytes_max"] / _MIB, stats.get("spilled_bytes", 0) / _MIB)
+            rows.append((query.name, *map(number, (*_medians(mine), *_medians(other), *sizes))))
+        compare(large.REVISIONS, ours, theirs)
+    columns = (f"{smaller:,}", f"{size:,}", "growth")
+    head = ("CPU-s", *columns, *[f"PostgreSQL, {column}" for column in columns], "MiB", "MiB spilled")
+    return [replace(figures[0], grid=Grid(head, tuple(rows))), *figures[1:]]
 
 
-def _ratio(one_s: float, other_s: float) -> float | None:
-    return one_s / other_s if other_s else None
+def _growth(rounds: Sequence[Round]) -> tuple[float, ...]:
+    return tuple([one.full.cpu_s / one.small_s for one in rounds])
 
 
-def _row(name: str, small: _Result, full: _Result) -> tuple[str, ...]:
-    stats = full.stats
-    seconds = (small.ours_s, small.theirs_s, full.ours_s, full.theirs_s, stats["execution_time_s"])
-    return name, *map(number, (*seconds, stats["memory_bytes_max"] / _MIB, stats.get("spilled_bytes", 0) / _MIB))
+def _medians(rounds: Sequence[Round]) -> tuple[float, float, float]:
+    return median(one.small_s for one in rounds), median(one.full.cpu_s for one in rounds), median(_growth(rounds))
 
 
-def _compare(bench: Bench, size: int) -> dict[str, _Result]:
+@contextlib.contextmanager
+def _databases(bench: Bench, size: int) -> Iterator[tuple[Node, Contender]]:
+    """Run a node and PostgreSQL, each with this many orders."""
     folder = bench.scratch / str(size)
     folder.mkdir()
     bench.scratch.chmod(0o711)  # PostgreSQL may run as another user
-    tables, results = large.write(folder, size), {}
     bench.say(f"storing {size:,} orders in PostgreSQL and ThemisDB")
+    tables = large.write(folder, size)
     with (
         postgres(PeerContext(bench.programs, folder, size), tables, [large.SQL_INDEX]) as (theirs, _),
         _loaded(bench, folder, size, lambda port: fill(port, tables)) as ours,
     ):
-        for query in (*large.READS, large.UPDATE, large.REVISIONS):
-            began_s = time.monotonic()
-            mine = measure(ours.pid, ours.rows, query)
-            other = measure(theirs.pid, lambda one: theirs.rows(one.sql), query)
-            if mine.digest != other.digest or (query is not large.UPDATE and not mine.digest[0]):
-                raise servers.ServerError(f"{query.name}: {mine.digest[0]} rows differ from {other.digest[0]}")
-            took = f"{mine.cpu_s:.1f} and {other.cpu_s:.1f} CPU-s, in {time.monotonic() - began_s:.0f} s"
-            bench.say(f"{query.name}: {took}")
-            if query is not large.REVISIONS:
-                results[query.name] = _Result(mine.cpu_s, other.cpu_s, ours.stats[query.name])
-    return results
+        yield ours, partial(measure, theirs.pid, lambda query: theirs.rows(query.sql))
 
 
 @contextlib.contextmanager
