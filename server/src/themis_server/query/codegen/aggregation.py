@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING
 
 from themis_server.query.aggregates import sets
@@ -10,6 +10,7 @@ from themis_server.query.codegen.bindings import DocumentBinding
 from themis_server.query.codegen.expressions import ExpressionWriter
 from themis_server.query.codegen.function import ONCE
 from themis_server.query.execution.aggregation import COUNTS
+from themis_server.query.execution.grouping import PARTITIONS
 from themis_server.query.planner.steps import Collect, Variable
 from themis_server.query.spill.space import FIRST_CHECK
 from themis_server.query.tree import Node
@@ -22,8 +23,7 @@ def emit_collect(block: BlockWriter, step: Collect) -> None:
     """Generate a `Collect` step."""
     write = block.write
     values = [group.value for group in step.groups]
-    aggregated = [aggregate.value for aggregate in step.aggregates if aggregate.value is not None]
-    block.read(*values, *aggregated)
+    block.read(*values, *[aggregate.value for aggregate in step.aggregates])
     into = None if step.into is None else _IntoWriter(block, step)
     function, state = write.function, write.name("g")
     names = [write.name("t") for _ in values]
@@ -31,16 +31,26 @@ def emit_collect(block: BlockWriter, step: Collect) -> None:
         function.line(f"{name} = {write.value(value)}")
     totals = AggregateWriter(write, step)
     initial = f"[{', '.join([*names, *totals.initial, *(['[]'] if step.into is not None else [])])}]"
+    inputs = [*totals.inputs, *([] if into is None else [into.collected])]
+
+    def accumulate(row: Sequence[str]) -> None:
+        for line in totals.accumulate(state, row[: len(totals.inputs)]):
+            function.line(line)
+        if into is not None:
+            function.line(f"{state}[-1].append({row[-1]})")
+
     if values or any(aggregate.aggregate in sets.ALL for aggregate in step.aggregates):
-        groups = _emit_table(write, state, names, initial, totals.layout())
-        loop = f"for {state} in {groups}.{'partial_groups' if step.stage == 'partial' else 'groups'}()"
+        table = _TableWriter(write, state, initial, totals.layout())
+        if values:
+            table.emit_groups(names, inputs, accumulate)
+        else:
+            table.emit_only_group()
+            accumulate(inputs)
+        loop = f"for {state} in {table.name}.{'partial_groups' if step.stage == 'partial' else 'groups'}()"
     else:
         function.prologue(f"{state} = {initial}")
+        accumulate(inputs)
         loop = ONCE
-    for line in totals.accumulate(state):
-        function.line(line)
-    if into is not None:
-        function.line(f"{state}[-1].append({into.collected})")
     block.end_rows()
     function.loop(loop)
     for at, group in enumerate(step.groups):
@@ -98,21 +108,51 @@ def _stored_document(write: ExpressionWriter, node: Node) -> DocumentBinding | N
     return binding if isinstance(binding, DocumentBinding) and not binding.has_document else None
 
 
-def _emit_table(write: ExpressionWriter, state: str, names: Sequence[str], initial: str, layout: str) -> str:
-    """Generate the lines that set `state` to the current row's group; return the name of the `GroupTable`."""
-    function, groups, table, left = write.function, write.name("g"), write.name("g"), write.name("n")
-    function.prologue(f"{groups} = GroupTable(run, {layout}); {table} = {groups}.table; {left} = {FIRST_CHECK}")
-    check = f"if not ({left} := {left} - 1): {left} = {groups}.check()"
-    if not names:
-        only = f"{state} = {table}.get(None) or {table}.setdefault(None, {initial})"
-        function.prologue(only)
-        function.line(f"{check}; {only}")
-        return groups
-    keys, key = [write.key(name) for name in names], write.name("t")
-    function.line(check)
-    function.line(f"{state} = {table}.get({key} := ({', '.join(keys)}))")
-    function.line(f"if {state} is None: {table}[{key}] = {state} = {initial}")
-    return groups
+class _TableWriter:
+    """Generates the use of a `GroupTable`: the lines that set `state` to the current row's group."""
+
+    def __init__(self, write: ExpressionWriter, state: str, initial: str, layout: str) -> None:
+        self._write = write
+        self._state = state
+        self._initial = initial
+        self.name, self._table, self._left = name, table, left = write.name("g"), write.name("g"), write.name("n")
+        write.function.prologue(f"{name} = GroupTable(run, {layout}); {table} = {name}.table; {left} = {FIRST_CHECK}")
+        self._check = f"if not ({left} := {left} - 1): {left} = {name}.check()"
+
+    def emit_only_group(self) -> None:
+        """Generate a grouping without keys."""
+        only = f"{self._state} = {self._table}.get(None) or {self._table}.setdefault(None, {self._initial})"
+        self._write.function.prologue(only)
+        self._write.function.line(f"{self._check}; {only}")
+
+    def emit_groups(
+        self, names: Sequence[str], inputs: Sequence[str], accumulate: Callable[[Sequence[str]], None]
+    ) -> None:
+        """Generate a grouping by `names`, and a second loop for the rows that the table defers.
+
+        `accumulate` generates the lines that add a row to its group, from the `inputs` or their deferred values.
+        """
+        write, function = self._write, self._write.function
+        key, partitions, rows = write.name("t"), write.name("g"), write.name("r")
+        function.prologue(f"{partitions} = {self.name}.partitions")
+        defer = f"{partitions}[hash({key}) % {PARTITIONS}].append(({', '.join([*names, *inputs])}))"
+        self._emit_lookup(names, key, f"if {partitions}: {defer}; continue")
+        accumulate(inputs)
+        function.close_loops()
+        deferred = [write.name("t") for _ in inputs]
+        function.loop(f"for {rows} in {self.name}.deferred()")
+        function.line(f"{self._left} = {FIRST_CHECK}")
+        function.loop(f"for {', '.join([*names, *deferred])} in {rows}")
+        self._emit_lookup(names, key)
+        accumulate(deferred)
+
+    def _emit_lookup(self, names: Sequence[str], key: str, *if_absent: str) -> None:
+        line, state, table = self._write.function.line, self._state, self._table
+        line(self._check)
+        line(f"{state} = {table}.get({key} := ({', '.join(map(self._write.key, names))}))")
+        line(f"if {state} is None:")
+        for statement in (*if_absent, f"{table}[{key}] = {state} = {self._initial}"):
+            line(f" {statement}")
 
 
 class AggregateWriter:
@@ -142,6 +182,9 @@ class AggregateWriter:
         ]
         """The initial state of a group."""
         self.initial += [f"{self._aggregator}.new_buffer()", "None"] if self._buffered else []
+        evaluated = direct if self._merges else self._buffered
+        self.inputs = ["1" if aggregate.value is None else write.value(aggregate.value) for aggregate in evaluated]
+        """The expressions that a row contributes."""
 
     def layout(self) -> str:
         """Return the Python name of the `GroupLayout`."""
@@ -149,17 +192,13 @@ class AggregateWriter:
         parts = f"{len(step.groups)}, {self._direct_names!r}, {self._aggregator or None}"
         return self._write.once(f"GroupLayout(run, {parts}, has_into={step.into is not None})")
 
-    def accumulate(self, group: str) -> list[str]:
-        """Return the lines that add a row to a group."""
+    def accumulate(self, group: str, values: Sequence[str]) -> list[str]:
+        """Return the lines that add a row to a group, given the values of its `inputs`."""
         write, lines = self._write, []
-        for aggregate in self._step.aggregates:
-            at = self._direct.get(aggregate.variable.id)
-            if at is not None:
-                value = "1" if aggregate.value is None or not self._merges else write.value(aggregate.value)
-                is_count = aggregate.aggregate in COUNTS
-                lines.append(f"{group}[{at}] += {value}" if is_count else f"{group}[{at}].merge(run, {value})")
+        added = values if self._merges else ["1"] * len(self._direct)
+        for at, name, value in zip(self._direct.values(), self._direct_names, added, strict=True):
+            lines.append(f"{group}[{at}] += {value}" if name in COUNTS else f"{group}[{at}].merge(run, {value})")
         if self._buffered:
-            values = ["1" if aggregate.value is None else write.value(aggregate.value) for aggregate in self._buffered]
             row = values[0] if len(values) == 1 else f"({', '.join(values)})"
             rows = write.name("t")
             lines.append(f"({rows} := {group}[{self._buffer_at}]).append({row})")

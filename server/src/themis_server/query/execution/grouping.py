@@ -4,6 +4,9 @@ Whenever memory is full, the groups are written as a sorted run and the table st
 the pieces of each group together, in the order of their rows. After the first run, values are spilled as they are and
 not accumulated, so that every aggregate sees the same values in the same order as in memory.
 
+If the rows of a group are few and far apart, nearly every row would become a piece. The rest of the input is then
+partitioned by hash, and grouped one partition at a time, which keeps the order of each group's rows.
+
 A group is a list; `codegen.aggregation` describes it.
 """
 
@@ -21,6 +24,7 @@ from themis_server.query.execution.distinct import DistinctCounter
 from themis_server.query.execution.row_buffer import RowBuffer
 from themis_server.query.execution.rows import order_rows
 from themis_server.query.run import Run
+from themis_server.query.spill.rows import PartitionedFile
 from themis_server.query.spill.space import FIRST_CHECK, MemoryWatch
 from themis_server.query.values.arrays import keys_of
 
@@ -28,6 +32,16 @@ _PIECE_VALUES: Final = 1000
 """A group with more buffered or distinct values is written, or sent by a fragment, in several pieces."""
 _SPARSE: Final = 0.75
 """With more groups per row a large table saves little. It then holds only one run, and fits the processor's cache."""
+_PARTITIONED_MIN: Final = 1 / 16
+_PARTITIONED_MAX: Final = 0.98
+"""The groups per row in the first full table at which partitioning pays.
+
+With fewer, the pieces are much smaller than the input. With more, keys hardly repeat, and a group is one piece anyway.
+"""
+PARTITIONS: Final = 61
+"""A prime, because an integer is its own hash."""
+_PARTITION_BUFFER_ROWS: Final = 128 * PARTITIONS
+_PARTITION_BLOCK_BYTES: Final = 16 << 10
 
 Group = list[Any]
 
@@ -120,9 +134,13 @@ class GroupLayout:
 
 
 class GroupTable:
-    """The groups of one execution of a COLLECT. Generated code fills `table` and calls `check`."""
+    """The groups of one execution of a COLLECT.
 
-    __slots__ = ("_layout", "_rows", "_rows_max", "_run", "_spilled", "_watch", "table")
+    Generated code adds each row to `table` or, once there are any, to one of the `partitions`, and calls `check`.
+    At the end of its input it adds the `deferred` rows to the table.
+    """
+
+    __slots__ = ("_deferred", "_layout", "_rows", "_rows_max", "_run", "_spilled", "_watch", "partitions", "table")
 
     def __init__(self, run: Run, layout: GroupLayout) -> None:
         self._run = run
@@ -131,17 +149,43 @@ class GroupTable:
         self._rows = FIRST_CHECK
         self._rows_max = sys.maxsize
         self._spilled: RowBuffer | None = None
+        self._deferred: PartitionedFile | None = None
         self.table: dict[Any, Group] = {}
+        self.partitions: list[list[Any]] = []
 
     def check(self) -> int:
         """Spill if memory is full. Return after how many more rows to call again."""
         if self._rows >= self._rows_max or self._watch.is_full(self._rows):
-            is_sparse = len(self.table) > self._rows * _SPARSE
-            run_rows = self._spill().run_rows
-            self._rows, self._rows_max = 0, run_rows if is_sparse else sys.maxsize
+            self._rows, self._rows_max = 0, self._free_memory()
             self._watch.restart()
         before, self._rows = self._rows, min(self._watch.check_at, self._rows_max)
         return self._rows - before
+
+    def _free_memory(self) -> int:
+        """Write the groups or the buffered rows. Return the most rows to take before the next time."""
+        if self._deferred is not None:
+            self._deferred.flush()
+            return _PARTITION_BUFFER_ROWS
+        is_first, groups_per_row = self._spilled is None, len(self.table) / self._rows
+        run_rows = self._spill().run_rows
+        if is_first and self._layout.columns and _PARTITIONED_MIN < groups_per_row < _PARTITIONED_MAX:
+            assert self._run.spill is not None
+            self._deferred = PartitionedFile(self._run.spill, _PARTITION_BLOCK_BYTES, PARTITIONS)
+            self.partitions += self._deferred.buffers
+            return _PARTITION_BUFFER_ROWS
+        return run_rows if groups_per_row > _SPARSE else sys.maxsize
+
+    def deferred(self) -> Iterator[Iterator[Any]]:
+        """Yield the rows of each partition. Each starts with an empty table, to be checked at `FIRST_CHECK` rows."""
+        file, self._deferred = self._deferred, None
+        if file is None:
+            return
+        file.flush()
+        for partition in range(PARTITIONS):
+            self._spill()
+            self._rows, self._rows_max = FIRST_CHECK, sys.maxsize
+            self._watch.restart()
+            yield file.read(partition)
 
     def _spill(self) -> RowBuffer:
         layout = self._layout

@@ -20,7 +20,7 @@ from itertools import chain, islice, repeat
 from typing import Any, Final
 
 from themis_server.query.execution.rows import Row
-from themis_server.query.spill.rows import RowFile
+from themis_server.query.spill.rows import PartitionedFile, RowFile
 from themis_server.query.spill.space import MemoryWatch, SpillSpace
 
 Entry = tuple[int, Any, bytes]
@@ -136,13 +136,14 @@ class SpilledTable:
         bounds = sorted({*hashes[:: -(len(hashes) // partitions + 1)]})
         size = space.memory_bytes_max // (_PARTITION_SHARE * len(bounds))
         size = min(max(size, _STREAM_BLOCK_BYTES.start), _STREAM_BLOCK_BYTES.stop)
-        probes, keys, matches = RowFile(space, _STREAM_BLOCK_BYTES.stop), RowFile(space, size), RowFile(space, size)
-        key_blocks = self._partition(rows, bounds, probes, keys)
+        probes, matches = RowFile(space, _STREAM_BLOCK_BYTES.stop), RowFile(space, size)
+        keys = PartitionedFile(space, size, len(bounds))
+        self._partition(rows, bounds, probes, keys)
         streams = []
-        for at, numbers in enumerate(key_blocks):
+        for at, high in enumerate(bounds):
             low = bounds[at - 1] + 1 if at else -(1 << 63)
-            table = self._load(self._blocks(low, bounds[at]) if numbers else (), {})
-            written = matches.write(map(table.get, chain.from_iterable(map(keys.read, numbers))))
+            table = self._load(self._blocks(low, high) if keys.has_rows(at) else (), {})
+            written = matches.write(map(table.get, keys.read(at)))
             streams.append(chain.from_iterable(map(matches.read, written)))
             del table
         del keys
@@ -151,17 +152,10 @@ class SpilledTable:
                 yield marshal.loads(match) if match.__class__ is bytes else self._read(match[0]), row
 
     def _partition(
-        self, rows: Iterator[tuple[Any, Row]], bounds: Sequence[int], probes: RowFile, keys: RowFile
-    ) -> list[array[int]]:
-        """Write each row with its partition to `probes`, and its key to `keys`. Return each partition's key blocks."""
-        blocks = [array("q") for _ in bounds]
-        held: list[list[Any]] = [[] for _ in bounds]
-        watch, end = MemoryWatch(self._space), len(bounds)
-
-        def flush() -> None:
-            for numbers, some in zip(blocks, held, strict=True):
-                numbers.extend(keys.write(some))
-                some.clear()
+        self, rows: Iterator[tuple[Any, Row]], bounds: Sequence[int], probes: RowFile, keys: PartitionedFile
+    ) -> None:
+        """Write each row with its partition to `probes`, and its key to `keys`."""
+        held, watch, end = keys.buffers, MemoryWatch(self._space), len(bounds)
 
         def numbered() -> Iterator[tuple[int, Row]]:
             count = 0
@@ -172,13 +166,12 @@ class SpilledTable:
                 yield at, row
                 count += 1
                 if count >= watch.check_at and (watch.is_full(count) or count >= _CHUNK_ROWS):
-                    flush()
+                    keys.flush()
                     watch.restart()
                     count = 0
 
         probes.write(numbered())
-        flush()
-        return blocks
+        keys.flush()
 
 
 def _coalesced(entries: Iterable[Entry]) -> Iterator[tuple[Any, bytes]]:

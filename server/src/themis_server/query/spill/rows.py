@@ -8,8 +8,9 @@ from __future__ import annotations
 
 import pickle
 import sys
+from array import array
 from collections.abc import Iterable, Iterator
-from itertools import islice
+from itertools import chain, islice
 from typing import Any, Final
 
 from themis_server.query.spill.file import SpillFile
@@ -66,3 +67,26 @@ class RowFile:
         """Return the rows of a block."""
         rows: list[Any] = pickle.loads(self._file.read(number))
         return rows
+
+
+class PartitionedFile:
+    """Several sequences of rows in one file. The caller appends to `buffers`, and calls `flush` now and then."""
+
+    def __init__(self, space: SpillSpace, block_bytes: int, partitions: int) -> None:
+        self._file = RowFile(space, block_bytes)
+        self._blocks = [array("q") for _ in range(partitions)]
+        self.buffers: list[list[Any]] = [[] for _ in range(partitions)]
+
+    def flush(self) -> None:
+        """Write and empty the buffers."""
+        for numbers, rows in zip(self._blocks, self.buffers, strict=True):
+            numbers.extend(self._file.write(rows))
+            rows.clear()
+
+    def has_rows(self, partition: int) -> bool:
+        """Whether any rows of a partition were written."""
+        return bool(self._blocks[partition])
+
+    def read(self, partition: int) -> Iterator[Any]:
+        """Return the written rows of a partition, in order."""
+        return chain.from_iterable(map(self._file.read, self._blocks[partition]))

@@ -178,6 +178,50 @@ def test_rows_and_warnings_are_those_of_a_query_in_memory(text: str, checks: int
     assert found.warnings == expected.warnings
 
 
+@pytest.fixture
+def deferred_rows(monkeypatch: pytest.MonkeyPatch) -> list[Any]:
+    """The rows that groupings have read from their partitions."""
+    found, read = [], grouping.PartitionedFile.read
+
+    def observed(file: Any, partition: int) -> list[Any]:
+        rows = list(read(file, partition))
+        found.extend(rows)
+        return rows
+
+    monkeypatch.setattr(grouping.PartitionedFile, "read", observed)
+    return found
+
+
+@pytest.mark.parametrize("nodes", [1, 3])
+@pytest.mark.parametrize(
+    "tail",
+    [
+        "COLLECT k = d.a RETURN k",
+        "COLLECT k = d.a, l = d.b WITH COUNT INTO n RETURN [k, l, n]",
+        "COLLECT k = d.c AGGREGATE n = COUNT(d.a), s = SUM(d.n), u = COUNT_DISTINCT(d.a) RETURN [k, n, s, u]",
+        "COLLECT k = d.a AGGREGATE s = PUSH(FIRST(FOR i IN [d.n] RETURN -i)) INTO g RETURN [k, s, g]",
+        "LIMIT 400 COLLECT k = d.a INTO g = d.n RETURN [k, g]",
+    ],
+)
+def test_a_partitioned_grouping_gives_the_groups_of_one_in_memory(
+    tail: str, nodes: int, deferred_rows: list[Any], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(grouping, "_PARTITIONED_MAX", 2)
+    text, store = f"FOR d IN things {tail}", filled(ClusterStore(nodes) if nodes > 1 else None)
+
+    assert exact(spilled(text, store, tmp_path).rows) == exact(run_query(text, store).rows)
+    assert deferred_rows
+
+
+@pytest.mark.parametrize(("key", "is_partitioned"), [("i", False), ("FLOOR(i / 90)", False), ("i * i % 499", True)])
+def test_only_scattered_groups_are_partitioned(
+    key: str, is_partitioned: bool, deferred_rows: list[Any], tmp_path: Path
+) -> None:
+    found = spilled(f"FOR i IN 1..5000 COLLECT k = {key} WITH COUNT INTO n RETURN n", MemoryStore(), tmp_path, 20)
+
+    assert (sum(found.rows), bool(deferred_rows)) == (5000, is_partitioned)
+
+
 @pytest.mark.parametrize(
     "text",
     [
