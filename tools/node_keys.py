@@ -8,7 +8,6 @@ import tempfile
 from pathlib import Path
 from typing import Final
 
-from themis_server.security.master_keys import create_key_file
 from tools import tree
 
 VARIABLE: Final = "TEST_ENCRYPTED"
@@ -41,6 +40,9 @@ def default_backup_keys() -> list[Path]:
 
 
 def _key_file(path: Path) -> Path:
+    # `./themis demo` imports this module before the server is installed.
+    from themis_server.security.master_keys import create_key_file
+
     if not path.exists():
         path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
         # Of two processes that create it at once, both get the first one's key, complete.

@@ -8,7 +8,8 @@ from pathlib import Path
 import msgspec
 
 from benchmarks.load.rows import Rows
-from tools.demo.entities import FLIGHTS, NAMESPACE, PLANES, EdgeEndpoints, Table, airport_codes, entities
+from tools.demo import NAMESPACE
+from tools.demo.entities import FLIGHTS, PLANES, EdgeEndpoints, Table, airport_codes, entities
 
 ALL: int = FLIGHTS.count
 

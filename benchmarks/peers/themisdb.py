@@ -10,7 +10,7 @@ import msgspec
 
 from benchmarks import servers
 from benchmarks.load.questions import BenchmarkQuery
-from tools.demo.entities import NAMESPACE
+from tools.demo import NAMESPACE
 
 _ROWS_MAX = 1_000
 

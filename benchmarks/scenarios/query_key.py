@@ -14,7 +14,8 @@ from benchmarks.load import flights, requests
 from benchmarks.load.rows import fill
 from benchmarks.load.wrk import Load
 from benchmarks.peers.themisdb import ThemisDb
-from tools.demo.entities import NAMESPACE, PLANES
+from tools.demo import NAMESPACE
+from tools.demo.entities import PLANES
 
 BAR = Threshold(0.6)
 _CONNECTIONS = 16

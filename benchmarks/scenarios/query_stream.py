@@ -14,7 +14,7 @@ from benchmarks.bench import Bench
 from benchmarks.figures import Figure, Series, Threshold
 from benchmarks.load import flights
 from benchmarks.load.rows import fill
-from tools.demo.entities import NAMESPACE
+from tools.demo import NAMESPACE
 
 FIRST_BAR = Threshold(10, at_least=False)
 MEMORY_BAR = Threshold(50, at_least=False)

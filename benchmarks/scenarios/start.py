@@ -9,8 +9,8 @@ from benchmarks import process, servers
 from benchmarks.bench import Bench
 from benchmarks.figures import Figure, Series, Threshold
 from themis import AsyncThemisClient
-from tools.demo import load
-from tools.demo.entities import NAMESPACE, TABLES, EdgeEndpoints, airport_codes
+from tools.demo import NAMESPACE, load
+from tools.demo.entities import TABLES, EdgeEndpoints, airport_codes
 
 EMPTY_BAR = Threshold(2, at_least=False)
 CRASHED_BAR = Threshold(10, at_least=False)

@@ -7,3 +7,5 @@ entities through the SDK, `queries`, `multi_model` and `saved` hold the sample q
 Invariant: an entity's URN and document depend only on its row, so loading is idempotent. The demo uses only the
 server's command line and themis-python.
 """
+
+NAMESPACE = "flights"

@@ -22,9 +22,9 @@ from themis.errors import ThemisError
 from tools import tree
 from tools.cluster import forming, state
 from tools.cluster.state import ClusterError
-from tools.demo import address, load, node, queries, report, saved
+from tools.demo import NAMESPACE, address, load, node, queries, report, saved
 from tools.demo.dataset import DatasetError
-from tools.demo.entities import AIRPORTS, NAMESPACE, TABLES, EdgeEndpoints, airport_codes
+from tools.demo.entities import AIRPORTS, TABLES, EdgeEndpoints, airport_codes
 from tools.progress import seconds
 
 _INTERRUPTED = 130

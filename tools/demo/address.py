@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from tools import tree
-from tools.demo.entities import NAMESPACE
+from tools.demo import NAMESPACE
 
 
 def _note() -> Path:

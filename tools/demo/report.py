@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from tools import tree
-from tools.demo.entities import NAMESPACE
+from tools.demo import NAMESPACE
 from tools.demo.load import LoadResult
 from tools.progress import seconds
 

@@ -2,9 +2,14 @@
 
 from __future__ import annotations
 
+import ast
+import inspect
+import subprocess
+import sys
+
 import pytest
 
-from tools import command
+from tools import command, tree
 
 
 @pytest.mark.parametrize(
@@ -115,3 +120,13 @@ def test_serve_becomes_the_server(monkeypatch: pytest.MonkeyPatch) -> None:
     command.main(["serve", "--data", "x", "--port", "8081", "--", "--log-level", "debug"])
 
     assert become[0][1:] == ["start", "--data", "x", "--port", "8081", "--log-level", "debug"]
+
+
+def test_everything_that_the_command_imports_needs_only_the_standard_library() -> None:
+    """In a fresh clone it runs outside .venv. Some verbs import more when they run."""
+    nodes = ast.walk(ast.parse(inspect.getsource(command)))
+    imports = "\n".join([ast.unparse(node) for node in nodes if isinstance(node, ast.Import | ast.ImportFrom)])
+
+    done = subprocess.run([sys.executable, "-SEc", imports], cwd=tree.ROOT, capture_output=True, text=True, check=False)
+
+    assert (done.returncode, done.stderr) == (0, "")

@@ -14,8 +14,8 @@ import pytest
 from themis import AsyncThemisClient
 from themis.errors import ThemisError
 from themis.transport.message import Request, Response
-from tools.demo import load
-from tools.demo.entities import AIRLINES, AIRPORTS, NAMESPACE, PLANES, EdgeEndpoints
+from tools.demo import NAMESPACE, load
+from tools.demo.entities import AIRLINES, AIRPORTS, PLANES, EdgeEndpoints
 
 Work = Callable[[AsyncThemisClient], Awaitable[Any]]
 

@@ -18,8 +18,8 @@ from pathlib import Path
 import pytest
 
 from tools import ports, tree
-from tools.demo import node
-from tools.demo.entities import NAMESPACE, TABLES, uuid5
+from tools.demo import NAMESPACE, node
+from tools.demo.entities import TABLES, uuid5
 from tools.demo.tests import aql_page
 
 _DEADLINE_S = 120.0
