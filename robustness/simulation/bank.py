@@ -323,7 +323,12 @@ async def _transact(
     for result in (await service.run(context, items, Options(key), provenance, begun)).results:
         assert isinstance(result, Applied), "the accounts have no schema and no constraint"
         outcomes.append(result.outcome)
-    return _Answer(outcomes, {**provenance.session, EPOCH: gateway.shards.routing.topology.table_epoch})
+    return _answer(gateway, outcomes, provenance.session)
+
+
+def _answer(gateway: SimulatedGateway, outcomes: list[Outcome], session: dict[str, int]) -> _Answer:
+    """Add the token table's epoch to the session, as the HTTP layer does in every response."""
+    return _Answer(outcomes, {**session, EPOCH: gateway.shards.routing.topology.table_epoch})
 
 
 def _owner(gateway: SimulatedGateway, uuid: bytes) -> str:
@@ -340,4 +345,4 @@ async def _write_plainly(gateway: SimulatedGateway, *, write: EntityWrite, key: 
     owner = _owner(gateway, write.uuid)
     result, _ = await gateway.shards.mutate(owner, command)
     assert isinstance(result, MutateResult), "no key is used for two requests"
-    return _Answer(list(result.outcomes), {owner: result.version})
+    return _answer(gateway, list(result.outcomes), {owner: result.version})
