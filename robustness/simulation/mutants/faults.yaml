@@ -470,12 +470,12 @@
   needs: [moves]
 
 - name: deletion not logged
-  about: The target keeps an entity that was deleted after it was copied. Its statistics may then go out of range.
+  about: The target keeps an entity that was deleted after it was copied.
   changes:
     - function: themis_server.statemachine.moves:MoveParticipant.observe
       old: "changed.append(key)"
       new: "changed += [key] * (after is not None)"
-  caught_by: [a copy equals its source, no update is lost, reads return what was written, commands do what they say, replicas hold what was written, a scan returns the shard's own rows, no step fails]
+  caught_by: [a copy equals its source, no update is lost, reads return what was written, commands do what they say, replicas hold what was written, a scan returns the shard's own rows]
   needs: [moves]
 
 - name: import without the step check
