@@ -477,6 +477,7 @@
       new: "changed += [key] * (after is not None)"
   caught_by: [a copy equals its source, no update is lost, reads return what was written, commands do what they say, replicas hold what was written, a scan returns the shard's own rows]
   needs: [moves]
+  seed_min: 12  # in seed 11 the fault first drives a shard's statistics out of range
 
 - name: import without the step check
   about: An import that arrives again overwrites newer rows.

@@ -31,7 +31,7 @@ def hunt(mutant: Mutant, first_seed: int = 1) -> Detection:
 
     Passed over are the seeds in which nothing happens that the fault needs.
     """
-    seed, outcome = first_seed - 1, None
+    seed, outcome = max(first_seed, mutant.seed_min) - 1, None
     # Transactions and moves would only slow down the hunt for a fault that does not need them.
     moves = not {"moves", *MOVE_FAULTS}.isdisjoint(mutant.needs)
     transactions = moves or not {"transactions", *TRANSACTION_FAULTS}.isdisjoint(mutant.needs)

@@ -40,6 +40,8 @@ class Mutant(msgspec.Struct, frozen=True):
     """The invariants that may notice; one of them must."""
     seeds: int = 100
     """How many seeds may pass before it is caught."""
+    seed_min: int = 1
+    """Lower seeds are skipped, as when the fault crashes a node there before an invariant can notice."""
     needs: tuple[str, ...] = ()
     """A seed is skipped unless its plan has one of these (`Plan.traits`); empty: every seed is run."""
 
