@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from server.tests.crash_images import crash_image
 from server.tests.process import Fleet, Node, StartFailed, wait_for
 from server.tests.rawhttp import exchange, request
 from themis_server.security.encrypted_files import HEADER_BYTES
@@ -87,7 +88,7 @@ def test_a_torn_last_record_of_the_log_is_cut(fleet: Fleet, cut: int) -> None:
     # A crash in the middle of a log write: the record is not whole, so it was not synced, so it was not applied either.
     node = fleet.start(settings=_QUIET)
     _write(node, 0, 50)
-    shutil.copytree(node.data / "data", fleet.directory / "before")
+    crash_image(node.data / "data", fleet.directory / "before")
     _write(node, 50, 51)
     node.kill()
     shutil.rmtree(node.data / "data")

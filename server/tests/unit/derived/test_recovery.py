@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from server.tests.crash_images import crash_image
 from server.tests.unit.statemachine.harness import SHARD, MachineHarness, delete, put
 from themis_server.derived import feed_position, manifest, recovery
 from themis_server.derived.recovery import DerivedFileRecovery
@@ -72,7 +73,7 @@ class _Node:
 
     async def kill(self) -> None:
         """End the run, and leave the folder as it is now."""
-        copy = shutil.copytree(self.folder, self.folder.with_name("copy"))
+        copy = crash_image(self.folder, self.folder.with_name("copy"))
         await self.lasting.close()
         shutil.rmtree(self.folder)
         copy.rename(self.folder)

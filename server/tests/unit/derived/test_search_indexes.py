@@ -12,6 +12,7 @@ from typing import Any, cast
 
 import pytest
 
+from server.tests.crash_images import crash_image
 from server.tests.unit.derived.test_recovery import _State, _until
 from server.tests.unit.statemachine.harness import SHARD, MachineHarness, delete, put
 from themis_server.derived import manifest, search_index, search_indexes
@@ -87,7 +88,7 @@ class _Node:
     async def kill(self) -> None:
         """End the run, and leave the files as they were at one moment."""
         await self.settle()
-        copy = shutil.copytree(self.data, self.data.with_name("copy"))
+        copy = crash_image(self.data, self.data.with_name("copy"))
         await self.indexes.close()
         shutil.rmtree(self.data)
         copy.rename(self.data)

@@ -14,6 +14,7 @@ from pathlib import Path
 
 import pytest
 
+from server.tests.crash_images import crash_image
 from server.tests.encryption import contents, files_below, files_with, need_extension
 from themis_server import cli
 from themis_server.admin.audit.chain import Chain
@@ -227,7 +228,7 @@ def test_conversion_first_cuts_a_torn_log(tmp_path: Path, key: Encryption) -> No
             overlay = Overlay(stores.log)
             overlay.put(name, value)
             stores.log.write(overlay)
-        path = shutil.copytree(tmp_path / "running", tmp_path / "node")
+        path = crash_image(tmp_path / "running", tmp_path / "node")
     with max((path / "raft").glob("*.log")).open("r+b") as log:
         log.seek(8192)
         log.write(bytes(4096))

@@ -16,6 +16,7 @@ from pathlib import Path
 
 import pytest
 
+from server.tests.crash_images import crash_image
 from server.tests.encryption import contents, files_below, need_extension
 from server.tests.unit.node.test_encryption import new_key, started
 from themis_server import cli
@@ -169,7 +170,7 @@ def copied_at_each_step(path: Path) -> Iterator[list[Path]]:
     copies: list[Path] = []
 
     def copy() -> None:
-        copies.append(shutil.copytree(path, path.with_name(f"killed-{len(copies)}")))
+        copies.append(crash_image(path, path.with_name(f"killed-{len(copies)}")))
 
     with before_each_step(copy, "replace"):
         yield copies

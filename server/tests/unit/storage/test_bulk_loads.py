@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-import contextlib
-import shutil
 from pathlib import Path
 
 import pytest
 
+from server.tests.crash_images import crash_image
 from themis_server.storage import keys, rocks
 from themis_server.storage.engine import CorruptionError, DiskFull, Engine, EngineError, Overlay
 from themis_server.storage.memory import MemoryEngine
@@ -235,23 +234,12 @@ def opened(path: Path) -> RocksEngine:
     return RocksEngine(path / "data", Role.STATE, block_cache_bytes=1 << 20, write_buffer_bytes=1 << 20)
 
 
-def copied(path: Path, copy: Path) -> None:
-    """Copy a data directory as a power failure would leave it, had the disk kept every write."""
-    while True:  # RocksDB removes files beside us
-        before = sorted(path.rglob("*"))
-        with contextlib.suppress(shutil.Error):
-            shutil.copytree(path, copy, ignore=shutil.ignore_patterns("LOCK"))
-            if sorted(path.rglob("*")) == before:
-                return
-        shutil.rmtree(copy)
-
-
 def test_rocksdb_after_a_kill_at_any_slice_repeats_a_replacement_to_the_same_end(tmp_path: Path) -> None:
     engine = opened(tmp_path / "node")
     put(engine, OLD)
     staged_load(engine)
     for number, _ in enumerate(engine.replace(RANGES, "load")):
-        copied(tmp_path / "node", tmp_path / f"copy{number}")
+        crash_image(tmp_path / "node", tmp_path / f"copy{number}")
     engine.close()
 
     assert number >= 3
@@ -268,7 +256,7 @@ def test_rocksdb_keeps_a_replacement_that_was_never_synced(tmp_path: Path) -> No
     put(engine, OLD)
     staged_load(engine)
     replace(engine)
-    copied(tmp_path / "node", tmp_path / "copy")
+    crash_image(tmp_path / "node", tmp_path / "copy")
     engine.close()
     for log in (tmp_path / "copy/data").glob("*.log"):
         log.write_bytes(b"")  # as if nothing of the write-ahead log had reached the disk

@@ -10,6 +10,7 @@ from random import Random
 
 import pytest
 
+from server.tests.crash_images import crash_image
 from themis_server.storage.binding import Binding
 from themis_server.storage.engine import CorruptionError, Overlay
 from themis_server.storage.rocks import RocksEngine
@@ -31,7 +32,7 @@ def crash(path: Path, role: Role, binding: Binding) -> None:
             overlay = Overlay(engine)
             overlay.put(key, value)
             engine.write(overlay)
-        shutil.copytree(path.with_name("running"), path)
+        crash_image(path.with_name("running"), path)
 
 
 def type_offsets(content: bytes) -> Iterator[int]:

@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 
+from server.tests.crash_images import crash_image
 from server.tests.encryption import encrypting_binding, files_below, files_with
 from themis_server.security.data_keys import DataKeys
 from themis_server.security.encrypted_files import HEADER_BYTES, data_key_number
@@ -147,7 +148,7 @@ def test_content_behind_a_damaged_header_is_not_dropped(
 ) -> None:
     with closing(RocksEngine(tmp_path / "db", role, binding=encrypted)) as engine:
         put(engine, b"a")
-        shutil.copytree(tmp_path / "db", tmp_path / "copy")
+        crash_image(tmp_path / "db", tmp_path / "copy")
     log = max((tmp_path / "copy").glob("*.log"))
     damaged = bytearray(log.read_bytes())
     damaged[at] ^= 2
@@ -165,7 +166,7 @@ def test_unwritten_zeros_are_told_from_ciphertext(
 ) -> None:
     with closing(RocksEngine(tmp_path / "db", role, binding=encrypted)) as engine:
         put(engine, b"a")
-        shutil.copytree(tmp_path / "db", tmp_path / "copy")
+        crash_image(tmp_path / "db", tmp_path / "copy")
     log = max((tmp_path / "copy").glob("*.log"))
     content = encrypted.read(log)
     monkeypatch.setattr(os, "fsync", lambda _: None)  # for speed
@@ -204,7 +205,7 @@ def test_no_key_and_offset_is_used_twice(tmp_path: Path, encrypted: Binding) -> 
                 observe(path)
                 step()
                 observe(path)
-            path = shutil.copytree(path, tmp_path / str(crash))
+            path = crash_image(path, tmp_path / str(crash))
         torn = max(path.glob("*.log"))
         with torn.open("r+b") as log:
             log.seek(10 * 4096)

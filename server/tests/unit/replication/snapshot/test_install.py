@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import contextlib
-import shutil
 from collections.abc import Callable
 from pathlib import Path
 
 import pytest
 
+from server.tests.crash_images import crash_image
 from server.tests.unit.replication.snapshot.states import (
     GROUP,
     INDEX,
@@ -287,26 +287,15 @@ def opened(path: Path) -> tuple[RocksEngine, RocksEngine]:
     return log, RocksEngine(path / "data", Role.STATE, block_cache_bytes=1 << 20, write_buffer_bytes=1 << 20)
 
 
-def copied(path: Path, copy: Path) -> None:
-    """Copy a data directory as a power failure would leave it, had the disk kept every write."""
-    while True:  # RocksDB removes files beside us
-        before = sorted(path.rglob("*"))
-        with contextlib.suppress(shutil.Error):
-            shutil.copytree(path, copy, ignore=shutil.ignore_patterns("LOCK"))
-            if sorted(path.rglob("*")) == before:
-                return
-        shutil.rmtree(copy)
-
-
 @pytest.mark.parametrize("unsynced_lost", [False, True])
 def test_rocksdb_after_a_crash_at_any_step(tmp_path: Path, unsynced_lost: bool) -> None:
     log, state = opened(tmp_path / "node")
     at = InstallHarness(log, state)
     slices = install(at.log, at.state, GROUP, at.staged, raft_snapshot(at.staged.manifest), HARD_STATE)
-    copied(tmp_path / "node", tmp_path / "copy0")
+    crash_image(tmp_path / "node", tmp_path / "copy0")
     steps = 0
     for steps, _ in enumerate(slices, 1):
-        copied(tmp_path / "node", tmp_path / f"copy{steps}")
+        crash_image(tmp_path / "node", tmp_path / f"copy{steps}")
     log.close()
     state.close()
     synced = {file.name: file.read_bytes() for file in (tmp_path / "copy0/data").glob("*.log")}
