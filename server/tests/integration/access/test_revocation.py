@@ -41,7 +41,8 @@ def _uploaded(caller: Caller) -> str:
 
 def test_losing_a_namespace_ends_only_the_work_that_has_read_it(tenants: Tenants) -> None:
     ann = tenants.root.new_user("reader shop", "reader rival")
-    texts = {"stays": _ALL, "ends": f"FOR d IN docs RETURN DOCUMENT('{urn('rival')}')"}
+    # No other test runs these texts: a repeated query runs inline, and its download then needs every namespace.
+    texts = {"stays": "FOR kept IN docs RETURN kept", "ends": f"FOR d IN docs RETURN DOCUMENT('{urn('rival')}')"}
     cursors = {name: ann.query(text, batch_size=1, query_id=name).json()["cursor"] for name, text in texts.items()}
     downloads = {
         name: ann.ok("POST", "/query/exports", {"query": text, "namespace": "shop"})["path"]
