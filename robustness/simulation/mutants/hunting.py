@@ -46,12 +46,16 @@ def hunt(mutant: Mutant, first_seed: int = 1) -> Detection:
     return Detection(mutant, mutant.seeds, None, None)
 
 
+def hardest_first(mutants: Iterable[Mutant]) -> list[Mutant]:
+    """Return mutants in the order in which their hunts begin."""
+    return sorted(mutants, key=lambda mutant: -mutant.seeds)
+
+
 @contextmanager
 def hunted(mutants: Iterable[Mutant], first_seed: int = 1) -> Iterator[dict[str, Future[Detection]]]:
     """Hunt many mutants on all cores; yield what comes of each, by its name. Those that take longest begin first."""
     with ProcessPoolExecutor(os.cpu_count() or 1) as pool:
-        hardest_first = sorted(mutants, key=lambda mutant: -mutant.seeds)
         try:
-            yield {mutant.name: pool.submit(hunt, mutant, first_seed) for mutant in hardest_first}
+            yield {mutant.name: pool.submit(hunt, mutant, first_seed) for mutant in hardest_first(mutants)}
         finally:
             pool.shutdown(cancel_futures=True)

@@ -7,7 +7,7 @@ from concurrent.futures import Future
 
 import pytest
 
-from robustness.simulation.mutants.hunting import Detection, hunted
+from robustness.simulation.mutants.hunting import Detection, hardest_first, hunted
 from robustness.simulation.mutants.planting import Change, Mutant, PlantingError, load, planted
 from themis_server.replication.log import Log
 from tools.matrices import sample
@@ -22,8 +22,9 @@ def catches() -> Iterator[dict[str, Future[Detection]]]:
         yield found
 
 
+# In the order of the hunts, so that a test waits for its own alone.
 @pytest.mark.timeout(600)
-@pytest.mark.parametrize("mutant", sample(MUTANTS), ids=lambda mutant: mutant.name.replace(" ", "-"))
+@pytest.mark.parametrize("mutant", hardest_first(sample(MUTANTS)), ids=lambda mutant: mutant.name.replace(" ", "-"))
 def test_a_planted_fault_is_caught_and_nothing_else(mutant: Mutant, catches: dict[str, Future[Detection]]) -> None:
     catch = catches[mutant.name].result()
 
