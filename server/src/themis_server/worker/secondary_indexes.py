@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import heapq
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain, islice
 from operator import itemgetter
 from typing import Final
@@ -14,6 +14,7 @@ from themis_server.indexes.secondary.layouts import IndexLayout, decode
 from themis_server.indexes.secondary.lookup import document_keys, is_complete, shard_keys
 from themis_server.storage import keys
 from themis_server.storage.pages import STEP, PagedReader, Pair, entities_at, paged, values_at
+from themis_server.storage.read_ahead import read_ahead
 
 _BATCH_MAX: Final = 256
 _SECOND_ORDERED_BATCH: Final = 8
@@ -26,8 +27,6 @@ _MATCHES_ALWAYS_ALLOWED: Final = 1000
 _EXCERPTS_BYTES_MAX: Final = 32 << 20
 """The most covering data to buffer; beyond it the documents are fetched in small batches."""
 _TIES_MAX: Final = 10_000
-_ROW_BYTES: Final = 200
-"""The memory of a row beyond its document."""
 _UUID_BYTES: Final = 16
 _COUNT_BYTES: Final = 8
 _ENTRY_AT: Final = len(keys.index_prefix(0, 0, 0))
@@ -135,11 +134,16 @@ class IndexReader:
 
     def scan_ordered(
         self, collection: int, index: int, span: Span, order: ScanOrder
-    ) -> Iterator[Iterator[Pair] | None] | None:
+    ) -> Iterator[Iterable[Pair] | None] | None:
         """Implement `query.store.Store.ordered_index_scan`; None if the index is incomplete."""
-        return self._ordered(collection, index, span, order) if self._is_complete(collection, index) else None
+        if not self._is_complete(collection, index):
+            return None
+        batches = self._ordered_keys(collection, index, span, order)
+        if order.read_ahead_bytes:
+            return read_ahead(self._state, batches, order.read_ahead_bytes)
+        return (None if wanted is None else entities_at(self._state, wanted) for wanted in batches)
 
-    def _ordered(self, collection: int, index: int, span: Span, order: ScanOrder) -> Iterator[Iterator[Pair] | None]:
+    def _ordered_keys(self, collection: int, index: int, span: Span, order: ScanOrder) -> Iterator[list[bytes] | None]:
         """Merge the shards lazily. Each first gives little more than its share of what is wanted."""
         _, prefixes = shard_keys(self._shards, collection, index)
         size, growing = min(max(order.wanted, 1), _BATCH_MAX), _SECOND_ORDERED_BATCH
@@ -155,16 +159,9 @@ class IndexReader:
                 if len(batch) > entries_max:
                     yield None
                     return
-            wanted = document_keys(batch)
-            yield entities_at(self._state, wanted)
+            yield document_keys(batch)
             batch = [] if following is None else [following, *islice(entries, growing - 1)]
-            is_large = growing >= _BATCH_MAX and order.batch_bytes
-            growing = min(2 * growing, self._capacity(wanted, order.batch_bytes) if is_large else _BATCH_MAX)
-
-    def _capacity(self, wanted: list[bytes], size: int) -> int:
-        """Return how many documents like these take `size` bytes of memory."""
-        sample = [len(stored or b"") + _ROW_BYTES for stored in self._state.multi_get(wanted[:STEP])]
-        return max(size * len(sample) // sum(sample), _BATCH_MAX)
+            growing = min(2 * growing, _BATCH_MAX)
 
     def _is_complete(self, collection: int, index: int) -> bool:
         return is_complete(self._state, self._shards, collection, index)

@@ -196,8 +196,8 @@ class ScanOrder(NamedTuple):
     descends: bool
     wanted: int
     """How many documents will probably be needed."""
-    batch_bytes: int = 0
-    """If everything will be read, the memory to which batches may grow."""
+    read_ahead_bytes: int = 0
+    """If everything will be read, the memory for documents that are not yet due."""
 
 
 class IndexCondition(NamedTuple):

@@ -20,8 +20,8 @@ from themis_server.query.values.order import compare
 from themis_server.storage.pages import Pair, paged
 
 _FIRST_BATCH: Final = 16
-_BATCH_SHARE: Final = 6
-"""Batches grow to this fraction of the memory limit. Each is read in scan order, so large ones share disk blocks."""
+_READ_AHEAD_SHARE: Final = 3
+"""Documents are read ahead into this fraction of the memory that is free at the start."""
 _STREAMED_MIN: Final = 1000
 _STREAMED_SHARE: Final = 64
 """If only some attributes are needed, scanning and sorting them is several times faster than looking each document up.
@@ -47,8 +47,8 @@ class IncrementalSort:
         everything = spans(self._index, IndexCondition([], None, None, False, False))
         assert everything is not None
         spill = self._run.spill
-        batch_bytes = 0 if spill is None else spill.memory_bytes_max // _BATCH_SHARE
-        order = ScanOrder(0, self._columns, self._descends, _FIRST_BATCH, batch_bytes)
+        free_bytes = 0 if spill is None else max(spill.memory_bytes_max - spill.memory_bytes(), 0)
+        order = ScanOrder(0, self._columns, self._descends, _FIRST_BATCH, free_bytes // _READ_AHEAD_SHARE)
         batches = self._run.store.ordered_index_scan(collection, self._index.number, everything[0], order)
         if batches is None:
             return None
