@@ -5,9 +5,7 @@ the pieces of each group together, in the order of their rows. After the first r
 not accumulated, so that every aggregate sees the same values in the same order as in memory.
 
 If the rows of a group are few and far apart, nearly every row would become a piece. The rest of the input is then
-partitioned by hash, and grouped one partition at a time, which keeps the order of each group's rows. If the first
-rows forecast far more groups than fit, that begins at once: a table beyond the processor's cache costs more than
-partitions do. The groups so far then stay in the table, and the partitions in memory while they are small.
+partitioned by hash, and grouped one partition at a time, which keeps the order of each group's rows.
 
 A group is a list; `codegen.aggregation` describes it.
 """
@@ -27,7 +25,7 @@ from themis_server.query.execution.row_buffer import RowBuffer
 from themis_server.query.execution.rows import order_rows
 from themis_server.query.run import Run
 from themis_server.query.spill.rows import PartitionedFile
-from themis_server.query.spill.space import FIRST_CHECK, MemoryWatch, SpillSpace
+from themis_server.query.spill.space import FIRST_CHECK, MemoryWatch
 from themis_server.query.values.arrays import keys_of
 
 _PIECE_VALUES: Final = 1000
@@ -44,14 +42,6 @@ PARTITIONS: Final = 61
 """A prime, because an integer is its own hash."""
 _PARTITION_BUFFER_ROWS: Final = 128 * PARTITIONS
 _PARTITION_BLOCK_BYTES: Final = 16 << 10
-_FORECAST_GROUPS: Final = 8192
-"""The size of the table at which the number of all groups is estimated."""
-_REPEATS_MIN: Final = 16
-"""With fewer repeated keys until then, there is no estimate: nearly all keys may be distinct."""
-_BUFFERING_GROUP_BYTES: Final = 1000
-"""The memory to which a group grows if it keeps its rows' values."""
-_SPOOL_SHARE: Final = 8
-"""The fraction of the memory limit that partitions take before they go to disk, unless memory has been full."""
 
 Group = list[Any]
 
@@ -69,7 +59,6 @@ class GroupLayout:
         self._direct = dict(enumerate(direct, columns))
         self._buffer_at = columns + len(direct)
         self._has_into = has_into
-        self.keeps_values = has_into or aggregator is not None
         names = self._direct if aggregator is None else dict(enumerate(aggregator.names))
         self._sets = {at: name for at, name in names.items() if name in sets.ALL}
         """The aggregates over distinct values, by their positions among a group's accumulators."""
@@ -151,24 +140,12 @@ class GroupTable:
     At the end of its input it adds the `deferred` rows to the table.
     """
 
-    __slots__ = (
-        "_deferred",
-        "_is_forecast_due",
-        "_layout",
-        "_rows",
-        "_rows_max",
-        "_run",
-        "_spilled",
-        "_watch",
-        "partitions",
-        "table",
-    )
+    __slots__ = ("_deferred", "_layout", "_rows", "_rows_max", "_run", "_spilled", "_watch", "partitions", "table")
 
     def __init__(self, run: Run, layout: GroupLayout) -> None:
         self._run = run
         self._layout = layout
         self._watch = MemoryWatch(run.spill)
-        self._is_forecast_due = layout.keeps_values
         self._rows = FIRST_CHECK
         self._rows_max = sys.maxsize
         self._spilled: RowBuffer | None = None
@@ -181,68 +158,38 @@ class GroupTable:
         if self._rows >= self._rows_max or self._watch.is_full(self._rows):
             self._rows, self._rows_max = 0, self._free_memory()
             self._watch.restart()
-        elif self._is_forecast_due and len(self.table) >= _FORECAST_GROUPS:
-            self._forecast()
         before, self._rows = self._rows, min(self._watch.check_at, self._rows_max)
         return self._rows - before
 
-    def _forecast(self) -> None:
-        """Start partitioning if the table is set to outgrow memory.
-
-        Among n random draws from g keys, about n * n / 2g repeat. Skewed or clustered keys give a lower estimate.
-        """
-        self._is_forecast_due = False
-        space, groups = self._run.spill, len(self.table)
-        repeats = self._rows - groups
-        if space is None or repeats < _REPEATS_MIN:
-            return
-        if groups * groups / (2 * repeats) * _BUFFERING_GROUP_BYTES > space.threshold_bytes:
-            self._start_partitions(space, space.memory_bytes_max // _SPOOL_SHARE)
-            self._rows, self._rows_max = 0, _PARTITION_BUFFER_ROWS
-            self._watch.restart()
-
-    def _start_partitions(self, space: SpillSpace, spool_bytes: int = 0) -> None:
-        self._deferred = PartitionedFile(space, _PARTITION_BLOCK_BYTES, PARTITIONS, spool_bytes)
-        self.partitions += self._deferred.buffers
-
     def _free_memory(self) -> int:
         """Write the groups or the buffered rows. Return the most rows to take before the next time."""
-        space = self._run.spill
-        assert space is not None
         if self._deferred is not None:
             self._deferred.flush()
-            if self.table and space.memory_bytes() > space.threshold_bytes:
-                self._spill()
             return _PARTITION_BUFFER_ROWS
-        is_first, groups_per_row = self._spilled is None and not self.partitions, len(self.table) / self._rows
+        is_first, groups_per_row = self._spilled is None, len(self.table) / self._rows
         run_rows = self._spill().run_rows
         if is_first and self._layout.columns and _PARTITIONED_MIN < groups_per_row < _PARTITIONED_MAX:
-            self._start_partitions(space)
+            assert self._run.spill is not None
+            self._deferred = PartitionedFile(self._run.spill, _PARTITION_BLOCK_BYTES, PARTITIONS)
+            self.partitions += self._deferred.buffers
             return _PARTITION_BUFFER_ROWS
         return run_rows if groups_per_row > _SPARSE else sys.maxsize
 
     def deferred(self) -> Iterator[Iterator[Any]]:
-        """Yield the deferred rows: at once if all is in memory, else a partition at a time, each to an empty table.
-
-        Each time, the table is to be checked after `FIRST_CHECK` rows.
-        """
+        """Yield the rows of each partition. Each starts with an empty table, to be checked at `FIRST_CHECK` rows."""
         file, self._deferred = self._deferred, None
         if file is None:
             return
         file.flush()
-        partitions = map(file.read, range(PARTITIONS))
-        is_in_memory = file.is_in_memory and self._spilled is None
-        for rows in [chain.from_iterable(partitions)] if is_in_memory else partitions:
-            if not is_in_memory:
-                self._spill()
+        for partition in range(PARTITIONS):
+            self._spill()
             self._rows, self._rows_max = FIRST_CHECK, sys.maxsize
             self._watch.restart()
-            yield rows
+            yield file.read(partition)
 
     def _spill(self) -> RowBuffer:
         layout = self._layout
         if self._spilled is None:
-            self._is_forecast_due = False
             self._spilled = RowBuffer(self._run, (False,) * layout.columns)
             if layout.aggregator is not None:
                 layout.aggregator.set_flushing(False)

@@ -27,11 +27,8 @@ class SpillFile:
     dropped, and at the end of the query at the latest. Methods raise `QueryError` if the disk fails or is full.
     """
 
-    def __init__(self, space: SpillSpace, spool_bytes: int = 0) -> None:
-        """The first blocks stay in memory, until they have `spool_bytes`."""
+    def __init__(self, space: SpillSpace) -> None:
         self._space = space
-        self._spool: list[bytes] = []
-        self._spool_room = spool_bytes
         self._key = secrets.token_bytes(KEY_BYTES) if space.is_encrypted else None
         self._offsets = offsets = array("q", [0])
         try:
@@ -47,14 +44,10 @@ class SpillFile:
         space.files.add(self)
 
     def __len__(self) -> int:
-        return len(self._spool) + len(self._offsets) - 1
+        return len(self._offsets) - 1
 
     def append(self, block: bytes) -> None:
         """Write the next block."""
-        if self._spool_room > 0:
-            self._spool.append(block)
-            self._spool_room -= len(block)
-            return
         self._space.charge(len(block))
         offset = self._offsets[-1]
         self._offsets.append(offset + len(block))  # first, so that no offset is used again after a failure
@@ -68,9 +61,6 @@ class SpillFile:
 
     def read(self, number: int) -> memoryview:
         """Return a block."""
-        if number < len(self._spool):
-            return memoryview(self._spool[number])
-        number -= len(self._spool)
         offset = self._offsets[number]
         try:
             return self._crypt(os.pread(self._file.fileno(), self._offsets[number + 1] - offset, offset), offset)

@@ -23,10 +23,8 @@ _OVERSIZE: Final = 3
 class RowFile:
     """A spill file whose blocks are lists of rows."""
 
-    def __init__(
-        self, space: SpillSpace, block_bytes: int, block_rows_max: int = sys.maxsize, spool_bytes: int = 0
-    ) -> None:
-        self._file = SpillFile(space, spool_bytes)
+    def __init__(self, space: SpillSpace, block_bytes: int, block_rows_max: int = sys.maxsize) -> None:
+        self._file = SpillFile(space)
         self._block_bytes = block_bytes
         self._block_rows = 1
         self._block_rows_max = block_rows_max
@@ -74,16 +72,10 @@ class RowFile:
 class PartitionedFile:
     """Several sequences of rows in one file. The caller appends to `buffers`, and calls `flush` now and then."""
 
-    def __init__(self, space: SpillSpace, block_bytes: int, partitions: int, spool_bytes: int = 0) -> None:
-        self._file = RowFile(space, block_bytes, spool_bytes=spool_bytes)
-        self._spool_bytes = spool_bytes
+    def __init__(self, space: SpillSpace, block_bytes: int, partitions: int) -> None:
+        self._file = RowFile(space, block_bytes)
         self._blocks = [array("q") for _ in range(partitions)]
         self.buffers: list[list[Any]] = [[] for _ in range(partitions)]
-
-    @property
-    def is_in_memory(self) -> bool:
-        """Whether all written rows fit the spool."""
-        return self._file.size <= self._spool_bytes
 
     def flush(self) -> None:
         """Write and empty the buffers."""

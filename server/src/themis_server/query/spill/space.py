@@ -1,6 +1,6 @@
 """The memory and disk budget of a query's blocking operators.
 
-Memory is measured, not estimated, so rows of any shape count for what they take.
+Memory is measured, not estimated, so rows of any shape count for what they take, and a query that fits never spills.
 """
 
 from __future__ import annotations
@@ -58,11 +58,6 @@ class SpillSpace:
         self._reserve = reserve
         self._granted_bytes = 0
 
-    @property
-    def threshold_bytes(self) -> float:
-        """The memory in use from which operators spill."""
-        return self.memory_bytes_max * _SPILL_AT
-
     def charge(self, size: int) -> None:
         """Account for a block that is about to be written."""
         if self.written_bytes + size > self._granted_bytes:
@@ -109,7 +104,7 @@ class MemoryWatch:
         if self._before is None:
             self._before = used
         grown = used - self._before
-        if used + grown * (weight - 1) > space.threshold_bytes:
+        if used + grown * (weight - 1) > space.memory_bytes_max * _SPILL_AT:
             if grown * weight > space.memory_bytes_max * _GROWTH_MIN:
                 # The allocator may keep what is freed. The next rows then show no growth, and are counted instead.
                 self._rows_max = min(self._rows_max, max(rows * 3 // 4, FIRST_CHECK))

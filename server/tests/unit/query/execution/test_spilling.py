@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import errno
 import os
-from itertools import chain, count, repeat
 from pathlib import Path
 from random import Random
 from typing import Any
@@ -221,44 +220,6 @@ def test_only_scattered_groups_are_partitioned(
     found = spilled(f"FOR i IN 1..5000 COLLECT k = {key} WITH COUNT INTO n RETURN n", MemoryStore(), tmp_path, 20)
 
     assert (sum(found.rows), bool(deferred_rows)) == (5000, is_partitioned)
-
-
-@pytest.mark.parametrize("full_after", [None, 40, 70, 150])
-@pytest.mark.parametrize("size", [2000, 30_000])
-def test_early_partitions_keep_the_order_of_each_group_wherever_memory_fills(
-    size: int, full_after: int | None, deferred_rows: list[Any], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(grouping, "_FORECAST_GROUPS", 300)
-    keys, expected = Random(0).choices(range(1000), k=size), {}
-    for at, key in enumerate(keys):
-        expected.setdefault(key, []).append(at)
-    used = repeat(0) if full_after is None else chain(repeat(0, full_after), count(1 << 20, 1 << 12))
-    space = SpillSpace(tmp_path, 1 << 20, lambda: next(used), lambda held, written: None)
-    text = f"FOR i IN 0..{size - 1} COLLECT k = @keys[i] AGGREGATE p = PUSH(i) INTO g = i RETURN [k, p, g]"
-
-    found = run_query(text, MemoryStore(), {"keys": keys}, spill=space)
-
-    assert found.rows == [[key, rows, rows] for key, rows in sorted(expected.items())]
-    assert size / 2 < len(deferred_rows) < size
-    if full_after is None:
-        assert bool(space.written_bytes) == (size > 2000), "small partitions stay in memory"
-
-
-@pytest.mark.parametrize(
-    ("groups", "tail"),
-    [(400, "AGGREGATE n = SUM(1)"), (10**9, "AGGREGATE n = SUM(1)"), (1000, "WITH COUNT INTO n")],
-    ids=["groups that fit", "distinct keys", "counts"],
-)
-def test_other_groupings_are_not_partitioned_early(
-    groups: int, tail: str, deferred_rows: list[Any], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(grouping, "_FORECAST_GROUPS", 300)
-    space = SpillSpace(tmp_path, 1 << 20, lambda: 0, lambda held, written: None)
-    params = {"keys": Random(0).choices(range(groups), k=5000)}
-
-    found = run_query(f"FOR i IN @keys COLLECT k = i {tail} RETURN n", MemoryStore(), params, spill=space)
-
-    assert (sum(found.rows), deferred_rows) == (5000, [])
 
 
 @pytest.mark.parametrize(
