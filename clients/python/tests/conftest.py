@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import signal
-import socket
 import subprocess
 import sys
 import threading
@@ -19,7 +18,7 @@ import pytest
 
 from clients.python.tests.scripted_server import ScriptedServer
 from themis import AsyncThemisClient, ThemisClient
-from tools import node_keys
+from tools import node_keys, ports
 
 Connect = Callable[..., Any]
 
@@ -139,9 +138,7 @@ def cluster() -> Iterator[ScriptedServer]:
 def endpoint(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
     """A node on an empty directory."""
     data = tmp_path_factory.mktemp("node")
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        port = probe.getsockname()[1]
+    port = ports.single()
     command = [sys.executable, "-m", "themis_server.cli", "start", "--data", str(data / "d"), "--port", str(port)]
     program = Path(sys.executable).with_name("themis-server")
     command[:3] = [str(program)] if program.exists() else command[:3]

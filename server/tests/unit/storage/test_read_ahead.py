@@ -14,7 +14,7 @@ KEYS = [number.to_bytes(16) for number in Random(0).sample(range(4000), 4000)]
 BATCHES = [sorted(KEYS[at : at + 10]) for at in range(0, len(KEYS), 10)]
 
 
-class Reader:
+class RecordingKeyReader:
     def __init__(self, values):
         self.values = values
         self.read = []
@@ -29,14 +29,14 @@ def test_batches_are_those_of_single_lookups(bytes_max):
     values = {key: key * (at % 50) for at, key in enumerate(KEYS) if at % 77}
     batches = [*BATCHES, [], BATCHES[-1]]
 
-    *found, end = read_ahead(Reader(values), iter([*batches, None]), bytes_max)
+    *found, end = read_ahead(RecordingKeyReader(values), iter([*batches, None]), bytes_max)
 
     assert list(map(list, found)) == [[(key, values[key]) for key in batch if key in values] for batch in batches]
     assert end is None
 
 
 def test_each_key_is_read_once_in_few_ascending_passes():
-    reader = Reader(dict.fromkeys(KEYS, bytes(100)))
+    reader = RecordingKeyReader(dict.fromkeys(KEYS, bytes(100)))
 
     assert sum(len(list(batch)) for batch in read_ahead(reader, iter(BATCHES), 300_000)) == len(KEYS)
 
@@ -46,7 +46,7 @@ def test_each_key_is_read_once_in_few_ascending_passes():
 
 @pytest.mark.parametrize("taken", [1, 2, 8, 100])
 def test_stopping_early_wastes_less_than_was_used(taken):
-    reader = Reader(dict.fromkeys(KEYS, b"a"))
+    reader = RecordingKeyReader(dict.fromkeys(KEYS, b"a"))
 
     used = sum(len(list(batch)) for batch in islice(read_ahead(reader, iter(BATCHES), 1 << 30), taken))
 
@@ -55,7 +55,7 @@ def test_stopping_early_wastes_less_than_was_used(taken):
 
 def test_memory_is_bounded_when_entities_suddenly_grow():
     values = {key: bytes(1 if at < 2000 else 10_000) for at, key in enumerate(KEYS)}
-    reader, returned = Reader(values), set()
+    reader, returned = RecordingKeyReader(values), set()
 
     for batch in read_ahead(reader, iter(BATCHES), 500_000):
         returned.update(key for key, _ in batch)
