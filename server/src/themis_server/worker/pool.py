@@ -79,6 +79,10 @@ class WorkerPool:
 
     async def start(self) -> None:
         """Start the fork server if it is not running."""
+        # Cancelling would not stop the thread that spawns, and its process would never be reaped.
+        await asyncio.shield(self._start())
+
+    async def _start(self) -> None:
         async with self._starting:
             if self._control is not None or self._closed:
                 return
