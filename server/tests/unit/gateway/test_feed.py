@@ -304,6 +304,16 @@ async def waiting(node, since):
     return asyncio.wait_for(poll, 20)
 
 
+async def test_a_read_that_was_slow_before_its_wait_still_returns_the_write_that_wakes_it(monkeypatch):
+    monkeypatch.setattr(reader, "_WORK_S", 0)
+    async with InProcess() as node:
+        await put(node, "a")
+        poll = await waiting(node, await now(node))
+        await put(node, "b")
+        assert [change.key for change in (await poll).changes] == ["b"]
+        node.gateway.feeds.close()
+
+
 async def test_closing_ends_a_wait_and_refuses_further_reads():
     async with InProcess() as node:
         await put(node, "a")

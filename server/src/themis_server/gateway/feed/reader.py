@@ -171,12 +171,14 @@ class FeedReader:
             if builder.is_full or (builder.changes and not was_listing):
                 break
             idle_since_s = self._now_s()
+            if behind and idle_since_s - began_s - waited_s >= _WORK_S:
+                break
             if not behind and idle_since_s < began_s + wait_s:
                 versions = {group: cursor.version for group, cursor in cursors.items()}
                 left_s = began_s + wait_s - idle_since_s
                 behind = await self._watcher.wait(builder.collection.id, versions, read_under, left_s)
                 waited_s += self._now_s() - idle_since_s
-            if not behind or self._now_s() - began_s - waited_s >= _WORK_S:
+            if not behind:
                 break
         return Batch(builder.changes, builder.position(), not behind, waited_s)
 
