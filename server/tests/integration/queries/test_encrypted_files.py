@@ -74,6 +74,8 @@ def test_derived_files_show_nothing_once_encrypted_and_outlast_kills(fleet: Flee
     ]
     for start in range(0, COUNT, 2500):
         Asking(node).ask("FOR d IN @all INSERT d INTO patients", params={"all": documents[start : start + 2500]})
+    # Intents that are resolved during a build would give the index a second segment.
+    wait_for(lambda: metric(Asking(node), "themis_write_intents") == 0, "the resolution of the write intents")
     check_all_kinds(node)
     assert metric(Asking(node), "themis_decrypted_bytes") == 0
     node.kill()
