@@ -7,7 +7,6 @@ import json
 import os
 import re
 import signal
-import socket
 import subprocess
 import sys
 import time
@@ -19,6 +18,7 @@ import pytest
 
 from clients.python.tests.terminal import CTRL_C, CTRL_D, ENTER, TAB, Terminal
 from themis import ThemisClient
+from tools import ports
 
 pytestmark = [
     pytest.mark.skipif(importlib.util.find_spec("themis_server") is None, reason="themis-server is not installed"),
@@ -53,14 +53,6 @@ def shell(url: str, home: Path, *flags: str, **environment: str) -> Iterator[Ter
     with Terminal(line, environment={"XDG_STATE_HOME": str(home), **environment}) as terminal:
         terminal.wait_for(PROMPT)
         yield terminal
-
-
-@pytest.fixture
-def unused_port() -> int:
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        port: int = probe.getsockname()[1]
-        return port
 
 
 def running(url: str) -> list[str]:
@@ -139,7 +131,8 @@ def test_json_is_one_array_for_each_query(shop: str) -> None:
     assert json.loads(run_shell(shop, "--format", "json", "-c", "FOR i IN [] RETURN i").stdout) == []
 
 
-def test_a_dead_server_is_a_failure_that_names_it(unused_port: int) -> None:
+def test_a_dead_server_is_a_failure_that_names_it() -> None:
+    unused_port = ports.single()
     answer = run_shell(f"http://127.0.0.1:{unused_port}", "-c", "RETURN 1")
 
     assert answer.returncode == 1
