@@ -49,6 +49,13 @@ class Asking:
         (line,) = [line for line in text.splitlines() if line.startswith('themis_queries_total{end="brief"}')]
         return float(line.split()[-1])
 
+    def wait_for_intents(self) -> None:
+        """Wait until the acknowledged writes are resolved: an index that is built meanwhile gets a second segment."""
+        wait_for(
+            lambda: b"themis_write_intents 0" in self.client.call("getMetrics", expect=200).body,
+            "the resolution of the write intents",
+        )
+
     def next(self, cursor: str, *, expect: int | str = 200, **request: Any) -> Reply:
         """Fetch the rows that a cursor leads to."""
         return self.client.call("queryNext", request, cursor=cursor, expect=expect)

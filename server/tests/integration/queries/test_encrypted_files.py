@@ -74,8 +74,7 @@ def test_derived_files_show_nothing_once_encrypted_and_outlast_kills(fleet: Flee
     ]
     for start in range(0, COUNT, 2500):
         Asking(node).ask("FOR d IN @all INSERT d INTO patients", params={"all": documents[start : start + 2500]})
-    # Intents that are resolved during a build would give the index a second segment.
-    wait_for(lambda: metric(Asking(node), "themis_write_intents") == 0, "the resolution of the write intents")
+    Asking(node).wait_for_intents()
     check_all_kinds(node)
     assert metric(Asking(node), "themis_decrypted_bytes") == 0
     node.kill()
@@ -118,6 +117,7 @@ def test_indexes_take_turns_in_the_memory_and_one_that_is_too_large_fails(fleet:
 
     for collection, count in (("a", 1100), ("b", 1100), ("large", 2000)):  # 2.3 KB each
         shop.ask(insert, params={"@c": collection, "count": count, "rest": rest})
+    shop.wait_for_intents()
     assert [scanned(collection) for collection in "abab"] == [0] * 4
     assert not warnings(shop.node)
 

@@ -76,6 +76,7 @@ def test_the_first_searches_after_a_start_use_the_files_and_find_what_was_writte
     articles = _Articles(Asking(node))
     for start in range(0, COUNT, 2500):
         articles.write([f"a{number}" for number in range(start, start + 2500)])
+    articles.shop.wait_for_intents()
     for _ in range(2):  # columns are made for the second scan
         articles.check(RANDOM.normal(size=6).tolist())
     wait_for(lambda: all(list((node.data / kind).glob("*.note")) for kind in KINDS), "the notes")
