@@ -87,7 +87,7 @@ def markdown(record: Record, others: Sequence[Record] = ()) -> str:
         parts += [f"## {outcome.scenario}", "", _how(outcome, _difference(machine, record.machine)), ""]
         rows = [_rounds(series) for figure in outcome.figures for series in figure.series]
         if rows:
-            parts += [*_table(("series", "median", "least", "greatest", "unit"), rows), ""]
+            parts += [*_table(("series", "median", "least", "greatest", "unit", "rounds"), rows), ""]
         for grid in (figure.grid for figure in outcome.figures if figure.grid):
             parts += [*_table(grid.head, grid.rows), ""]
         parts += [f"- {figure.name}: {figure.note}" for figure in outcome.figures if figure.note]
@@ -104,7 +104,8 @@ def _line(figure: Figure) -> tuple[str, ...]:
 
 
 def _rounds(series: Series) -> tuple[str, ...]:
-    return series.name, *(number(v) for v in (series.median, min(series.rounds), max(series.rounds))), series.unit
+    values = (series.median, min(series.rounds), max(series.rounds))
+    return series.name, *map(number, values), series.unit, str(len(series.rounds))
 
 
 def _difference(machine: Machine, usual: Machine) -> str:
@@ -118,11 +119,7 @@ def _cpu(machine: Machine) -> str:
 
 
 def _how(outcome: Outcome, machine: str) -> str:
-    effort = outcome.effort
-    text = (
-        f"{outcome.measured_at:%Y-%m-%d %H:%M} UTC, {machine}{effort.rounds} rounds of {number(effort.round_s)} s "
-        f"after {number(effort.warm_up_s)} s of warm-up, {outcome.took_s:.0f} s in all."
-    )
+    text = f"{outcome.measured_at:%Y-%m-%d %H:%M} UTC, {machine}{outcome.took_s:.0f} s in all."
     return f"{text} **Failed:** {outcome.failure}" if outcome.failure else text
 
 

@@ -30,6 +30,7 @@ def test_the_table_has_a_line_for_each_figure_with_its_verdict_and_spread() -> N
 
     assert "| get, of bare | 0.57 ratio | >= 0.6 | **missed** | 30% |" in text
     assert "| put, of bare | 0.8 ratio | >= 0.6 | met | 30% |" in text
+    assert "| ThemisDB | 100 | 90 | 120 | requests/CPU-s | 3 |" in text
     assert "- get, of bare: a note" in text
     assert "| CPU | 2 cores, AMD EPYC |" in text
 
@@ -71,8 +72,8 @@ def test_the_table_has_the_latest_of_each_scenario_and_says_what_ran_then(tmp_pa
     assert "| get, of bare | 0.65 ratio |" in text
     assert "| put, of bare | 0.8 ratio |" in text
     assert "0.57" not in text
-    assert "2026-11-23 04:05 UTC, CPython 3.11.7, 3 rounds" in text
-    assert "2026-12-23 04:05 UTC, 3 rounds" in text
+    assert "2026-11-23 04:05 UTC, CPython 3.11.7, 12 s in all" in text
+    assert "2026-12-23 04:05 UTC, 12 s in all" in text
     assert report.read(file).scenarios == {"get": later}
 
 
@@ -84,7 +85,7 @@ def test_the_table_has_figures_of_other_machines_and_names_these(tmp_path: Path)
     text = table.read_text(encoding="utf-8")
     assert "| get, of bare | 0.57 ratio |" in text
     assert "| put, of bare | 0.8 ratio |" in text
-    assert "2026-11-23 04:05 UTC, 2 cores, AMD EPYC, 3 rounds" in text
+    assert "2026-11-23 04:05 UTC, 2 cores, AMD EPYC, 12 s in all" in text
     assert "| CPU | 2 cores, Xeon |" in text
 
 
