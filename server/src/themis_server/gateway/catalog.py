@@ -11,7 +11,7 @@ import msgspec
 
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, key_reused
-from themis_server.gateway.catalog_sync import STALE_CATALOG_ERRORS, CatalogSync
+from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.commands import digest
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import NO_EXTRAS, Catalog, TransactionExtras
@@ -108,15 +108,15 @@ class CatalogChanges:
     async def _with_retries(self, change: Callable[[], Awaitable[tuple[int, bytes]]]) -> tuple[int, bytes]:
         """Apply a change, and retry it up to four times after a conflict.
 
-        Changes of different names also conflict, on the collection id counter. An "exists" or "not found" from this
-        node's catalog may be stale, so it is checked once.
+        Changes of different names also conflict, on the collection id counter. Each attempt follows a read barrier:
+        a change that is refused, or finds nothing to do, makes no transaction that would detect a stale catalog.
         """
+        await self._freshness.confirm_all()
         for attempt in range(_RETRIES_MAX):
             try:
                 return await change()
             except ThemisServerError as error:
-                may_be_old = error.code in STALE_CATALOG_ERRORS and not attempt and not self._freshness.is_current
-                if not may_be_old and error.code != ErrorCode.METADATA_CONFLICT:
+                if error.code != ErrorCode.METADATA_CONFLICT:
                     raise
             # The watch delivers the conflicting change shortly.
             await self._freshness.confirm_all()

@@ -28,11 +28,9 @@ STALE_CATALOG_ERRORS: Final = frozenset(
         ErrorCode.COLLECTION_EXISTS,
         ErrorCode.COLLECTION_MODEL_MISMATCH,
         ErrorCode.GRAPH_NOT_FOUND,
-        ErrorCode.GRAPH_EXISTS,
-        ErrorCode.REQUIRED_BY_CONSTRAINT,
     }
 )
-"""Errors that a stale catalog can cause."""
+"""Errors that a stale catalog can cause in resolving a name."""
 
 _EVERYTHING: Final = ("", "")
 _ACCESS: Final = ("", "access")

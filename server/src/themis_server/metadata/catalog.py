@@ -493,6 +493,7 @@ class Catalog:
         # Creating a collection does not change the namespace's revision, so the id counter is compared as well.
         compares[_NAMESPACES + name] = namespace.revision
         _, compares[NEXT_ID] = await self.next_id()
+        await self.confirm_all()  # every collection up to that counter
         if list(self.collections.get(name, {}).values()) != collections:
             raise ThemisServerError(
                 ErrorCode.METADATA_CONFLICT, "the namespace was modified concurrently; nothing was dropped"

@@ -15,8 +15,9 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.resolve import Action
+from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.catalog_records import CollectionOptions
+from themis_server.metadata.catalog_records import CollectionOptions, IndexRecord
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 
@@ -109,6 +110,61 @@ async def test_a_name_is_free_again_when_another_node_has_dropped_it(cluster: In
     assert (await asker.changes.once(None, b"", lambda _: create("graph"))).status == 201
     await refused(asker.changes.once(None, b"", lambda _: create("graph")), ErrorCode.COLLECTION_EXISTS)
     await refused(asker.changes.once(None, b"", lambda _: create("vector")), ErrorCode.COLLECTION_MODEL_MISMATCH)
+
+
+async def apply_ddl(node, change, key=None):
+    async def run(_):
+        await change(node)
+        return 200, b""
+
+    await node.changes.once(key, b"", run)
+
+
+async def ensure_index(node):
+    users, index = node.catalog.collection("app", "users"), IndexRecord(0, "by_a", "persistent", ("a",), False, 5)
+    if indexes.find_identical(node.catalog, users, index) is None:
+        await indexes.create(node.catalog, users, index, lambda _: NO_EXTRAS)
+
+
+async def drop_index(node):
+    await indexes.drop(node.catalog, node.catalog.collection("app", "users"), "by_a", NO_EXTRAS)
+
+
+async def drop_empty_namespace(node):
+    await node.changes.drop_namespace("app", force=False, extras=NO_EXTRAS)
+
+
+@pytest.mark.parametrize("key", [None, "k"])
+@pytest.mark.parametrize("exists", [False, True])
+async def test_a_lagging_node_undoes_what_another_has_done_to_an_index(cluster, exists, key):
+    lagging, other, _ = cluster.nodes.values()
+    await put(lagging, 1)
+    if exists:
+        await apply_ddl(lagging, ensure_index)
+    hold_back(lagging)
+    await other.catalog.confirm_all()
+    await apply_ddl(other, drop_index if exists else ensure_index)
+
+    await apply_ddl(lagging, ensure_index if exists else drop_index, key)
+
+    await other.catalog.confirm_all()
+    assert bool(indexes.indexes_of(other.catalog, other.catalog.collection("app", "users"))) == exists
+
+
+@pytest.mark.parametrize("is_concurrent", [False, True])
+async def test_a_lagging_node_does_not_take_a_namespace_for_empty(cluster, is_concurrent):
+    lagging, other, _ = cluster.nodes.values()
+    await put(lagging, 1)
+    await lagging.changes.drop_collection("app", "users", NO_EXTRAS)
+    await other.catalog.confirm_all()
+    hold_back(lagging)
+    await put(other, 1, b"{}")
+
+    if is_concurrent:  # the collection is created after the drop's read barrier
+        await refused(drop_empty_namespace(lagging), ErrorCode.METADATA_CONFLICT)
+    await refused(apply_ddl(lagging, drop_empty_namespace), ErrorCode.NAMESPACE_NOT_EMPTY)
+
+    assert document(await get(lagging, 1)) == b"{}"
 
 
 async def test_a_write_under_a_key_goes_to_the_collection_that_has_the_name_now(cluster: InProcessCluster) -> None:

@@ -86,7 +86,6 @@ class SchemaHandlers:
             self._gateway.require(Feature.SCHEMA_SYNTAX)
         if record.foreign_keys:
             self._gateway.require(Feature.FOREIGN_KEYS)
-            await self._gateway.catalog_sync.confirm_all()  # the parents' primary keys may be new
 
         async def change(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER, principal=call.principal)
