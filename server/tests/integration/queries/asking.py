@@ -51,10 +51,7 @@ class Asking:
 
     def wait_for_intents(self) -> None:
         """Wait until the acknowledged writes are resolved: an index that is built meanwhile gets a second segment."""
-        wait_for(
-            lambda: b"themis_write_intents 0" in self.client.call("getMetrics", expect=200).body,
-            "the resolution of the write intents",
-        )
+        wait_for(lambda: metric(self, "themis_write_intents") == 0, "the resolution of the write intents")
 
     def next(self, cursor: str, *, expect: int | str = 200, **request: Any) -> Reply:
         """Fetch the rows that a cursor leads to."""
@@ -108,6 +105,11 @@ class Waiting:
         self._thread.join(60)
         assert self._reply is not None
         return self._reply
+
+
+def metric(node: Asking, name: str) -> float:
+    lines = node.client.call("getMetrics", expect=200).body.decode().splitlines()
+    return next(float(line.split()[1]) for line in lines if line.startswith(f"{name} "))
 
 
 def children(pid: int) -> list[int]:

@@ -10,8 +10,7 @@ import numpy as np
 import pytest
 
 from server.tests.encryption import files_with, need_extension
-from server.tests.integration.queries.asking import NAMESPACE, Asking
-from server.tests.integration.queries.test_spilling import metric
+from server.tests.integration.queries.asking import NAMESPACE, Asking, metric
 from server.tests.process import Fleet, Node, wait_for
 from themis_server.config import Encryption
 from themis_server.indexes.fulltext.inverted_index import term_digest

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from server.tests.integration.queries.asking import NAMESPACE, Asking, wait_until_gone
+from server.tests.integration.queries.asking import NAMESPACE, Asking, metric, wait_until_gone
 from server.tests.process import Fleet, wait_for
 
 _TIGHT = {"memory_limit": 12 << 20}
@@ -23,11 +23,6 @@ _SORT = f"{_TEXTS} SORT text RETURN i"
 def shop(fleet: Fleet) -> Asking:
     """A reused worker may have free memory from earlier queries, which its limit does not count."""
     return Asking(fleet.start(settings={"query.workers_idle_max": 0, "query.spill_bytes_max": 64 << 20}))
-
-
-def metric(node: Asking, name: str) -> float:
-    lines = node.client.call("getMetrics", expect=200).body.decode().splitlines()
-    return next(float(line.split()[1]) for line in lines if line.startswith(f"{name} "))
 
 
 def fetch_all(node: Asking, query: str, **options: Any) -> tuple[list[Any], dict[str, Any]]:
