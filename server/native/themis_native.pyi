@@ -1,4 +1,4 @@
-"""themis-native: the server's compiled parts: a Raft replica, JSON attribute readers and vector search kernels.
+"""themis-native: the server's compiled parts: a Raft replica, JSON readers, a row sorter and vector kernels.
 
 The consensus core is the crate ``raft`` 0.7 (tikv/raft-rs). This binding owns no thread, no clock, no
 socket and no file: messages and ticks go in, a `Ready` comes out, and the caller persists, sends and applies.
@@ -33,7 +33,7 @@ Errors::
       +-- Poisoned          the core panicked; the group is dead, the node must stop
 """
 
-from collections.abc import Callable, Container, Iterable, Sequence
+from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from typing import Any, Final, Literal, final
 
 import numpy as np
@@ -50,8 +50,10 @@ __all__ = [
     "DocumentWriter",
     "EntryWriter",
     "Group",
+    "KeySet",
     "Matrix",
     "Measure",
+    "Merge",
     "Poisoned",
     "PreFilter",
     "Progress",
@@ -59,6 +61,7 @@ __all__ = [
     "RaftError",
     "Ranking",
     "Ready",
+    "RunBuilder",
     "Snapshot",
     "Status",
     "StepError",
@@ -685,6 +688,61 @@ class Matrix:
             first: The offset added to a position to give the vector's number.
             count_max: If more vectors qualify, none is added and None is returned.
         """
+
+@final
+class KeySet:
+    """A set of AQL values under AQL's equality. It holds their normalized keys, not the values."""
+
+    def __len__(self) -> int: ...
+    def add(self, value: Any, /) -> bool:
+        """Add a value unless the set is frozen. Return whether it was absent."""
+
+    def freeze(self) -> None:
+        """Stop growing."""
+
+    def clear(self) -> None:
+        """Become a new set, and free the memory."""
+
+@final
+class RunBuilder:
+    """Packs rows, which are lists or tuples, and sorts them stably in AQL's order.
+
+    A run is a list of segments. A segment has packed rows, and the objects that its last row refers to: those that are
+    large, shared with others, or of another type than JSON's, bytes and tuples.
+    """
+
+    def __new__(cls, descending: Sequence[bool]) -> RunBuilder:
+        """Rows begin with one sort column for each direction."""
+
+    def fill(self, rows: Iterator[Any], run_bytes: int) -> bool:
+        """Take rows until they end, or the run has this size. Return whether it has."""
+
+    def finish(self, segment_bytes: int, limit: int) -> list[tuple[bytes, tuple[Any, ...]]]:
+        """Return the first `limit` rows of the run, and begin the next."""
+
+@final
+class Merge:
+    """Merges runs stably, holding one segment of each. The `next_` methods return None at the end."""
+
+    def __new__(cls, runs: list[Iterable[tuple[bytes, tuple[Any, ...]]]]) -> Merge: ...
+    def next_row(self) -> Any:
+        """Return the next row."""
+
+    def next_group(
+        self, key_columns: int, piece_bytes: int, combine: Callable[[list[Any], list[Any]], None] | None
+    ) -> list[Any] | None:
+        """Return the next row, a list, with the following rows of the same key added to it.
+
+        After the keys, integers are summed, lists concatenated and None is skipped. A new piece begins after
+        `piece_bytes`, and at a row that refers to objects. `combine` adds it to the first; without that, it is
+        returned by the next call.
+        """
+
+    def next_segment(self, segment_bytes: int) -> tuple[bytes, tuple[Any, ...]] | None:
+        """Return the next rows without unpacking them."""
+
+    def count_keys(self) -> int:
+        """Skip all rows, and return the number of their distinct keys."""
 
 def is_ordinary_document(text: bytes, depth_max: int) -> bool:
     """Whether a text is certainly a JSON object without reserved attributes, huge numbers or deeper nesting.

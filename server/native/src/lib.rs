@@ -2,6 +2,7 @@
 //!
 //! - `raft`: a binding to the Raft core of tikv/raft-rs.
 //! - `json`: reads attributes of stored documents and writes result rows and index entries, without building objects.
+//! - `rows`: sorts, groups and deduplicates a query's rows in packed form.
 //! - `vector`: distance kernels and top-k ranking.
 //!
 //! The Python API is documented in themis_native.pyi.
@@ -9,6 +10,7 @@
 mod json;
 mod objects;
 mod raft;
+mod rows;
 mod vector;
 
 use pyo3::prelude::*;
@@ -20,6 +22,9 @@ fn themis_native(module: &Bound<'_, PyModule>) -> PyResult<()> {
     module.add_class::<json::AttributeScan>()?;
     module.add_class::<json::DocumentWriter>()?;
     module.add_class::<json::EntryWriter>()?;
+    module.add_class::<rows::KeySet>()?;
+    module.add_class::<rows::Merge>()?;
+    module.add_class::<rows::RunBuilder>()?;
     module.add_class::<vector::Matrix>()?;
     module.add_class::<vector::Measure>()?;
     module.add_class::<vector::Ranking>()?;

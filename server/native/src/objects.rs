@@ -3,11 +3,21 @@
 use pyo3::exceptions::PyMemoryError;
 use pyo3::ffi;
 use pyo3::prelude::*;
-use pyo3::types::{PyBytes, PyList, PyString, PyTuple};
+use pyo3::types::{PyBytes, PyDict, PyList, PyString, PyTuple};
 
 /// Reserve capacity, or raise MemoryError: a `Vec` that fails to grow aborts the process.
+#[inline(always)]
 pub fn reserve<T>(items: &mut Vec<T>, more: usize) -> PyResult<()> {
+    if items.capacity() - items.len() >= more {
+        return Ok(());
+    }
     items.try_reserve(more).map_err(|_| PyMemoryError::new_err(()))
+}
+
+pub fn push<T>(items: &mut Vec<T>, item: T) -> PyResult<()> {
+    reserve(items, 1)?;
+    items.push(item);
+    Ok(())
 }
 
 pub fn integer(py: Python<'_>, value: i64) -> PyResult<Py<PyAny>> {
@@ -25,15 +35,47 @@ pub fn list(py: Python<'_>) -> PyResult<Bound<'_, PyList>> {
     unsafe { Ok(Bound::from_owned_ptr_or_err(py, ffi::PyList_New(0))?.cast_into_unchecked()) }
 }
 
-pub fn tuple<T>(py: Python<'_>, members: Vec<Py<T>>) -> PyResult<Bound<'_, PyTuple>> {
-    // SAFETY: as above, and it is a tuple. It is not shared yet, and each of its slots takes over one reference.
+pub fn dict(py: Python<'_>) -> PyResult<Bound<'_, PyDict>> {
+    // SAFETY: as above, and it is a dict.
+    unsafe { Ok(Bound::from_owned_ptr_or_err(py, ffi::PyDict_New())?.cast_into_unchecked()) }
+}
+
+pub fn list_from(
+    py: Python<'_>,
+    count: usize,
+    mut next: impl FnMut() -> PyResult<Py<PyAny>>,
+) -> PyResult<Bound<'_, PyList>> {
+    // SAFETY: as above. The list is not shared yet, each slot takes over one reference, and empty slots may be freed.
     unsafe {
-        let tuple = Bound::from_owned_ptr_or_err(py, ffi::PyTuple_New(members.len() as ffi::Py_ssize_t))?;
-        for (at, member) in (0..).zip(members) {
-            ffi::PyTuple_SetItem(tuple.as_ptr(), at, member.into_ptr());
+        let list = Bound::from_owned_ptr_or_err(py, ffi::PyList_New(count as ffi::Py_ssize_t))?;
+        for at in 0..count as ffi::Py_ssize_t {
+            ffi::PyList_SetItem(list.as_ptr(), at, next()?.into_ptr());
+        }
+        Ok(list.cast_into_unchecked())
+    }
+}
+
+pub fn tuple_from<T>(
+    py: Python<'_>,
+    count: usize,
+    mut next: impl FnMut() -> PyResult<Py<T>>,
+) -> PyResult<Bound<'_, PyTuple>> {
+    // SAFETY: as for a list.
+    unsafe {
+        let tuple = Bound::from_owned_ptr_or_err(py, ffi::PyTuple_New(count as ffi::Py_ssize_t))?;
+        for at in 0..count as ffi::Py_ssize_t {
+            ffi::PyTuple_SetItem(tuple.as_ptr(), at, next()?.into_ptr());
         }
         Ok(tuple.cast_into_unchecked())
     }
+}
+
+pub fn tuple<T>(
+    py: Python<'_>,
+    members: impl IntoIterator<Item = Py<T>, IntoIter: ExactSizeIterator>,
+) -> PyResult<Bound<'_, PyTuple>> {
+    let mut members = members.into_iter();
+    tuple_from(py, members.len(), || Ok(members.next().expect("the length is exact")))
 }
 
 /// Make a string; raises UnicodeDecodeError if it is not UTF-8.

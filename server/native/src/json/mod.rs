@@ -15,7 +15,7 @@ mod scan;
 mod search;
 mod swar;
 mod validate;
-mod value_cache;
+pub mod value_cache;
 mod walk;
 mod writer;
 

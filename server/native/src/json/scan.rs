@@ -54,7 +54,7 @@ impl AttributeScan {
                 }
             }
         }
-        objects::tuple(py, columns.into_iter().map(Bound::unbind).collect())
+        objects::tuple(py, columns.into_iter().map(Bound::unbind))
     }
 }
 

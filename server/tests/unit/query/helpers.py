@@ -105,6 +105,11 @@ def tight_space(directory: Path, checks: int = 1) -> SpillSpace:
     return SpillSpace(directory, 1 << 20, lambda: next(used), lambda held, written: None)
 
 
+def ample_space(directory: Path, memory_bytes_max: int = 256 << 20) -> SpillSpace:
+    """Return a space whose memory seems to stay empty."""
+    return SpillSpace(directory, memory_bytes_max, lambda: 0, lambda held, written: None)
+
+
 def rows(text: str, store: MemoryStore | None = None, **params: Any) -> list[Any]:
     """Run a query with bind parameters and return its rows."""
     return run_query(text, store, params).rows

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from themis_server.query.aggregates import sets
@@ -10,7 +10,7 @@ from themis_server.query.codegen.bindings import DocumentBinding
 from themis_server.query.codegen.expressions import ExpressionWriter
 from themis_server.query.codegen.function import ONCE
 from themis_server.query.execution.aggregation import COUNTS
-from themis_server.query.execution.grouping import PARTITIONS
+from themis_server.query.execution.grouping import is_packable
 from themis_server.query.planner.steps import Collect, Variable
 from themis_server.query.spill.space import FIRST_CHECK
 from themis_server.query.tree import Node
@@ -31,26 +31,20 @@ def emit_collect(block: BlockWriter, step: Collect) -> None:
         function.line(f"{name} = {write.value(value)}")
     totals = AggregateWriter(write, step)
     initial = f"[{', '.join([*names, *totals.initial, *(['[]'] if step.into is not None else [])])}]"
-    inputs = [*totals.inputs, *([] if into is None else [into.collected])]
-
-    def accumulate(row: Sequence[str]) -> None:
-        for line in totals.accumulate(state, row[: len(totals.inputs)]):
-            function.line(line)
-        if into is not None:
-            function.line(f"{state}[-1].append({row[-1]})")
-
+    collected = [] if into is None else [into.collected]
     if values or any(aggregate.aggregate in sets.ALL for aggregate in step.aggregates):
         table = _TableWriter(write, state, initial, totals.layout())
         if values:
-            table.emit_groups(names, inputs, accumulate)
+            piece = None if totals.of_row is None else [*names, *totals.of_row, *[f"[{one}]" for one in collected]]
+            table.emit_groups(names, piece)
         else:
             table.emit_only_group()
-            accumulate(inputs)
         loop = f"for {state} in {table.name}.{'partial_groups' if step.stage == 'partial' else 'groups'}()"
     else:
         function.prologue(f"{state} = {initial}")
-        accumulate(inputs)
         loop = ONCE
+    for line in (*totals.accumulate(state), *[f"{state}[-1].append({one})" for one in collected]):
+        function.line(line)
     block.end_rows()
     function.loop(loop)
     for at, group in enumerate(step.groups):
@@ -125,34 +119,14 @@ class _TableWriter:
         self._write.function.prologue(only)
         self._write.function.line(f"{self._check}; {only}")
 
-    def emit_groups(
-        self, names: Sequence[str], inputs: Sequence[str], accumulate: Callable[[Sequence[str]], None]
-    ) -> None:
-        """Generate a grouping by `names`, and a second loop for the rows that the table defers.
-
-        `accumulate` generates the lines that add a row to its group, from the `inputs` or their deferred values.
-        """
-        write, function = self._write, self._write.function
-        key, partitions, rows = write.name("t"), write.name("g"), write.name("r")
-        function.prologue(f"{partitions} = {self.name}.partitions")
-        defer = f"{partitions}[hash({key}) % {PARTITIONS}].append(({', '.join([*names, *inputs])}))"
-        self._emit_lookup(names, key, f"if {partitions}: {defer}; continue")
-        accumulate(inputs)
-        function.close_loops()
-        deferred = [write.name("t") for _ in inputs]
-        function.loop(f"for {rows} in {self.name}.deferred()")
-        function.line(f"{self._left} = {FIRST_CHECK}")
-        function.loop(f"for {', '.join([*names, *deferred])} in {rows}")
-        self._emit_lookup(names, key)
-        accumulate(deferred)
-
-    def _emit_lookup(self, names: Sequence[str], key: str, *if_absent: str) -> None:
-        line, state, table = self._write.function.line, self._state, self._table
+    def emit_groups(self, names: Sequence[str], piece: Sequence[str] | None) -> None:
+        """Generate a grouping by `names`. `piece` is the group of the current row alone, if it may bypass the table."""
+        line, state, table, key = self._write.function.line, self._state, self._table, self._write.name("t")
         line(self._check)
+        if piece is not None:
+            line(f"if {self.name}.is_bypassed: {self.name}.pieces.append([{', '.join(piece)}]); continue")
         line(f"{state} = {table}.get({key} := ({', '.join(map(self._write.key, names))}))")
-        line(f"if {state} is None:")
-        for statement in (*if_absent, f"{table}[{key}] = {state} = {self._initial}"):
-            line(f" {statement}")
+        line(f"if {state} is None: {table}[{key}] = {state} = {self._initial}")
 
 
 class AggregateWriter:
@@ -183,8 +157,13 @@ class AggregateWriter:
         """The initial state of a group."""
         self.initial += [f"{self._aggregator}.new_buffer()", "None"] if self._buffered else []
         evaluated = direct if self._merges else self._buffered
-        self.inputs = ["1" if aggregate.value is None else write.value(aggregate.value) for aggregate in evaluated]
-        """The expressions that a row contributes."""
+        inputs = ["1" if aggregate.value is None else write.value(aggregate.value) for aggregate in evaluated]
+        self._added = inputs if self._merges else ["1"] * len(direct)
+        self._buffered_row = inputs[0] if len(inputs) == 1 else f"({', '.join(inputs)})"
+        self.of_row: list[str] | None = None
+        """The state of a group of the current row alone; None if that needs accumulators."""
+        if is_packable(self._direct_names):
+            self.of_row = [*self._added, *([f"[{self._buffered_row}]", "None"] if self._buffered else [])]
 
     def layout(self) -> str:
         """Return the Python name of the `GroupLayout`."""
@@ -192,16 +171,14 @@ class AggregateWriter:
         parts = f"{len(step.groups)}, {self._direct_names!r}, {self._aggregator or None}"
         return self._write.once(f"GroupLayout(run, {parts}, has_into={step.into is not None})")
 
-    def accumulate(self, group: str, values: Sequence[str]) -> list[str]:
-        """Return the lines that add a row to a group, given the values of its `inputs`."""
+    def accumulate(self, group: str) -> list[str]:
+        """Return the lines that add the current row to a group."""
         write, lines = self._write, []
-        added = values if self._merges else ["1"] * len(self._direct)
-        for at, name, value in zip(self._direct.values(), self._direct_names, added, strict=True):
+        for at, name, value in zip(self._direct.values(), self._direct_names, self._added, strict=True):
             lines.append(f"{group}[{at}] += {value}" if name in COUNTS else f"{group}[{at}].merge(run, {value})")
         if self._buffered:
-            row = values[0] if len(values) == 1 else f"({', '.join(values)})"
             rows = write.name("t")
-            lines.append(f"({rows} := {group}[{self._buffer_at}]).append({row})")
+            lines.append(f"({rows} := {group}[{self._buffer_at}]).append({self._buffered_row})")
             lines.append(f"if len({rows}) > {self._aggregator}.buffer_max: {self._aggregator}.flush({group})")
         return lines
 

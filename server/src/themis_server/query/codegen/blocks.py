@@ -587,12 +587,11 @@ class BlockWriter:
         if not step.distinct:
             function.line(f"yield {write.output(step.value) if is_output else write.value(step.value)}")
             return
-        values, seen, key, value, check_at = [write.name(kind) for kind in "ggttn"]
+        values, seen, value, check_at = [write.name(kind) for kind in "ggtn"]
         function.prologue(f"{values} = DistinctValues(run); {seen} = {values}.seen; {check_at} = {FIRST_CHECK}")
         function.line(f"{value} = {write.value(step.value)}")
-        function.line(f"if ({key} := {write.key(value)}) in {seen}: continue")
-        function.line(f"if len({seen}) >= {check_at} and not ({check_at} := {values}.admit({key}, {value})): continue")
-        function.line(f"{seen}.add({key})")
+        function.line(f"if not {seen}.add({value}): continue")
+        function.line(f"if len({seen}) >= {check_at} and not ({check_at} := {values}.admit({value})): continue")
         function.line(f"yield {value}")
         function.close_loops()
         function.line(f"yield from {values}.deferred()")

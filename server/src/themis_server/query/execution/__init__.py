@@ -14,10 +14,11 @@ operators         arithmetic and comparison operators
 access            attribute and element access
 numeric_strings   the warning for numbers stored as strings
 rows              sorting and subquery caching
-row_buffer        the input of a blocking operator; external merge sort
+row_buffer        the input of a blocking operator
+sorted_runs       external merge sort of packed rows
 incremental_sort  a sort that streams from an index
 distinct          duplicate elimination
-grouping          the hash table of COLLECT
+grouping          hash and sort aggregation for COLLECT
 aggregation       batched aggregation for COLLECT
 windows           WINDOW
 size_checks       the limits on the values of an inline query

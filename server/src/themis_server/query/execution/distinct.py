@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from operator import itemgetter
 from typing import Any
 
+from themis_native import KeySet
 from themis_server.query.execution.row_buffer import RowBuffer
 from themis_server.query.run import Run
 from themis_server.query.spill.space import FIRST_CHECK, MemoryWatch
@@ -17,7 +18,7 @@ from themis_server.query.values.arrays import key_of
 
 
 class DistinctValues:
-    """The values seen so far. The caller looks keys up in `seen`, and adds those that `admit` lets pass."""
+    """The values seen so far. The caller adds each to `seen`, and passes on the new ones that `admit` accepts."""
 
     __slots__ = ("_count", "_deferred", "_run", "_watch", "seen")
 
@@ -26,16 +27,18 @@ class DistinctValues:
         self._watch = MemoryWatch(run.spill)
         self._deferred: RowBuffer | None = None
         self._count = 0
-        self.seen: set[Any] = set()
+        self.seen = KeySet()
 
-    def admit(self, key: Any, value: Any) -> int:
+    def admit(self, value: Any) -> int:
         """Take an unseen value. Return 0 if it was deferred, or else the size of `seen` at which to ask again."""
         if self._deferred is None:
             if not self._watch.is_full(len(self.seen)):
                 return self._watch.check_at
             self._deferred = RowBuffer(self._run, (False,))
+            self.seen.freeze()
+            return len(self.seen)
         self._count += 1
-        self._deferred.append((hash(key), self._count, value))
+        self._deferred.append((hash(key_of(value)), self._count, value))
         return 0
 
     def deferred(self) -> Iterator[Any]:
@@ -72,12 +75,9 @@ class DistinctCounter:
 
     def add(self, run: Run, value: Any) -> None:
         """Add the value of one row."""
-        key, seen = key_of(value), self._values.seen
-        if key not in seen:
-            if len(seen) >= self._check_at:
-                self._check_at = self._values.admit(key, value)
-            if self._check_at:
-                seen.add(key)
+        seen = self._values.seen
+        if seen.add(value) and len(seen) >= self._check_at:
+            self._check_at = self._values.admit(value)
 
     def merge(self, run: Run, partial: list[Any]) -> None:
         """Add the values of another accumulator."""

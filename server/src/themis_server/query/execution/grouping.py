@@ -1,11 +1,11 @@
-"""The hash table of a COLLECT, which spills.
+"""The groups of a COLLECT: hash aggregation, and sort aggregation where a hash table is too large.
 
-Whenever memory is full, the groups are written as a sorted run and the table starts empty. The merge of the runs brings
-the pieces of each group together, in the order of their rows. After the first run, values are spilled as they are and
-not accumulated, so that every aggregate sees the same values in the same order as in memory.
+Whenever memory is full, the groups are written as sorted runs and the table starts empty. The merge of the runs brings
+the pieces of each group together, in the order of their rows. After the first run, values are kept as they are and not
+accumulated, so that every aggregate sees the same values in the same order as in one table.
 
-If the rows of a group are few and far apart, nearly every row would become a piece. The rest of the input is then
-partitioned by hash, and grouped one partition at a time, which keeps the order of each group's rows.
+A table of many groups with few rows each saves little, and misses the processor's cache at every row. It is bypassed:
+each row goes to the runs as a piece of its own. If the groups turn out to have many rows, they return to the table.
 
 A group is a list; `codegen.aggregation` describes it.
 """
@@ -14,36 +14,32 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Iterable, Iterator, Sequence
-from itertools import chain, compress, count
-from operator import eq, itemgetter
 from typing import Any, Final
 
 from themis_server.query.aggregates import AGGREGATES, sets
 from themis_server.query.execution.aggregation import COUNTS, BatchAggregator
 from themis_server.query.execution.distinct import DistinctCounter
-from themis_server.query.execution.row_buffer import RowBuffer
 from themis_server.query.execution.rows import order_rows
+from themis_server.query.execution.sorted_runs import SortedRuns
 from themis_server.query.run import Run
-from themis_server.query.spill.rows import PartitionedFile
 from themis_server.query.spill.space import FIRST_CHECK, MemoryWatch
 from themis_server.query.values.arrays import keys_of
 
 _PIECE_VALUES: Final = 1000
 """A group with more buffered or distinct values is written, or sent by a fragment, in several pieces."""
-_SPARSE: Final = 0.75
-"""With more groups per row a large table saves little. It then holds only one run, and fits the processor's cache."""
-_PARTITIONED_MIN: Final = 1 / 16
-_PARTITIONED_MAX: Final = 0.98
-"""The groups per row in the first full table at which partitioning pays.
-
-With fewer, the pieces are much smaller than the input. With more, keys hardly repeat, and a group is one piece anyway.
-"""
-PARTITIONS: Final = 61
-"""A prime, because an integer is its own hash."""
-_PARTITION_BUFFER_ROWS: Final = 128 * PARTITIONS
-_PARTITION_BLOCK_BYTES: Final = 16 << 10
+_CACHED_GROUPS: Final = 8192
+"""A table of up to so many groups fits the processor's cache, and is never bypassed."""
+_DENSE_ROWS: Final = 16
+"""With so many rows per group, the table takes less memory than the packed rows."""
+_GROUP_BYTES: Final = 2048
+"""Groups return to the table only if the memory limit has this much for each."""
 
 Group = list[Any]
+
+
+def is_packable(direct: Sequence[str]) -> bool:
+    """Whether a group of one row, with these unbuffered aggregates, has only values and no accumulators."""
+    return all(name in COUNTS for name in direct)
 
 
 class GroupLayout:
@@ -58,7 +54,8 @@ class GroupLayout:
         self.aggregator = aggregator
         self._direct = dict(enumerate(direct, columns))
         self._buffer_at = columns + len(direct)
-        self._has_into = has_into
+        self.has_into = has_into
+        self.is_packable = is_packable(direct)
         names = self._direct if aggregator is None else dict(enumerate(aggregator.names))
         self._sets = {at: name for at, name in names.items() if name in sets.ALL}
         """The aggregates over distinct values, by their positions among a group's accumulators."""
@@ -107,9 +104,9 @@ class GroupLayout:
         ]
         if self.aggregator is not None:
             piece += [[], None]
-        return [*piece, []] if self._has_into else piece
+        return [*piece, []] if self.has_into else piece
 
-    def combine(self, group: Group, later: Group) -> None:
+    def add(self, group: Group, later: Group) -> None:
         """Add a later piece to a group."""
         run, buffer_at = self._run, self._buffer_at
         for at, name in self._direct.items():
@@ -122,122 +119,126 @@ class GroupLayout:
                 for at in self._sets:
                     group[buffer_at + 1][at].merge(run, later[buffer_at + 1][at].partial())
             group[buffer_at] += later[buffer_at]
-            if len(group[buffer_at]) > _PIECE_VALUES:
+            if len(group[buffer_at]) > self.aggregator.buffer_max:
                 self.aggregator.flush(group)
-        if self._has_into:
+        if self.has_into:
             group[-1] += later[-1]
+
+    def combine(self, group: Group, later: Group) -> None:
+        """Like `add`, for a group that is not spilled again: it may count its distinct values on disk."""
+        self.add(group, later)
         if self._sets and (accumulators := self._accumulators(group)) is not None:
             for at, name in self._sets.items():
                 one = accumulators[at]
                 if name in sets.COUNTING and not isinstance(one, DistinctCounter) and one.size > _PIECE_VALUES:
-                    accumulators[at] = DistinctCounter(run, one.partial())
+                    accumulators[at] = DistinctCounter(self._run, one.partial())
 
 
 class GroupTable:
     """The groups of one execution of a COLLECT.
 
-    Generated code adds each row to `table` or, once there are any, to one of the `partitions`, and calls `check`.
-    At the end of its input it adds the `deferred` rows to the table.
+    Generated code adds each row to `table` or, while that `is_bypassed`, appends it to `pieces`; and it calls `check`.
     """
 
-    __slots__ = ("_deferred", "_layout", "_rows", "_rows_max", "_run", "_spilled", "_watch", "partitions", "table")
-
     def __init__(self, run: Run, layout: GroupLayout) -> None:
-        self._run = run
+        self._space = run.spill
         self._layout = layout
         self._watch = MemoryWatch(run.spill)
         self._rows = FIRST_CHECK
-        self._rows_max = sys.maxsize
-        self._spilled: RowBuffer | None = None
-        self._deferred: PartitionedFile | None = None
+        """The rows since memory was last freed."""
+        self._runs: SortedRuns | None = None
+        self._may_bypass = layout.is_packable and run.spill is not None
+        self._bypassing_rows = 0
+        self._count_at = sys.maxsize if layout.has_into else 2 * _DENSE_ROWS * _CACHED_GROUPS
+        """After so many bypassing rows the groups are counted. INTO keeps all rows, which are smaller packed."""
         self.table: dict[Any, Group] = {}
-        self.partitions: list[list[Any]] = []
+        self.pieces: list[Group] = []
+        self.is_bypassed = False
 
     def check(self) -> int:
-        """Spill if memory is full. Return after how many more rows to call again."""
-        if self._rows >= self._rows_max or self._watch.is_full(self._rows):
-            self._rows, self._rows_max = 0, self._free_memory()
-            self._watch.restart()
-        before, self._rows = self._rows, min(self._watch.check_at, self._rows_max)
+        """Choose how to aggregate, and spill if memory is full. Return after how many more rows to call again."""
+        if self.is_bypassed:
+            self._bypassing_rows += len(self.pieces)
+            runs = self._pack()
+            if self._bypassing_rows >= self._count_at:
+                self._review_bypass(runs)
+        elif self._may_bypass and len(self.table) > max(_CACHED_GROUPS, self._rows // _DENSE_ROWS):
+            self._pack()
+            self.is_bypassed = True
+        if self._watch.is_full(self._rows):
+            self._sorted_runs().spill(self._take_pieces())
+            self._rows, self._may_bypass = 0, self._layout.is_packable
+        before, self._rows = self._rows, self._watch.check_at
         return self._rows - before
 
-    def _free_memory(self) -> int:
-        """Write the groups or the buffered rows. Return the most rows to take before the next time."""
-        if self._deferred is not None:
-            self._deferred.flush()
-            return _PARTITION_BUFFER_ROWS
-        is_first, groups_per_row = self._spilled is None, len(self.table) / self._rows
-        run_rows = self._spill().run_rows
-        if is_first and self._layout.columns and _PARTITIONED_MIN < groups_per_row < _PARTITIONED_MAX:
-            assert self._run.spill is not None
-            self._deferred = PartitionedFile(self._run.spill, _PARTITION_BLOCK_BYTES, PARTITIONS)
-            self.partitions += self._deferred.buffers
-            return _PARTITION_BUFFER_ROWS
-        return run_rows if groups_per_row > _SPARSE else sys.maxsize
+    def _review_bypass(self, runs: SortedRuns) -> None:
+        assert self._space is not None
+        groups = runs.count_keys()
+        if groups * _GROUP_BYTES > self._space.memory_bytes_max:
+            self._count_at = sys.maxsize
+        elif groups * _DENSE_ROWS > self._bypassing_rows:
+            self._count_at = 2 * _DENSE_ROWS * groups
+        else:
+            self._load()
 
-    def deferred(self) -> Iterator[Iterator[Any]]:
-        """Yield the rows of each partition. Each starts with an empty table, to be checked at `FIRST_CHECK` rows."""
-        file, self._deferred = self._deferred, None
-        if file is None:
-            return
-        file.flush()
-        for partition in range(PARTITIONS):
-            self._spill()
-            self._rows, self._rows_max = FIRST_CHECK, sys.maxsize
-            self._watch.restart()
-            yield file.read(partition)
+    def _load(self) -> None:
+        """Move the groups from the runs to the table, once. If they do not fit after all, it is bypassed again."""
+        layout, pieces = self._layout, self._take_runs().take_groups()
+        self.is_bypassed = self._may_bypass = False
+        self._watch, self._count_at = MemoryWatch(self._space), sys.maxsize
+        self._rows = left = FIRST_CHECK
+        for piece in pieces:
+            keys = keys_of(piece[: layout.columns])
+            if self.is_bypassed:
+                self.pieces.append(piece)
+            elif (group := self.table.setdefault(keys[0] if layout.columns == 1 else tuple(keys), piece)) is not piece:
+                layout.add(group, piece)
+            left = left - 1 or self.check()
 
-    def _spill(self) -> RowBuffer:
-        layout = self._layout
-        if self._spilled is None:
-            self._spilled = RowBuffer(self._run, (False,) * layout.columns)
-            if layout.aggregator is not None:
-                layout.aggregator.set_flushing(False)
-        self._spilled.rows += self.table.values()
-        self.table.clear()
-        self._spilled.spill(layout.pieces)
-        return self._spilled
+    def _sorted_runs(self) -> SortedRuns:
+        if self._runs is None:
+            assert self._space is not None
+            self._runs = SortedRuns(self._space, (False,) * self._layout.columns)
+            if self._layout.aggregator is not None:
+                self._layout.aggregator.set_flushing(False)
+        return self._runs
 
-    def _take_sorted(self) -> list[Group]:
+    def _take_pieces(self) -> Iterable[Group]:
+        if self.is_bypassed:
+            pieces = self.pieces.copy()
+            self.pieces.clear()
+            return pieces
+        return self._layout.pieces(self._take_table())
+
+    def _take_table(self) -> list[Group]:
         groups = list(self.table.values())
         self.table.clear()
+        return groups
+
+    def _pack(self) -> SortedRuns:
+        runs = self._sorted_runs()
+        runs.extend(self._take_pieces())
+        return runs
+
+    def _take_runs(self) -> SortedRuns:
+        runs, self._runs = self._pack(), None
+        if self._layout.aggregator is not None:
+            self._layout.aggregator.set_flushing(True)
+        return runs
+
+    def _take_sorted(self) -> list[Group]:
+        groups = self._take_table()
         order_rows(groups, (False,) * self._layout.columns)
         return groups
 
     def partial_groups(self) -> Iterable[Group]:
         """Return the groups in key order, possibly in several pieces each: the final stage merges them anyway."""
-        if self._spilled is None:
+        if self._runs is None:
             return self._layout.pieces(self._take_sorted())
-        return chain.from_iterable(self._merged_runs(self._spilled))
+        return self._take_runs().take_groups()
 
     def groups(self) -> Iterable[Group]:
         """Return the groups in key order."""
-        if self._spilled is None:
+        if self._runs is None:
             return self._take_sorted()
-        return chain.from_iterable(self._combine(self._merged_runs(self._spilled)))
-
-    def _merged_runs(self, spilled: RowBuffer) -> Iterator[list[Group]]:
-        self._spill()
-        if self._layout.aggregator is not None:
-            self._layout.aggregator.set_flushing(True)
-        return spilled.batches()
-
-    def _combine(self, batches: Iterable[list[Group]]) -> Iterator[Iterable[Group]]:
-        """Combine the pieces of each group. The last group of a batch may go on in the next."""
-        columns, combine = self._layout.columns, self._layout.combine
-        last: list[Group] = []
-        for batch in filter(None, batches):
-            batch[:0] = last
-            parts = [keys_of(list(map(itemgetter(at), batch))) for at in range(columns)] or [[None] * len(batch)]
-            keys = parts[0] if len(parts) == 1 else list(zip(*parts, strict=True))
-            first = previous = 0
-            # Only pieces with the key of their predecessor need work; they are emptied.
-            for at in compress(count(1), map(eq, keys, keys[1:])):
-                if at - 1 != previous:
-                    first = at - 1
-                combine(batch[first], batch[at])
-                batch[at], previous = [], at
-            groups = list(filter(None, batch))
-            last = [groups.pop()]
-            yield groups
-        yield last
+        return self._take_runs().take_groups(self._layout.combine)

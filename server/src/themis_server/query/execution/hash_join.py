@@ -4,15 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import chain, islice
-from typing import Any
+from typing import Any, Final
 
-from themis_server.query.execution.row_buffer import RowBuffer
 from themis_server.query.execution.rows import Row
 from themis_server.query.execution.scan import Read, SemiJoinFilter, scan_collection
-from themis_server.query.execution.spilled_table import SpilledTable, entries_of
+from themis_server.query.execution.sorted_runs import SortedRuns
+from themis_server.query.execution.spilled_table import Entry, SpilledTable, entries_of
 from themis_server.query.run import Run
 from themis_server.query.spill.space import MemoryWatch
 from themis_server.query.store import Collection, Predicate
+
+_PACKED_KEYS: Final = 1024
 
 Table = dict[Any, list[Any]]
 Fill = Callable[[Table, Iterable[Any]], None]
@@ -66,25 +68,25 @@ class HashTable:
         run = self._run
         entities = iter(scan_collection(run, self._collection, self._read, self._predicates, self._semi_joins))
         table: Table = {}
-        watch, spilled, count = MemoryWatch(run.spill), RowBuffer(run, (False,)), 0
+        spilled: SortedRuns | None = None
+        watch, count = MemoryWatch(run.spill), 0
         while batch := list(islice(entities, watch.check_at - count)):
             self._fill(table, batch)
             count += len(batch)
             if watch.is_full(count):
-                _spill(table, spilled)
-                count = 0
-        if run.spill is None or not spilled.is_spilled:
+                assert run.spill is not None
+                spilled, count = spilled or SortedRuns(run.spill, (False,)), 0
+                spilled.spill(_take_entries(table))
+        if run.spill is None or spilled is None:
             return table
-        _spill(table, spilled)
+        spilled.spill(_take_entries(table))
         return SpilledTable(run.spill, spilled, spilled.spilled_bytes)
 
 
-def _spill(table: Table, spilled: RowBuffer) -> None:
-    """Pack the table run by run, freeing it meanwhile."""
+def _take_entries(table: Table) -> Iterator[Entry]:
+    """Pack the table in batches, freeing it meanwhile."""
     keys, buckets = list(table), list(table.values())
     table.clear()
     while keys:
-        count = spilled.run_rows
-        spilled.rows += entries_of(keys[:count], buckets[:count])
-        del keys[:count], buckets[:count]
-        spilled.spill()
+        yield from entries_of(keys[-_PACKED_KEYS:], buckets[-_PACKED_KEYS:])
+        del keys[-_PACKED_KEYS:], buckets[-_PACKED_KEYS:]

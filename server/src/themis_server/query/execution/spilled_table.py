@@ -144,10 +144,10 @@ class SpilledTable:
             low = bounds[at - 1] + 1 if at else -(1 << 63)
             table = self._load(self._blocks(low, high) if keys.has_rows(at) else (), {})
             written = matches.write(map(table.get, keys.read(at)))
-            streams.append(chain.from_iterable(map(matches.read, written)))
+            streams.append(matches.rows(written))
             del table
         del keys
-        for at, row in chain.from_iterable(map(probes.read, range(len(probes)))):
+        for at, row in probes.rows(range(len(probes))):
             if (match := next(streams[at])) is not None:
                 yield marshal.loads(match) if match.__class__ is bytes else self._read(match[0]), row
 

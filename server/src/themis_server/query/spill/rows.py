@@ -7,7 +7,6 @@ file can read it.
 from __future__ import annotations
 
 import pickle
-import sys
 from array import array
 from collections.abc import Iterable, Iterator
 from itertools import chain, islice
@@ -23,11 +22,10 @@ _OVERSIZE: Final = 3
 class RowFile:
     """A spill file whose blocks are lists of rows."""
 
-    def __init__(self, space: SpillSpace, block_bytes: int, block_rows_max: int = sys.maxsize) -> None:
+    def __init__(self, space: SpillSpace, block_bytes: int) -> None:
         self._file = SpillFile(space)
         self._block_bytes = block_bytes
         self._block_rows = 1
-        self._block_rows_max = block_rows_max
         self.block_bytes_max = block_bytes
         """An upper bound on the size of its blocks. A block has at least one row, however large."""
         self.size = 0
@@ -52,7 +50,7 @@ class RowFile:
     def _write_block(self, rows: list[Any]) -> Iterator[list[Any]]:
         data = pickle.dumps(rows, pickle.HIGHEST_PROTOCOL)
         fitting = max(len(rows) * self._block_bytes // len(data), 1)
-        self._block_rows = min(fitting, 2 * self._block_rows, self._block_rows_max)
+        self._block_rows = min(fitting, 2 * self._block_rows)
         if len(rows) > 1 and len(data) > _OVERSIZE * self._block_bytes:
             del data
             for start in range(0, len(rows), fitting):
@@ -67,6 +65,10 @@ class RowFile:
         """Return the rows of a block."""
         rows: list[Any] = pickle.loads(self._file.read(number))
         return rows
+
+    def rows(self, numbers: Iterable[int]) -> Iterator[Any]:
+        """Return the rows of some blocks, reading one at a time."""
+        return chain.from_iterable(map(self.read, numbers))
 
 
 class PartitionedFile:
@@ -89,4 +91,4 @@ class PartitionedFile:
 
     def read(self, partition: int) -> Iterator[Any]:
         """Return the written rows of a partition, in order."""
-        return chain.from_iterable(map(self._file.read, self._blocks[partition]))
+        return self._file.rows(self._blocks[partition])

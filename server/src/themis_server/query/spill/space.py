@@ -1,6 +1,6 @@
 """The memory and disk budget of a query's blocking operators.
 
-Memory is measured, not estimated, so rows of any shape count for what they take, and a query that fits never spills.
+Memory is measured, not estimated, so rows of any shape count for what they take, and rows that fit are never spilled.
 """
 
 from __future__ import annotations

@@ -2,6 +2,8 @@
 
 Numbers compare by value, strings by code point, arrays element by element (the shorter is padded with nulls), and
 objects by the sorted union of their attribute names (a missing attribute is null).
+
+The normalized keys of `themis_native` (`rows/key.rs`) implement the same order.
 """
 
 from __future__ import annotations

@@ -14,7 +14,7 @@ from server.tests.unit.query.memory_store import MemoryStore
 from themis_server._generated.names import key_of
 from themis_server.query.codegen import joins
 from themis_server.query.errors import QueryError
-from themis_server.query.execution import row_buffer, spilled_table
+from themis_server.query.execution import hash_join, sorted_runs, spilled_table
 from themis_server.query.execution.spilled_table import SpilledTable
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import Collection
@@ -25,7 +25,8 @@ THINGS = run_query("FOR d IN things RETURN d", filled()).rows
 @pytest.fixture(autouse=True)
 def small_sizes(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(joins, "_PARTITIONED_MIN", 0)
-    monkeypatch.setattr(row_buffer, "_RUN_ROWS", 20)
+    monkeypatch.setattr(hash_join, "_PACKED_KEYS", 20)
+    monkeypatch.setattr(sorted_runs, "_RUN_BYTES", 2000)
 
 
 @pytest.fixture

@@ -15,13 +15,12 @@ from robustness.model_based.model import clauses
 from robustness.model_based.model.clauses import SortKey
 from robustness.model_based.model.expressions import array_of, attribute, compare, literal, variable
 from robustness.model_based.model.values import order_key
-from server.tests.unit.query.helpers import ClusterStore, QueryOutput, run_query, tight_space
+from server.tests.unit.query.helpers import ClusterStore, QueryOutput, ample_space, run_query, tight_space
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server._generated.names import key_of
 from themis_server.query.aggregates import AGGREGATES
 from themis_server.query.errors import QueryError
-from themis_server.query.execution import grouping, row_buffer
-from themis_server.query.spill.space import SpillSpace
+from themis_server.query.execution import grouping, sorted_runs
 from themis_server.query.store import TransactionLimits
 
 AWKWARD = [
@@ -72,7 +71,7 @@ def spilled(text: str, store: MemoryStore, directory: Path, checks: int = 1, **o
 @pytest.fixture(autouse=True)
 def small_pieces(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(grouping, "_PIECE_VALUES", 5)
-    monkeypatch.setattr(row_buffer, "_RUN_ROWS", 20)
+    monkeypatch.setattr(sorted_runs, "_RUN_BYTES", 1000)
 
 
 _MODELED = {
@@ -105,25 +104,22 @@ def test_rows_are_those_of_the_model(name: str, checks: int, tmp_path: Path) -> 
 @pytest.mark.parametrize(
     "key", [lambda n: n, lambda n: 0, lambda n: n % 3, lambda n: n // 70, lambda n: n * 7919 % 997]
 )
-def test_a_merge_is_stable_and_takes_even_steps_however_its_runs_overlap(
+def test_a_merge_in_several_passes_is_stable_however_its_runs_overlap(
     key: Any, direction: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    rows, steps, merge = [[key(n), n] for n in range(1000)], [], row_buffer._merge
+    rows, widths, merge = [[key(n), n] for n in range(1000)], [], sorted_runs.Merge
 
-    def observed(file: Any, runs: Any, descending: Any) -> Any:
-        batches = list(merge(file, runs, descending))
-        steps.append((len(runs), list(map(len, batches))))
-        return batches
+    def observed(runs: Any) -> Any:
+        widths.append(len(runs))
+        return merge(runs)
 
-    monkeypatch.setattr(row_buffer, "_BLOCK_ROWS", 2)
-    monkeypatch.setattr(row_buffer, "_merge", observed)
+    monkeypatch.setattr(sorted_runs, "Merge", observed)
 
     found = spilled(f"FOR r IN @rows SORT r[0] {direction} RETURN r", MemoryStore(), tmp_path, params={"rows": rows})
 
     assert found.rows == sorted(rows, key=lambda row: row[0], reverse=direction == "DESC")
-    assert len(steps) > 1
-    for runs, sizes in steps:
-        assert runs / 2 <= sum(sizes) / len(sizes) <= max(sizes) <= 4 * runs
+    assert len(widths) > 1
+    assert max(widths) <= 16
 
 
 def test_distinct_keeps_the_first_of_equal_values_in_order(tmp_path: Path) -> None:
@@ -179,19 +175,22 @@ def test_rows_and_warnings_are_those_of_a_query_in_memory(text: str, checks: int
 
 
 @pytest.fixture
-def deferred_rows(monkeypatch: pytest.MonkeyPatch) -> list[Any]:
-    """The rows that groupings have read from their partitions."""
-    found, read = [], grouping.PartitionedFile.read
+def methods(monkeypatch: pytest.MonkeyPatch) -> list[str]:
+    """The changes between hash and sort aggregation, which begins at four groups."""
+    found = []
 
-    def observed(file: Any, partition: int) -> list[Any]:
-        rows = list(read(file, partition))
-        found.extend(rows)
-        return rows
+    def observed(table: grouping.GroupTable, name: str, value: Any) -> None:
+        if name == "is_bypassed" and value != getattr(table, name, False):
+            found.append("sort" if value else "hash")
+        object.__setattr__(table, name, value)
 
-    monkeypatch.setattr(grouping.PartitionedFile, "read", observed)
+    monkeypatch.setattr(grouping.GroupTable, "__setattr__", observed)
+    monkeypatch.setattr(grouping, "_CACHED_GROUPS", 3)
     return found
 
 
+@pytest.mark.parametrize("checks", [None, 1, 15])
+@pytest.mark.parametrize("dense_rows", [3, 1000], ids=["may return to the table", "stays sorted"])
 @pytest.mark.parametrize("nodes", [1, 3])
 @pytest.mark.parametrize(
     "tail",
@@ -201,25 +200,41 @@ def deferred_rows(monkeypatch: pytest.MonkeyPatch) -> list[Any]:
         "COLLECT k = d.c AGGREGATE n = COUNT(d.a), s = SUM(d.n), u = COUNT_DISTINCT(d.a) RETURN [k, n, s, u]",
         "COLLECT k = d.a AGGREGATE s = PUSH(FIRST(FOR i IN [d.n] RETURN -i)) INTO g RETURN [k, s, g]",
         "LIMIT 400 COLLECT k = d.a INTO g = d.n RETURN [k, g]",
+        "COLLECT k = d.n % 5, l = d.b AGGREGATE u = UNIQUE(d.a), m = MAX(d.a), s = SUM(d.c) RETURN [k, l, u, m, s]",
+        "COLLECT k = d.n % 7 AGGREGATE u = COUNT_DISTINCT(d.c), v = PUSH(d.n) RETURN [k, u, v]",
     ],
 )
-def test_a_partitioned_grouping_gives_the_groups_of_one_in_memory(
-    tail: str, nodes: int, deferred_rows: list[Any], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(grouping, "_PARTITIONED_MAX", 2)
+def test_sort_aggregation_gives_the_groups_of_a_hash_table(
+    tail, nodes, dense_rows, checks, methods, tmp_path, monkeypatch
+):
+    monkeypatch.setattr(grouping, "_DENSE_ROWS", dense_rows)
     text, store = f"FOR d IN things {tail}", filled(ClusterStore(nodes) if nodes > 1 else None)
+    space = ample_space(tmp_path) if checks is None else tight_space(tmp_path, checks)
 
-    assert exact(spilled(text, store, tmp_path).rows) == exact(run_query(text, store).rows)
-    assert deferred_rows
+    assert exact(run_query(text, store, spill=space).rows) == exact(run_query(text, store).rows)
+    assert "sort" in methods
+    assert bool(space.written_bytes) == (checks is not None)
 
 
-@pytest.mark.parametrize(("key", "is_partitioned"), [("i", False), ("FLOOR(i / 90)", False), ("i * i % 499", True)])
-def test_only_scattered_groups_are_partitioned(
-    key: str, is_partitioned: bool, deferred_rows: list[Any], tmp_path: Path
-) -> None:
-    found = spilled(f"FOR i IN 1..5000 COLLECT k = {key} WITH COUNT INTO n RETURN n", MemoryStore(), tmp_path, 20)
+@pytest.mark.parametrize("checks", [None, 1, 15])
+def test_every_aggregate_is_exact_after_a_return_to_the_hash_table(checks, methods, tmp_path):
+    text = f"FOR i IN 1..3 FOR d IN things COLLECT k = d.n % 20 AGGREGATE {_ALL_AGGREGATES} RETURN [k, {_RESULTS}]"
+    space = ample_space(tmp_path) if checks is None else tight_space(tmp_path, checks)
 
-    assert (sum(found.rows), bool(deferred_rows)) == (5000, is_partitioned)
+    found, expected = run_query(text, filled(), spill=space), run_query(text, filled())
+
+    assert (exact(found.rows), found.warnings) == (exact(expected.rows), expected.warnings)
+    assert methods == (["sort", "hash"] if checks is None else ["sort", "hash", "sort"])
+
+
+@pytest.mark.parametrize(
+    ("key", "expected"),
+    [("i", ["sort"]), ("i % 499", ["sort"]), ("i % 40", ["sort", "hash"]), ("i % 3", []), ("FLOOR(i / 90)", [])],
+)
+def test_only_many_small_groups_are_sorted(key, expected, methods, tmp_path):
+    found = run_query(f"FOR i IN 1..5000 COLLECT k = {key} WITH COUNT INTO n RETURN n", spill=ample_space(tmp_path))
+
+    assert (sum(found.rows), methods) == (5000, expected)
 
 
 @pytest.mark.parametrize(
@@ -394,7 +409,7 @@ def test_the_full_count_of_a_short_sort(source: str, total: int) -> None:
 
 @pytest.mark.parametrize(("memory_bytes_max", "fits"), [(1 << 20, False), (16 << 20, True)])
 def test_a_key_join_loads_a_collection_only_if_it_fits(tmp_path: Path, memory_bytes_max: int, fits: bool) -> None:
-    store, space = MemoryStore(), SpillSpace(tmp_path, memory_bytes_max, lambda: 0, lambda held, written: None)
+    store, space = MemoryStore(), ample_space(tmp_path, memory_bytes_max)
     store.create("wide", [{"_key": f"k{n}", "n": n, "text": "x" * 2000} for n in range(300)])
     text = "FOR i IN 0..299 FOR d IN wide FILTER d._key == CONCAT('k', i) RETURN d.n"
     output = run_query(text, store, spill=space)
