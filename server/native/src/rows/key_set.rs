@@ -13,12 +13,43 @@ const LENGTH_BYTES_MAX: usize = 10;
 /// The first capacities, which spare a small set several steps of growth.
 const KEYS_MIN: usize = 28;
 const BYTES_MIN: usize = 512;
+const RECENT_MAX: usize = 448;
+const OFFSET_BYTES: usize = 5;
+
+/// Where a key is. It has the hash, so that the table grows without reading keys in random order.
+#[derive(Clone, Copy)]
+struct Entry {
+    hash: [u8; 4],
+    offset: [u8; OFFSET_BYTES],
+}
+
+impl Entry {
+    fn new(hash: u64, offset: usize) -> Self {
+        let [offset @ .., _, _, _] = (offset as u64).to_le_bytes();
+        Entry {
+            hash: (hash as u32).to_le_bytes(),
+            offset,
+        }
+    }
+
+    /// The table uses both the lowest and the highest bits.
+    fn hash(&self) -> u64 {
+        u64::from(u32::from_le_bytes(self.hash)) * (1 << 32 | 1)
+    }
+
+    fn offset(&self) -> usize {
+        let mut bytes = [0; 8];
+        bytes[..OFFSET_BYTES].copy_from_slice(&self.offset);
+        u64::from_le_bytes(bytes) as usize
+    }
+}
 
 #[pyclass(module = "themis_native")]
 #[derive(Default)]
 pub struct KeySet {
-    /// The offset of each key in `keys`.
-    table: HashTable<usize>,
+    table: HashTable<Entry>,
+    /// A write buffer: the cache misses of a large table overlap if entries are inserted together.
+    recent: HashTable<Entry>,
     keys: Vec<u8>,
     hasher: DefaultHashBuilder,
     probe: Vec<u8>,
@@ -33,19 +64,22 @@ impl KeySet {
     }
 
     fn __len__(&self) -> usize {
-        self.table.len()
+        self.table.len() + self.recent.len()
     }
 
     #[pyo3(signature = (value, /))]
     fn add(&mut self, value: &Bound<'_, PyAny>) -> PyResult<bool> {
         self.probe.clear();
         key::write(&mut self.probe, value, false)?;
-        let hash = self.hasher.hash_one(self.probe.as_slice());
-        let is_equal = |&offset: &usize| Reader(&self.keys[offset..]).sized() == self.probe;
-        let is_new = self.table.find(hash, is_equal).is_none();
+        let entry = Entry::new(self.hasher.hash_one(self.probe.as_slice()), self.keys.len());
+        let is_equal =
+            |other: &Entry| other.hash == entry.hash && Reader(&self.keys[other.offset()..]).sized() == self.probe;
+        let is_new = [&self.table, &self.recent]
+            .iter()
+            .all(|table| table.find(entry.hash(), is_equal).is_none());
         if is_new && !self.is_frozen {
             self.reserve().ok_or_else(|| PyMemoryError::new_err(()))?;
-            self.table.insert_unique(hash, self.keys.len(), no_rehash);
+            self.recent.insert_unique(entry.hash(), entry, Entry::hash);
             put_sized(&mut self.keys, &self.probe)?;
         }
         Ok(is_new)
@@ -70,23 +104,13 @@ impl KeySet {
                 .try_reserve_exact(needed + BYTES_MIN.max(self.keys.len() / 4))
                 .ok()?;
         }
-        if self.table.len() == self.table.capacity() {
-            // The table's own rehash would read the keys in random order.
-            let mut grown = HashTable::new();
-            grown
-                .try_reserve((2 * self.table.len()).max(KEYS_MIN), no_rehash)
-                .ok()?;
-            let mut rest = Reader(&self.keys);
-            while !rest.0.is_empty() {
-                let offset = self.keys.len() - rest.0.len();
-                grown.insert_unique(self.hasher.hash_one(rest.sized()), offset, no_rehash);
+        if self.recent.len() == RECENT_MAX {
+            self.table.try_reserve(RECENT_MAX, Entry::hash).ok()?;
+            for entry in self.recent.drain() {
+                self.table.insert_unique(entry.hash(), entry, Entry::hash);
             }
-            self.table = grown;
         }
-        Some(())
+        let more = if self.recent.is_empty() { KEYS_MIN } else { 1 };
+        self.recent.try_reserve(more, Entry::hash).ok()
     }
-}
-
-fn no_rehash(_: &usize) -> u64 {
-    unreachable!("the table is empty or has room")
 }
