@@ -99,6 +99,8 @@ impl Encoder {
         let room = PAYLOAD_BYTES.saturating_sub(self.payload.len());
         let content = match value.cast_exact::<PyBytes>() {
             Ok(bytes) => Some((BYTES, bytes.as_bytes())),
+            // A long string is not asked for its UTF-8, which Python would keep beside it.
+            Err(_) if value.is_exact_instance_of::<PyString>() && value.len()? > room => None,
             Err(_) => utf8(&value).map(|text| (if is_shared { SHARED_STRING } else { STRING }, text)),
         };
         if let Some((tag, bytes)) = content {

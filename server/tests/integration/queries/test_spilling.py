@@ -53,6 +53,35 @@ def test_a_query_larger_than_its_memory_spills(shop: Asking, query: str, expecte
     assert 0 < stats["spilled_bytes"] <= metric(shop, "themis_query_spilled_bytes_total") - before
 
 
+@pytest.fixture(scope="module")
+def large_disk(fleet: Fleet) -> Asking:
+    return Asking(fleet.start(settings={"query.workers_idle_max": 0}))
+
+
+@pytest.mark.parametrize(
+    ("count", "value"),
+    [
+        (30_000, "CONCAT(REPEAT('a', 3000), i)"),
+        (2000, "CONCAT(REPEAT('a', 50000), i)"),
+        (30_030, "i > 30000 ? CONCAT(REPEAT('é', 500000), i) : TO_STRING(i)"),
+    ],
+    ids=["long", "very long", "long at the end"],
+)
+@pytest.mark.parametrize(
+    "tail",
+    [
+        "COLLECT AGGREGATE n = COUNT_DISTINCT(s)",
+        "COLLECT k = s COLLECT WITH COUNT INTO n",
+        "COLLECT k = i AGGREGATE m = MAX(s) FILTER m COLLECT WITH COUNT INTO n",
+        "SORT s LIMIT 100000 COLLECT WITH COUNT INTO n",
+    ],
+)
+def test_long_values_fit_the_least_memory_for_spilling(large_disk: Asking, count: int, value: str, tail: str) -> None:
+    query = f"FOR i IN 1..{count} LET s = {value} {tail} RETURN n"
+
+    assert fetch_all(large_disk, query, memory_limit=32 << 20)[0] == [count]
+
+
 def test_a_result_that_is_counted_first_spills(shop: Asking) -> None:
     answer = shop.ask(f"{_TEXTS} RETURN text", batch_size=1, options=_TIGHT | {"count": True}).json()
     shop.stop(answer["query_id"])
@@ -100,14 +129,14 @@ def test_a_sort_by_an_index_streams_documents_that_would_spill(shop: Asking) -> 
     shop.ask("FOR i IN 1..20000 INSERT {k: i * 7919 % 2003, text: REPEAT('x', 900)} INTO wide")
     shop.client.call("createIndex", index, namespace=NAMESPACE, collection="wide", expect=202)
     query = "FOR d IN wide SORT d.k DESC RETURN d"
-    expected, plain = fetch_all(shop, query, memory_limit=24 << 20, optimizer={"rules": ["-sort-by-index"]})
+    expected, plain = fetch_all(shop, query, memory_limit=32 << 20, optimizer={"rules": ["-sort-by-index"]})
 
     def is_ready() -> bool:
         found = shop.client.call("getIndex", namespace=NAMESPACE, collection="wide", index="k", expect=200)
         return bool(found.json()["state"] == "ready")
 
     wait_for(is_ready, "the index")
-    rows, stats = fetch_all(shop, query, memory_limit=24 << 20)
+    rows, stats = fetch_all(shop, query, memory_limit=32 << 20)
 
     assert rows == expected
     assert plain["spilled_bytes"]

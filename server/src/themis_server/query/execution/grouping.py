@@ -12,6 +12,7 @@ A group is a list; `codegen.aggregation` describes it.
 
 from __future__ import annotations
 
+import pickle
 import sys
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, Final
@@ -19,14 +20,17 @@ from typing import Any, Final
 from themis_server.query.aggregates import AGGREGATES, sets
 from themis_server.query.execution.aggregation import COUNTS, BatchAggregator
 from themis_server.query.execution.distinct import DistinctCounter
-from themis_server.query.execution.rows import order_rows
+from themis_server.query.execution.rows import drain, order_rows
 from themis_server.query.execution.sorted_runs import SortedRuns
 from themis_server.query.run import Run
 from themis_server.query.spill.space import FIRST_CHECK, MemoryWatch
 from themis_server.query.values.arrays import keys_of
 
 _PIECE_VALUES: Final = 1000
+_PIECE_BYTES: Final = 32 << 10
 """A group with more buffered or distinct values is written, or sent by a fragment, in several pieces."""
+_FEW_VALUES: Final = 16
+"""The size of so few values is not measured."""
 _CACHED_GROUPS: Final = 8192
 """A table of up to so many groups fits the processor's cache, and is never bypassed."""
 _DENSE_ROWS: Final = 16
@@ -40,6 +44,12 @@ Group = list[Any]
 def is_packable(direct: Sequence[str]) -> bool:
     """Whether a group of one row, with these unbuffered aggregates, has only values and no accumulators."""
     return all(name in COUNTS for name in direct)
+
+
+def _slices(values: list[Any]) -> list[list[Any]]:
+    """Split values into pieces, estimating their size from the first and the last."""
+    step = min(2 * _PIECE_BYTES // len(pickle.dumps(values[:1] + values[-1:])) + 1, _PIECE_VALUES)
+    return [values[start : start + step] for start in range(0, len(values), step)]
 
 
 class GroupLayout:
@@ -73,27 +83,30 @@ class GroupLayout:
         buffer_at, aggregator = self._buffer_at, self.aggregator
         for group in groups:
             large = self._take_large_sets(group) if self._sets else ()
-            buffer: list[Any] = []
-            if aggregator is not None and (large or len(group[buffer_at]) > _PIECE_VALUES):
-                buffer, group[buffer_at] = group[buffer_at], []
+            buffers: list[list[Any]] = []
+            if aggregator is not None and (large or len(group[buffer_at]) > _FEW_VALUES):
+                buffers = _slices(group[buffer_at])
+                group[buffer_at] = [] if large else buffers.pop(0)
             yield group
-            for at, values in large:
-                for start in range(0, len(values), _PIECE_VALUES):
+            for at, slices in large:
+                for values in drain(slices):
                     accumulators = piece = self._empty(group)
                     if aggregator is not None:
                         accumulators = piece[buffer_at + 1] = aggregator.new_accumulators()
-                    accumulators[at].merge(self._run, values[start : start + _PIECE_VALUES])
+                    accumulators[at].merge(self._run, values)
                     yield piece
-            for start in range(0, len(buffer), _PIECE_VALUES):
+            while buffers:
                 piece = self._empty(group)
-                piece[buffer_at] = buffer[start : start + _PIECE_VALUES]
+                piece[buffer_at] = buffers.pop(0)
                 yield piece
 
-    def _take_large_sets(self, group: Group) -> list[tuple[int, list[Any]]]:
+    def _take_large_sets(self, group: Group) -> list[tuple[int, list[list[Any]]]]:
         found, accumulators = [], self._accumulators(group)
         for at, name in self._sets.items():
-            if accumulators is not None and accumulators[at].size > _PIECE_VALUES:
-                found.append((at, accumulators[at].partial()))
+            if accumulators is None or accumulators[at].size <= _FEW_VALUES:
+                continue
+            if len(slices := _slices(accumulators[at].partial())) > 1:
+                found.append((at, slices))
                 accumulators[at] = AGGREGATES[name]()
         return found
 
@@ -130,7 +143,7 @@ class GroupLayout:
         if self._sets and (accumulators := self._accumulators(group)) is not None:
             for at, name in self._sets.items():
                 one = accumulators[at]
-                if name in sets.COUNTING and not isinstance(one, DistinctCounter) and one.size > _PIECE_VALUES:
+                if name in sets.COUNTING and not isinstance(one, DistinctCounter) and one.size > _FEW_VALUES:
                     accumulators[at] = DistinctCounter(self._run, one.partial())
 
 
@@ -157,17 +170,17 @@ class GroupTable:
 
     def check(self) -> int:
         """Choose how to aggregate, and spill if memory is full. Return after how many more rows to call again."""
-        if self.is_bypassed:
-            self._bypassing_rows += len(self.pieces)
-            runs = self._pack()
-            if self._bypassing_rows >= self._count_at:
-                self._review_bypass(runs)
-        elif self._may_bypass and len(self.table) > max(_CACHED_GROUPS, self._rows // _DENSE_ROWS):
-            self._pack()
+        self._bypassing_rows += len(self.pieces)
+        if self._may_bypass and len(self.table) > max(_CACHED_GROUPS, self._rows // _DENSE_ROWS):
+            self.pieces += self._take_pieces()
             self.is_bypassed = True
         if self._watch.is_full(self._rows):
             self._sorted_runs().spill(self._take_pieces())
             self._rows, self._may_bypass = 0, self._layout.is_packable
+        if self.is_bypassed:
+            runs = self._pack()
+            if self._bypassing_rows >= self._count_at:
+                self._review_bypass(runs)
         before, self._rows = self._rows, self._watch.check_at
         return self._rows - before
 
@@ -194,6 +207,7 @@ class GroupTable:
             elif (group := self.table.setdefault(keys[0] if layout.columns == 1 else tuple(keys), piece)) is not piece:
                 layout.add(group, piece)
             left = left - 1 or self.check()
+        self._rows -= left
 
     def _sorted_runs(self) -> SortedRuns:
         if self._runs is None:
@@ -204,11 +218,7 @@ class GroupTable:
         return self._runs
 
     def _take_pieces(self) -> Iterable[Group]:
-        if self.is_bypassed:
-            pieces = self.pieces.copy()
-            self.pieces.clear()
-            return pieces
-        return self._layout.pieces(self._take_table())
+        return drain(self.pieces) if self.is_bypassed else self._layout.pieces(drain(self._take_table()))
 
     def _take_table(self) -> list[Group]:
         groups = list(self.table.values())

@@ -8,7 +8,7 @@ from operator import itemgetter
 from typing import Any, Final
 
 from themis_server.query.execution.numeric_strings import check_sorting
-from themis_server.query.execution.rows import mixed_columns, order_rows, sort_rows
+from themis_server.query.execution.rows import drain, mixed_columns, order_rows, sort_rows
 from themis_server.query.execution.sorted_runs import SortedRuns, block_bytes
 from themis_server.query.run import Run
 from themis_server.query.spill.rows import RowFile
@@ -93,19 +93,18 @@ class RowBuffer:
     def _spill(self) -> None:
         rows, space = self.rows, self._run.spill
         assert space is not None
+        self._spilled += len(rows)
         if self._descending:
             if self._runs is None:
                 self._runs = SortedRuns(space, self._descending, self._limit)
                 self._kinds = [set() for _ in self._descending if self._warns]
             for at, kinds in enumerate(self._kinds):
                 kinds.update(map(type, map(itemgetter(at), rows)))
-            self._runs.spill(rows)
+            self._runs.spill(drain(rows))
         else:
             if self._file is None:
                 self._file = RowFile(space, block_bytes(space))
-            self._file.write(rows)
-        self._spilled += len(rows)
-        rows.clear()
+            self._file.write(drain(rows))
 
     def __iter__(self) -> Iterator[Any]:
         """Iterate over the rows in order."""

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
+from itertools import repeat
 from operator import itemgetter
 from types import NoneType
 from typing import Any, Final
@@ -38,6 +39,12 @@ def require_array(run: Run, value: Any, at: int) -> list[Any]:
     if value is None and run.warnings:  # the null may come from a warning, which an error response omits
         detail += f"; the last warning was: {run.warnings[-1][1]}"
     raise QueryError(Number.ARRAY_EXPECTED, detail, at)
+
+
+def drain(rows: list[Any]) -> Iterator[Any]:
+    """Remove and yield the rows in order, so that each can be freed after its use."""
+    rows.reverse()
+    return map(list.pop, repeat(rows, len(rows)))
 
 
 def sort_rows(run: Run, rows: list[Row], descending: tuple[bool, ...], limit: int | None = None) -> list[Row]:

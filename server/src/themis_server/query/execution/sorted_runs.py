@@ -45,7 +45,6 @@ class SortedRuns:
         self._segment_bytes = self._block_bytes // _SEGMENTS_PER_BLOCK
         self._builder = RunBuilder(descending)
         self._in_memory: list[Iterable[Segment]] = []
-        self._packed_bytes = 0
         self._on_disk: list[range] = []
         self._file: RowFile | None = None
         """Once there is a file, every run is written to it."""
@@ -61,7 +60,7 @@ class SortedRuns:
         while self._builder.fill(source, self._run_bytes()):
             self._end_run()
             # The caller watches the memory, but only between calls: a long key that many rows share is copied for each.
-            if self._file is None and self._packed_bytes > self._space.memory_bytes_max // 2:
+            if self._file is None and self._space.memory_bytes() > self._space.memory_bytes_max // 2:
                 self.spill()
 
     def spill(self, rows: Iterable[Any] = ()) -> None:
@@ -79,7 +78,6 @@ class SortedRuns:
         if run := self._builder.finish(self._segment_bytes, self._limit):
             if self._file is None:
                 self._in_memory.append(run)
-                self._packed_bytes += sum([len(records) for records, _ in run])
             else:
                 self._on_disk.append(self._file.write(run))
 

@@ -9,7 +9,7 @@ import pytest
 
 from robustness.model_based.model.values import order_key
 from server.tests.unit.query.execution.test_spilling import AWKWARD
-from server.tests.unit.query.helpers import ample_space
+from server.tests.unit.query.helpers import ample_space, tight_space
 from themis_native import KeySet, Merge, RunBuilder
 from themis_server.query.execution.sorted_runs import SortedRuns
 
@@ -56,6 +56,12 @@ def test_a_key_set_has_the_equality_of_the_model():
     assert (keys.add("new"), keys.add("new"), keys.add(values[0]), len(keys)) == (True, True, False, len(firsts))
 
 
+def test_a_key_set_tells_keys_of_one_hash_apart():
+    keys, count = KeySet(), 500_000  # about 30 pairs share their 32 bits
+
+    assert [sum(map(keys.add, range(count))) for _ in range(2)] == [count, 0]
+
+
 @pytest.mark.parametrize("shared", [[1, 2], {"a": 1}, "x" * 1000, msgspec.Raw(b"1")], ids=type)
 def test_a_shared_value_is_not_copied_for_each_row(shared, tmp_path):
     runs = SortedRuns(ample_space(tmp_path), (False,))
@@ -66,7 +72,7 @@ def test_a_shared_value_is_not_copied_for_each_row(shared, tmp_path):
 
 
 def test_copies_of_a_long_shared_key_are_spilled(tmp_path):
-    runs, rows = SortedRuns(ample_space(tmp_path, 1 << 20), (False,)), [("x" * 100_000,)] * 10
+    runs, rows = SortedRuns(tight_space(tmp_path), (False,)), [("x" * 100_000,)] * 10
 
     runs.extend(rows)
 

@@ -71,6 +71,7 @@ def spilled(text: str, store: MemoryStore, directory: Path, checks: int = 1, **o
 @pytest.fixture(autouse=True)
 def small_pieces(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(grouping, "_PIECE_VALUES", 5)
+    monkeypatch.setattr(grouping, "_FEW_VALUES", 5)
     monkeypatch.setattr(sorted_runs, "_RUN_BYTES", 1000)
 
 
