@@ -33,7 +33,7 @@ from tools import node_keys
 
 BAR: Final = Threshold(3, at_least=False)
 _SMALLER: Final = 10
-_ROUNDS: Final = 3
+_ROUNDS: Final = 5
 _UNIT: Final = "ratio of CPU time"
 _BATCH_ROWS: Final = 10_000
 _WAIT_S: Final = 3600
