@@ -310,7 +310,8 @@ class Scenario:
     def begin_large_results(self, db: ThemisClient, unfinished: ExitStack) -> None:
         """Leave a sort and a CSV export half read, so that their temporary files stay open."""
         http = unfinished.enter_context(self.http())
-        sort = {"query": f"{LARGE} SORT text RETURN i", "params": {"marker": TEXTS["spilled"]}, "batch_size": 1}
+        # The rows carry the text too, because a search does not recognize it in a normalized sort key.
+        sort = {"query": f"{LARGE} SORT text RETURN text", "params": {"marker": TEXTS["spilled"]}, "batch_size": 1}
         page = http.post("/query/aql", json=sort | {"options": {"memory_limit": 12 << 20}})
         assert "cursor" in page.json(), page.text
         export = db.create_export(f"{LARGE} RETURN {{text}}", params={"marker": TEXTS["exported"]}, format="csv")
