@@ -4,7 +4,7 @@ use pyo3::prelude::*;
 use pyo3::types::{PyIterator, PyList, PyTuple};
 
 use super::bytes::{put, put_sized};
-use super::codec::Encoder;
+use super::codec::RowEncoder;
 use super::key::{prefix, Prefix};
 use super::segment::{segment, Record};
 use crate::objects;
@@ -19,7 +19,7 @@ struct Entry {
 #[pyclass(module = "themis_native")]
 pub struct RunBuilder {
     descending: Vec<bool>,
-    encoder: Encoder,
+    encoder: RowEncoder,
     records: Vec<u8>,
     entries: Vec<Entry>,
 }
@@ -30,7 +30,7 @@ impl RunBuilder {
     fn new(descending: Vec<bool>) -> Self {
         RunBuilder {
             descending,
-            encoder: Encoder::default(),
+            encoder: RowEncoder::default(),
             records: Vec::new(),
             entries: Vec::new(),
         }
@@ -39,7 +39,7 @@ impl RunBuilder {
     fn fill(&mut self, py: Python<'_>, rows: Bound<'_, PyIterator>, run_bytes: usize) -> PyResult<bool> {
         for row in rows {
             self.encoder.row(&row?, &self.descending)?;
-            let Encoder {
+            let RowEncoder {
                 key,
                 payload,
                 references,

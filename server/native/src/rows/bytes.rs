@@ -28,9 +28,9 @@ pub fn put_sized(out: &mut Vec<u8>, bytes: &[u8]) -> PyResult<()> {
 }
 
 /// The unread rest of bytes that this process has written.
-pub struct Reader<'a>(pub &'a [u8]);
+pub struct ByteReader<'a>(pub &'a [u8]);
 
-impl<'a> Reader<'a> {
+impl<'a> ByteReader<'a> {
     #[inline(always)]
     pub fn take(&mut self, count: usize) -> &'a [u8] {
         let (taken, rest) = self.0.split_at(count);

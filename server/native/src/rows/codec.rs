@@ -7,7 +7,7 @@ use pyo3::ffi;
 use pyo3::prelude::*;
 use pyo3::types::{PyBool, PyBytes, PyDict, PyFloat, PyInt, PyList, PyString, PyTuple};
 
-use super::bytes::{put, put_varint, Reader};
+use super::bytes::{put, put_varint, ByteReader};
 use super::key;
 use crate::json::value_cache::{Key, ValueCache};
 use crate::objects;
@@ -36,13 +36,13 @@ const DEPTH_MAX: usize = 32;
 
 /// The parts of the row that was packed last.
 #[derive(Default)]
-pub struct Encoder {
+pub struct RowEncoder {
     pub key: Vec<u8>,
     pub payload: Vec<u8>,
     pub references: Vec<Py<PyAny>>,
 }
 
-impl Encoder {
+impl RowEncoder {
     /// Pack a list or tuple that begins with one sort column for each of `descending`.
     pub fn row(&mut self, row: &Bound<'_, PyAny>, descending: &[bool]) -> PyResult<()> {
         self.key.clear();
@@ -135,15 +135,15 @@ fn utf8<'a>(value: &'a Bound<'_, PyAny>) -> Option<&'a [u8]> {
 }
 
 /// Unpacks one row.
-pub struct Decoder<'a, 'py> {
+pub struct RowDecoder<'a, 'py> {
     pub key: &'a [u8],
-    pub payload: Reader<'a>,
+    pub payload: ByteReader<'a>,
     pub references: &'a Bound<'py, PyTuple>,
     pub strings: &'a mut ValueCache,
     pub scratch: &'a mut Vec<u8>,
 }
 
-impl<'py> Decoder<'_, 'py> {
+impl<'py> RowDecoder<'_, 'py> {
     /// Unpack the next value; the first is the whole row.
     pub fn value(&mut self) -> PyResult<Py<PyAny>> {
         let py = self.references.py();

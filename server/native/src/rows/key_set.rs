@@ -6,7 +6,7 @@ use hashbrown::{DefaultHashBuilder, HashTable};
 use pyo3::exceptions::PyMemoryError;
 use pyo3::prelude::*;
 
-use super::bytes::{put_sized, Reader};
+use super::bytes::{put_sized, ByteReader};
 use super::key;
 
 const LENGTH_BYTES_MAX: usize = 10;
@@ -73,7 +73,7 @@ impl KeySet {
         key::write(&mut self.probe, value, false)?;
         let entry = Entry::new(self.hasher.hash_one(self.probe.as_slice()), self.keys.len());
         let is_equal =
-            |other: &Entry| other.hash == entry.hash && Reader(&self.keys[other.offset()..]).sized() == self.probe;
+            |other: &Entry| other.hash == entry.hash && ByteReader(&self.keys[other.offset()..]).sized() == self.probe;
         let is_new = [&self.table, &self.recent]
             .iter()
             .all(|table| table.find(entry.hash(), is_equal).is_none());

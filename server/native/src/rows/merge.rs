@@ -4,29 +4,29 @@ use pyo3::prelude::*;
 use pyo3::pybacked::PyBackedBytes;
 use pyo3::types::{PyIterator, PyList, PyTuple};
 
-use super::bytes::{put, Reader};
-use super::codec::Decoder;
+use super::bytes::{put, ByteReader};
+use super::codec::RowDecoder;
 use super::key::{prefix, Prefix};
 use super::segment::{segment, Record};
 use crate::json::value_cache::ValueCache;
 use crate::objects;
 
 /// The position in a run that has rows left.
-struct Cursor {
+struct RunCursor {
     records: PyBackedBytes,
     references: Py<PyTuple>,
     offset: usize,
     segments: Py<PyIterator>,
 }
 
-impl Cursor {
+impl RunCursor {
     /// Begin the next segment, if there is one.
     fn open(mut segments: Bound<'_, PyIterator>) -> PyResult<Option<Self>> {
         let Some(segment) = segments.next() else {
             return Ok(None);
         };
         let (records, references) = segment?.extract()?;
-        Ok(Some(Cursor {
+        Ok(Some(RunCursor {
             records,
             references,
             offset: 0,
@@ -45,24 +45,24 @@ impl Cursor {
 }
 
 /// The runs, and which has the next row.
-struct Tournament {
-    cursors: Vec<Option<Cursor>>,
+struct TournamentTree {
+    cursors: Vec<Option<RunCursor>>,
     /// The key prefix and run of each node's winner. The root is at 1, and the leaves are the second half.
     nodes: Vec<(Prefix, usize)>,
 }
 
-impl Tournament {
+impl TournamentTree {
     /// The prefix of a run that has ended. No key begins with 0xff.
     const ENDED: Prefix = Prefix::MAX;
 
     fn new(runs: &Bound<'_, PyList>) -> PyResult<Self> {
         let (mut cursors, mut nodes) = (Vec::new(), Vec::new());
         for run in runs {
-            objects::push(&mut cursors, Cursor::open(run.try_iter()?)?)?;
+            objects::push(&mut cursors, RunCursor::open(run.try_iter()?)?)?;
         }
         objects::reserve(&mut nodes, 2 * cursors.len())?;
         nodes.resize(2 * cursors.len(), (Self::ENDED, 0));
-        let mut tournament = Tournament { cursors, nodes };
+        let mut tournament = TournamentTree { cursors, nodes };
         (0..runs.len()).for_each(|run| tournament.replay(run));
         Ok(tournament)
     }
@@ -92,7 +92,7 @@ impl Tournament {
     }
 
     #[inline(always)]
-    fn winner(&self) -> Option<&Cursor> {
+    fn winner(&self) -> Option<&RunCursor> {
         self.cursors[self.nodes.get(1)?.1].as_ref()
     }
 
@@ -101,7 +101,7 @@ impl Tournament {
         if let Some(cursor) = &mut self.cursors[run] {
             cursor.offset += cursor.record().whole.len();
             if cursor.offset == cursor.records.len() {
-                self.cursors[run] = Cursor::open(cursor.segments.bind(py).clone())?;
+                self.cursors[run] = RunCursor::open(cursor.segments.bind(py).clone())?;
             }
         }
         self.replay(run);
@@ -111,7 +111,7 @@ impl Tournament {
 
 #[pyclass(module = "themis_native")]
 pub struct Merge {
-    runs: Tournament,
+    runs: TournamentTree,
     /// The key of the last row that began a group.
     key: Vec<u8>,
     strings: ValueCache,
@@ -123,7 +123,7 @@ impl Merge {
     #[new]
     fn new(runs: &Bound<'_, PyList>) -> PyResult<Self> {
         Ok(Merge {
-            runs: Tournament::new(runs)?,
+            runs: TournamentTree::new(runs)?,
             key: Vec::new(),
             strings: ValueCache::new()?,
             scratch: Vec::new(),
@@ -188,15 +188,15 @@ impl Merge {
     fn take<'py, T>(
         &mut self,
         py: Python<'py>,
-        decode: impl FnOnce(Decoder<'_, 'py>) -> PyResult<T>,
+        decode: impl FnOnce(RowDecoder<'_, 'py>) -> PyResult<T>,
     ) -> PyResult<Option<T>> {
         let Some(cursor) = self.runs.winner() else {
             return Ok(None);
         };
         let record = cursor.record();
-        let result = decode(Decoder {
+        let result = decode(RowDecoder {
             key: record.key,
-            payload: Reader(record.payload),
+            payload: ByteReader(record.payload),
             references: cursor.references.bind(py),
             strings: &mut self.strings,
             scratch: &mut self.scratch,
@@ -213,7 +213,7 @@ impl Merge {
         )
     }
 
-    fn next_of_group(&self) -> Option<&Cursor> {
+    fn next_of_group(&self) -> Option<&RunCursor> {
         self.runs.winner().filter(|cursor| cursor.record().key == self.key)
     }
 

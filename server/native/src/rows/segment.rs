@@ -6,7 +6,7 @@
 use pyo3::prelude::*;
 use pyo3::types::PyTuple;
 
-use super::bytes::Reader;
+use super::bytes::ByteReader;
 use crate::objects;
 
 pub struct Record<'a> {
@@ -19,7 +19,7 @@ impl<'a> Record<'a> {
     /// Read the first record of some.
     #[inline(always)]
     pub fn first(records: &'a [u8]) -> Self {
-        let mut reader = Reader(records);
+        let mut reader = ByteReader(records);
         let (key, payload) = (reader.sized(), reader.sized());
         let whole = &records[..records.len() - reader.0.len()];
         Record { key, payload, whole }
