@@ -250,7 +250,7 @@ __all__ = [
     "read_as",
 ]
 
-__version__ = "0.4.0"
+__version__ = "0.5.0"
 
 _MODULES = {
     "_generated.errors": ["ErrorCode"],
