@@ -4659,7 +4659,7 @@ paths:
       summary: Give a user a role.
       description: |
         The caller must be an admin of the namespace; for `*` and for the role operator, of all. Grants add up. They name a
-        namespace that need not exist, and outlast its drop.
+        namespace that need not exist, and end with its drop.
       x-themis-routing: leader
       x-themis-idempotent: true
       x-themis-body-limit: small

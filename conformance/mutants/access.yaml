@@ -198,6 +198,20 @@
   cases:
   - integration/access/test_isolation.py::test_a_new_tenant_does_not_inherit_the_grants_of_a_dropped_namespace
 
+- name: scopes-outlive-namespace
+  about: "The scope of a token outlives its namespace."
+  file: themis_server/metadata/catalog.py
+  find: ", *scopes[1]]"
+  replace: "]"
+  cases:
+  - unit/admin/test_users_and_tokens.py::test_a_drop_takes_its_namespace_from_every_scope[1]
+- name: namesake-inherits
+  about: "A namespace inherits the queries and imports of an earlier one of its name."
+  file: themis_server/gateway/access.py
+  find: " if self.is_current(namespace) else ALL"
+  replace: ""
+  cases:
+  - integration/access/test_next_tenant.py::test_queries_and_cursors_are_not_inherited
 - name: foreign-namespace-forbidden
   about: "A foreign namespace is forbidden instead of absent."
   file: themis_server/gateway/access.py
@@ -425,7 +439,7 @@
 - name: read-namespace-forgotten
   about: "A query forgets which namespaces it has read."
   file: themis_server/coordinator/data_service.py
-  find: "self.namespaces.add(found.namespace)"
+  find: "self._note_read(found.namespace)"
   replace: "pass"
   cases:
   - integration/access/test_revocation.py::test_losing_a_namespace_ends_only_the_work_that_has_read_it
@@ -433,7 +447,7 @@
 - name: all-queries-shown
   about: "Everybody sees all queries."
   file: themis_server/coordinator/query_access.py
-  find: "or access.allows(principal, \"admin\", query.namespace):"
+  find: "or _holds(access, principal, \"admin\", query):"
   replace: "or True:"
   cases:
   - integration/access/test_table.py::test_row[querySlow]
@@ -457,7 +471,7 @@
 - name: any-admin-stops
   about: "An admin of any namespace stops a query."
   file: themis_server/coordinator/query_access.py
-  find: "return access.allows(principal, \"admin\", query.namespace) or"
+  find: "return _holds(access, principal, \"admin\", query) or"
   replace: "return True or"
   cases:
   - integration/access/test_table.py::test_row[queryStop]
@@ -473,7 +487,7 @@
 - name: own-query-out-of-scope
   about: "A narrowed token sees its user's other queries."
   file: themis_server/coordinator/query_access.py
-  find: " and access.allows(principal, \"reader\", query.namespace)"
+  find: " and _holds(access, principal, \"reader\", query)"
   replace: ""
   cases:
   - integration/access/test_table.py::test_row[queryRunning]
@@ -585,7 +599,7 @@
 - name: import-outlives-grant
   about: "An import outlives its grant."
   file: themis_server/files/imports.py
-  find: "job.namespace is not None and not self._access.allows(principal, \"writer\", job.namespace):\n            await self._access.catch_up()\n            if not self._access.allows(principal, \"writer\", job.namespace):"
+  find: "not self._may_use(principal, job):\n            await self._access.catch_up()\n            if not self._may_use(principal, job):"
   replace: "False:\n            if False:"
   cases:
   - integration/access/test_revocation.py::test_an_import_is_checked_again_at_each_request

@@ -2437,7 +2437,7 @@ export abstract class OperationMethods {
    *
    * The caller must be an admin of the namespace; for `*` and for the role
    * operator, of all. Grants add up. They name a namespace that need not exist,
-   * and outlast its drop.
+   * and end with its drop.
    *
    * @param user The name of the user.
    * @param role The role, an `AccessRole`.

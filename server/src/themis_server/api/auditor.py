@@ -49,6 +49,7 @@ class Auditor:
 
     def __init__(self, recorder: Recorder, access: AccessControl, config: Audit, clock: Clock) -> None:
         self._recorder = recorder
+        self._access = access
         self._now_ms = clock.unix_ms
         self._held: Record | None = None
         """An event from below the HTTP layer, until its request has had the chance to say more about it."""
@@ -74,15 +75,23 @@ class Auditor:
         )
         self._release()
         if event.operation:
-            self._recorder.record(record)
+            self._record(record)
         else:
             self._held = record
             asyncio.get_running_loop().call_soon(self._release)
 
+    def _record(self, record: Record) -> None:
+        if record.namespace:
+            # A drop answers when the data is gone, and by then the name may have its next tenant.
+            is_gone = record.operation == "dropNamespace" and record.status == HTTPStatus.OK
+            created_ms = 0 if is_gone else self._access.namespace_id(record.namespace).created_ms
+            record = msgspec.structs.replace(record, namespace_created_ms=created_ms)
+        self._recorder.record(record)
+
     def _release(self) -> None:
         held, self._held = self._held, None
         if held is not None:
-            self._recorder.record(held)
+            self._record(held)
 
     def conclude(self, call: Call, response: Response, error: ErrorCode | None) -> None:
         """Record the outcome of an admitted call that has failed, or is one of `operations`."""
@@ -106,16 +115,16 @@ class Auditor:
         if held is not None:
             self._held = None
             about = {name: getattr(held, name) for name in ("kind", "user", "token_id", "role", "namespace")}
-            self._recorder.record(replace(record, **about))
+            self._record(replace(record, **about))
         elif operation in ADMINISTRATION:
             # A rejected body may hold anything, such as a password under a misspelled name.
             details = _details(call, response) if response.status < HTTPStatus.BAD_REQUEST else record.details
-            self._recorder.record(replace(record, namespace=_text(_namespace(call)), details=details))
+            self._record(replace(record, namespace=_text(_namespace(call)), details=details))
         elif operation == "logIn":
-            self._recorder.record(replace(record, kind="login_failed" if error else "login"))
+            self._record(replace(record, kind="login_failed" if error else "login"))
         else:
             for namespace, urns in _accessed(call):
-                self._recorder.record(replace(record, kind="data", namespace=_text(namespace), urns=urns))
+                self._record(replace(record, kind="data", namespace=_text(namespace), urns=urns))
 
     def _has_caused_held(self, call: Call, error: ErrorCode | None) -> bool:
         """Whether the held event is that of a call, which then has ended without waiting since."""

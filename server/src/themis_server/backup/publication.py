@@ -107,7 +107,7 @@ async def publish(
         record = namespace.record
         if not plan.is_partial and record.options != definitions.namespaces[name].options:
             if overwrite:
-                record = replace(definitions.namespaces[name], quota=record.quota)
+                record = replace(record, options=definitions.namespaces[name].options)
             else:
                 notes.append(f"the namespace {name} existed with other options, and keeps them")
         # Changes of foreign keys compare this record, so none can commit on a check that this restore outdates.

@@ -27,6 +27,7 @@ from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.gateway.series import executor
 from themis_server.gateway.snapshots.manager import Lease
 from themis_server.metadata import releases
+from themis_server.metadata.catalog_records import NamespaceId
 from themis_server.observability.log import get_logger
 from themis_server.query.store import Collection, CommitResult, CommitStatus, FragmentRows, Graph
 from themis_server.storage.engine import EngineError
@@ -110,7 +111,8 @@ class QueryDataService:
         self.reads = reads
         self._namespace = request.namespace
         self._runtime_per_write_s = request.runtime_per_write_s
-        self.namespaces: set[str] = set()
+        self.namespace_id = services.gateway.access.namespace_id(request.namespace)
+        self.namespaces: set[NamespaceId] = set()
         """The namespaces in which it has found collections. Its fragments stay within the query's own."""
         routing, placements = services.gateway.routing, reads.placements()
         self._is_fragment = bool(request.fragment_shards)
@@ -227,7 +229,7 @@ class QueryDataService:
         try:
             name = QualifiedName(request.namespace, request.name)
             found = (await self._services.gateway.resolver.resolve(self.reads.context, name, Action.READ)).collection
-            self.namespaces.add(found.namespace)
+            self._note_read(found.namespace)
             if self._is_fragment:  # it must get the coordinator's plan, which had no primary key lookups
                 return query_collection(found, finds_rows=False)
             await self._services.gateway.schemas.check_primary_key(found, asyncio.get_running_loop().time())
@@ -246,8 +248,13 @@ class QueryDataService:
             if error.code not in _ABSENT:
                 raise
             return []
-        self.namespaces.add(request.namespace)
+        self._note_read(request.namespace)
         return [query_collection(handle.collection) for handle in handles]
+
+    def _note_read(self, name: str) -> None:
+        self.namespaces.add(namespace := self._services.gateway.access.namespace_id(name))
+        if self.namespace_id == (name, 0):  # this node had not heard of it when the query began
+            self.namespace_id = namespace
 
     async def _find_graph(self, request: FindGraph) -> Graph | None:
         try:

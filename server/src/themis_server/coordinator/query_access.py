@@ -7,28 +7,28 @@ from collections.abc import Iterable
 import msgspec
 
 from themis_server.coordinator.query_info import QueryInfo
-from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ThemisServerError, forbidden
 from themis_server.gateway.access import AccessControl
-from themis_server.security.rights import ALL, Principal
+from themis_server.metadata.catalog_records import NamespaceId
+from themis_server.security.rights import ALL, Principal, Role
 
 
 def visible(access: AccessControl, principal: Principal, queries: Iterable[QueryInfo]) -> list[QueryInfo]:
     """Return the queries of a listing as a principal may see them."""
     shown = []
     for query in queries:
-        if _is_own(access, principal, query) or access.allows(principal, "admin", query.namespace):
+        if _is_own(access, principal, query) or _holds(access, principal, "admin", query):
             shown.append(query)
         elif access.allows(principal, "operator", ALL):
             shown.append(msgspec.structs.replace(query, query=""))
     return shown
 
 
-def may_stop(access: AccessControl, principal: Principal, query: QueryRequest, *, of_others: bool) -> bool:
+def may_stop(access: AccessControl, principal: Principal, query: QueryInfo, *, of_others: bool) -> bool:
     """Whether a query is the principal's own or, with `of_others`, one that it supervises."""
     if not of_others:
         return _is_own(access, principal, query)
-    return access.allows(principal, "admin", query.namespace) or access.records.rights(principal).operates(changes=True)
+    return _holds(access, principal, "admin", query) or access.records.rights(principal).operates(changes=True)
 
 
 def supervises(access: AccessControl, principal: Principal) -> bool:
@@ -42,5 +42,13 @@ def rights_revoked() -> ThemisServerError:
     return forbidden("the caller may no longer read a namespace that the query has read; ask an admin for a grant")
 
 
-def _is_own(access: AccessControl, principal: Principal, query: QueryInfo | QueryRequest) -> bool:
-    return access.owns(principal, query.principal) and access.allows(principal, "reader", query.namespace)
+def _is_own(access: AccessControl, principal: Principal, query: QueryInfo) -> bool:
+    return access.owns(principal, query.principal) and _holds(access, principal, "reader", query)
+
+
+def _holds(access: AccessControl, principal: Principal, role: Role, query: QueryInfo) -> bool:
+    """Whether a principal has a role in the namespace in which a query began."""
+    created_ms = query.namespace_created_ms
+    if created_ms is None:  # it began in the present namespace unless it is older
+        created_ms = min(query.started_ms, access.namespace_id(query.namespace).created_ms)
+    return access.allows_in(principal, role, NamespaceId(query.namespace, created_ms))

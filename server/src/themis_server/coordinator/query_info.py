@@ -24,6 +24,8 @@ class QueryInfo(msgspec.Struct, frozen=True):
     state: State
     rows: int
     principal: Principal = NOBODY
+    namespace_created_ms: int | None = None
+    """Of its `NamespaceId`; None from a node of release 0.4."""
 
 
 def describe(query: RunningQuery, node_id: str, now_s: float) -> QueryInfo:
@@ -39,4 +41,5 @@ def describe(query: RunningQuery, node_id: str, now_s: float) -> QueryInfo:
         query.state,
         query.rows,
         query.request.principal,
+        query.data.namespace_id.created_ms,
     )

@@ -35,6 +35,7 @@ from themis_server.gateway.features import Feature
 from themis_server.gateway.read_session import ReadSession
 from themis_server.ids import RequestIds
 from themis_server.lru import LruCache
+from themis_server.metadata.catalog_records import NamespaceId
 from themis_server.observability.confidential import user_text
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
@@ -74,7 +75,7 @@ class FirstResponse(msgspec.Struct, frozen=True, gc=False):
     body: bytes
     session: str
     is_replay: bool = False
-    namespaces: Set[str] | None = None
+    namespaces: Set[NamespaceId] | None = None
     """Where its rows come from, which grows as it runs; None if no worker ran it."""
 
 
@@ -267,7 +268,7 @@ class QueryManager:
         found = [
             query
             for query in self._active.values()
-            if query.query_id == query_id and may_stop(self.access, principal, query.request, of_others=of_others)
+            if query.query_id == query_id and may_stop(self.access, principal, self._info(query), of_others=of_others)
         ]
         return any([query.stop(failures.stopped()) for query in found])
 

@@ -20,6 +20,7 @@ from themis_server.files.children import ChildLauncher
 from themis_server.files.messages import ListRows, RowBlockHeader, WriteCsv
 from themis_server.files.spool import Spool
 from themis_server.metadata.catalog import Collection
+from themis_server.metadata.catalog_records import NamespaceId
 from themis_server.observability.confidential import describe_error, user_text
 from themis_server.observability.log import get_logger
 from themis_server.security.rights import SYSTEM, Principal
@@ -63,7 +64,7 @@ class Export:
     source: _Page | ListRows
     expiry: asyncio.TimerHandle
     creator: Principal
-    namespaces: Set[str]
+    namespaces: Set[NamespaceId]
     """The namespaces that its rows may come from; the creator must be able to read them until the download ends."""
 
     @property
@@ -103,7 +104,7 @@ class Exports:
     async def create(self, request: QueryRequest, target: ExportTarget) -> Export:
         """Start a query and hold it for download; raises `ThemisServerError`."""
         self._reserve()
-        readable = self._access.readable(request.principal)
+        readable = frozenset(map(self._access.namespace_id, self._access.readable(request.principal)))
         try:
             first = await self._begin(request)
         except BaseException:
@@ -118,7 +119,7 @@ class Exports:
         """Register a collection for download; raises `ThemisServerError`."""
         self._reserve()
         source = ListRows(collection.namespace, collection.name)
-        return self._register(target, source, principal, frozenset([collection.namespace]))
+        return self._register(target, source, principal, {self._access.namespace_id(collection.namespace)})
 
     def _reserve(self) -> None:
         if self._count >= self._settings.exports_max:
@@ -128,7 +129,7 @@ class Exports:
         self._count += 1
 
     def _register(
-        self, target: ExportTarget, source: _Page | ListRows, creator: Principal, namespaces: Set[str]
+        self, target: ExportTarget, source: _Page | ListRows, creator: Principal, namespaces: Set[NamespaceId]
     ) -> Export:
         ticket = secrets.token_hex(_TICKET_BYTES)
         loop = asyncio.get_running_loop()
@@ -160,6 +161,8 @@ class Exports:
 
     def _is_permitted(self, export: Export) -> bool:
         access = self._access
+        if isinstance(export.source, ListRows) and not all(map(access.is_current, export.namespaces)):
+            return False  # it reads by name, and would list the next tenant's rows
         has_expired = access.is_enforced and not access.is_valid(export.creator)
         return not has_expired and access.still_reads(export.creator, export.namespaces)
 

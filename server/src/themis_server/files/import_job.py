@@ -16,6 +16,7 @@ from themis_server.files.children import ChildLauncher
 from themis_server.files.messages import ImportStatus, Read
 from themis_server.files.spool import Spool, remove
 from themis_server.files.upload import Upload
+from themis_server.metadata.catalog_records import NamespaceId
 from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
 from themis_server.security.rights import Principal
@@ -41,6 +42,10 @@ class ImportJob:
     ) -> None:
         self.id = import_id
         self.creator = creator
+        self.origins: list[NamespaceId] = []
+        """The namespaces for which it may have been uploaded; empty if for any."""
+        self.namespace: NamespaceId | None = None
+        """The namespace of its latest load."""
         self._file_name = file_name
         self._resources = resources
         self._folder = resources.spool.path / import_id
@@ -52,11 +57,6 @@ class ImportJob:
         self._lock = asyncio.Lock()
         self._is_deleted = False
         self.touch()
-
-    @property
-    def namespace(self) -> str | None:
-        """The namespace that its latest run loads into; None for a preview."""
-        return None if self._task is None or self._task.collection is None else self._task.namespace
 
     def touch(self) -> None:
         """Reset the idle timer."""
@@ -91,20 +91,31 @@ class ImportJob:
                 self.status = ImportStatus("received")
 
     async def begin(
-        self, options: models.ImportSettings, namespace: str, collection: str | None, principal: Principal
+        self, options: models.ImportSettings, namespace: NamespaceId, collection: str | None, principal: Principal
     ) -> None:
         """Start loading the file into a collection or, without one, previewing it."""
-        task = Read(str(self.upload.path), self._file_name, str(self._rejects), options, namespace, collection)
+        task = Read(str(self.upload.path), self._file_name, str(self._rejects), options, namespace.name, collection)
         async with self._locked():
             self.upload.check_complete()
-            if task == self._task and self.status.state not in ("failed", "cancelled"):
+            is_same = task == self._task and (collection is None or namespace == self.namespace)
+            if is_same and self.status.state not in ("failed", "cancelled"):
                 return  # a retry: the response may have been lost
             if self.status.state == "loading":
                 raise ThemisServerError(ErrorCode.IMPORT_CONFLICT, "the import is loading rows: wait or cancel it")
             await self._end_work()
             self._rejects.unlink(missing_ok=True)
+            if collection is not None:
+                self.namespace = namespace
             self._task, self.status = task, ImportStatus("reading" if collection is None else "loading")
             self._work = asyncio.create_task(self._run(task, principal), name="import")
+
+    def follow_namespace(self, current: NamespaceId) -> None:
+        """Note which namespace has the name that it loads into; a load fails if its own was dropped."""
+        if self.namespace == (current.name, 0):  # the load has created it
+            self.namespace = current
+        elif self.namespace != current and self._work is not None and self.status.state == "loading":
+            self._work.cancel()
+            self._update_status(ImportStatus("failed", error=f"The namespace {current.name} was dropped."))
 
     async def cancel(self) -> None:
         """Cancel the current preview or load."""

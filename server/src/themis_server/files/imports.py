@@ -23,7 +23,7 @@ from themis_server.gateway.node_calls import NodeCalls
 from themis_server.metadata.topology import TopologyView
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
-from themis_server.security.rights import NOBODY, Principal
+from themis_server.security.rights import ALL, NOBODY, Principal
 
 COMMAND_METHOD: Final = "import.ask"
 
@@ -130,6 +130,9 @@ class Imports:
             raise shutting_down()
         import_id = f"{self._node_id}-{secrets.token_hex(_TOKEN_BYTES)}"
         made = ImportJob(import_id, file_name, size, self._resources, principal)
+        if not self._access.allows(principal, "writer", ALL):
+            writable = map(self._access.namespace_id, self._access.records.rights(principal).namespaces["writer"])
+            made.origins = [namespace for namespace in writable if namespace.created_ms]
         self._jobs[made.id] = made
         return made.to_model()
 
@@ -155,9 +158,9 @@ class Imports:
             raise not_found()
         if isinstance(command, StartImport) and command.collection is not None:
             await self._access.require(principal, "writer", command.namespace)
-        if job.namespace is not None and not self._access.allows(principal, "writer", job.namespace):
+        if not self._may_use(principal, job):
             await self._access.catch_up()
-            if not self._access.allows(principal, "writer", job.namespace):
+            if not self._may_use(principal, job):
                 raise not_found()
         job.touch()
         match command:
@@ -166,12 +169,25 @@ class Imports:
             case UploadPart():
                 await job.upload_part(command.part)
             case StartImport():
-                await job.begin(command.options, command.namespace, command.collection, principal)
+                namespace = self._access.namespace_id(command.namespace)
+                await job.begin(command.options, namespace, command.collection, principal)
             case StopImport():
                 await (self._delete(job) if command.deletes else job.cancel())
             case ListRejects():
                 return _encode(await job.list_rejects(command.cursor, command.limit))
         return _encode(job.to_model())
+
+    def _may_use(self, principal: Principal, job: ImportJob) -> bool:
+        namespaces = job.origins if job.namespace is None else [job.namespace]
+        return not namespaces or any([self._access.allows_in(principal, "writer", one) for one in namespaces])
+
+    async def follow_namespaces(self) -> None:
+        """Fail each load whose namespace is dropped, until canceled."""
+        while True:
+            await asyncio.wait([self._access.records.next_change()])
+            for job in self._jobs.values():
+                if job.namespace is not None:
+                    job.follow_namespace(self._access.namespace_id(job.namespace.name))
 
     async def _delete(self, job: ImportJob) -> None:
         self._jobs.pop(job.id, None)

@@ -14,6 +14,7 @@ from typing import Final, Literal, NamedTuple
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError, forbidden, namespace_not_found
 from themis_server.gateway.catalog_sync import CatalogSync
+from themis_server.metadata.catalog_records import NamespaceId
 from themis_server.security.rights import ALL, Principal, Role
 
 _EVERYTHING: Final = frozenset([ALL])
@@ -64,6 +65,19 @@ class AccessControl:
     def allows(self, principal: Principal, role: Role, namespace: str) -> bool:
         """Whether a principal may act in a role. Use it to filter; it reports nothing."""
         return self.records.mode != "enforced" or self.records.rights(principal).has(role, namespace)
+
+    def namespace_id(self, name: str) -> NamespaceId:
+        """Return the identity of the namespace that has a name now."""
+        namespace = self._catalog_sync.catalog.namespaces.get(name)
+        return NamespaceId(name, 0 if namespace is None else namespace.record.created_ms)
+
+    def is_current(self, namespace: NamespaceId) -> bool:
+        """Whether a name still means the same namespace."""
+        return namespace == self.namespace_id(namespace.name)
+
+    def allows_in(self, principal: Principal, role: Role, namespace: NamespaceId) -> bool:
+        """Like `allows`, for what may have outlived its namespace. That needs the role in all namespaces."""
+        return self.allows(principal, role, namespace.name if self.is_current(namespace) else ALL)
 
     def admits(self, principal: Principal, role: Role, namespace: str) -> bool:
         """Like `allows`, for an attempt to act: in the mode observe, a missing role is reported."""
@@ -117,10 +131,10 @@ class AccessControl:
             return _EVERYTHING
         return self.records.rights(principal).namespaces["reader"]
 
-    def still_reads(self, principal: Principal, namespaces: Set[str]) -> bool:
+    def still_reads(self, principal: Principal, namespaces: Set[NamespaceId]) -> bool:
         """Whether a principal may have rows that come from some namespaces. One that reads none has no rows at all."""
         now = self.readable(principal)
-        return ALL in now or (bool(now) and namespaces <= now)
+        return ALL in now or (bool(now) and all([self.allows_in(principal, "reader", one) for one in namespaces]))
 
     def owns(self, principal: Principal, creator: Principal) -> bool:
         """Whether a principal may use a cursor or an import: it belongs to the user who created it."""

@@ -14,8 +14,9 @@ from themis_server.errors import ErrorCode, ThemisServerError, key_reused
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.commands import digest
 from themis_server.gateway.shards import Shards
-from themis_server.metadata.catalog import NO_EXTRAS, Catalog, TransactionExtras
+from themis_server.metadata.catalog import NO_EXTRAS, Catalog, TransactionExtras, namespace_key
 from themis_server.metadata.foreign_key_changes import check_collection_drop
+from themis_server.metadata.registry import marker_key
 from themis_server.metadata.store import Delete, MetadataStore, Put, Value
 
 _IDEMPOTENCY_PREFIX = "/idempotency/"
@@ -156,6 +157,11 @@ class CatalogChanges:
             return
         await self._shards.drop_collections(ids)
         await self._catalog.end_drop(ids)
+
+
+def within_namespace(catalog: Catalog, name: str) -> TransactionExtras:
+    """Return what keeps a new graph or saved query from outliving a concurrent drop; raises namespace_not_found."""
+    return TransactionExtras({namespace_key(name): catalog.namespace(name).revision}, (Put(marker_key(name), b"{}"),))
 
 
 def _replayed(known: Value | None, fingerprint: str, now_ms: int) -> DdlResponse | None:

@@ -9,6 +9,7 @@ import msgspec
 
 from themis_server._generated.urn import UrnPrefix
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.catalog import within_namespace
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.foreign_keys.validation import ReferenceStatus, ReferenceValidator
 from themis_server.metadata.catalog import NO_EXTRAS, Catalog, Collection, TransactionExtras
@@ -49,7 +50,7 @@ class GraphChanges:
         for collection in record.vertex_collections:
             if collection not in self._catalog.collections.get(namespace, {}):
                 await self._ensure(UrnPrefix(_VERTEX_MODEL, namespace, collection), record.created_ms)
-        self._catalog.namespace(namespace)
+        extras = extras.joined(within_namespace(self._catalog, namespace))
         if record.integrity:
             record, planned = plan_graph(self._catalog, namespace, record)
             extras = extras.joined(planned)

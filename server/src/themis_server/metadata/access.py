@@ -11,12 +11,13 @@ They are part of the catalog to share its watch, its copy on disk and its write-
 from __future__ import annotations
 
 import asyncio
+import math
 from collections.abc import Callable
 from typing import Final, Literal, TypeAlias
 
 import msgspec
 
-from themis_server.metadata.store import Put
+from themis_server.metadata.store import Delete, Put
 from themis_server.security.passwords import PasswordHash
 from themis_server.security.rights import CLUSTER_ADMIN, NO_RIGHTS, UNSCOPED, Grant, Principal, Rights, Scope
 
@@ -28,6 +29,8 @@ USERS: Final = ROOT + "users/"
 TOKENS: Final = ROOT + "tokens/"
 CHANGED: Final = ROOT + "changed"
 
+TOKEN_WRITES_MAX: Final = 32
+"""Per transaction; etcd takes 128 operations."""
 _CACHED_MAX: Final = 16_384
 _SYSTEM_RIGHTS: Final = Rights([CLUSTER_ADMIN])
 
@@ -92,6 +95,7 @@ class AccessRecords:
         """The revision of `MODE`: it changes with the mode, a user or a grant."""
         self.users: dict[str, UserRecord] = {}
         self.tokens: dict[str, TokenRecord] = {}
+        self._token_revisions: dict[str, int] = {}
         self._rights = _RightsCache(self._compute_rights)
         self.rights: Callable[[Principal], Rights] = self._rights.__getitem__
         """Returns the current rights of a principal, whatever the mode. Every request calls it twice."""
@@ -100,7 +104,8 @@ class AccessRecords:
     def clear(self) -> None:
         """Forget everything, before the catalog is loaded again."""
         self.mode, self.revision, self.users, self.tokens = "open", 0, {}, {}
-        self._invalidate()
+        self._token_revisions = {}
+        self.invalidate()
 
     def apply(self, key: str, data: bytes | None, revision: int) -> None:
         """Apply a change of a key; `data` is None for a deletion."""
@@ -114,11 +119,14 @@ class AccessRecords:
         elif key.startswith(TOKENS):
             if data is None:
                 self.tokens.pop(key.removeprefix(TOKENS), None)
+                self._token_revisions.pop(key, None)
             else:
                 self.tokens[key.removeprefix(TOKENS)] = _token_decoder.decode(data)
-        self._invalidate()
+                self._token_revisions[key] = revision
+        self.invalidate()
 
-    def _invalidate(self) -> None:
+    def invalidate(self) -> None:
+        """Forget the cached rights, and wake those who wait for `next_change`."""
         self._rights.clear()
         changed, self._changed = self._changed, None
         if changed is not None:
@@ -138,6 +146,21 @@ class AccessRecords:
             if kept != user.grants:
                 puts.append(Put(USERS + name, msgspec.json.encode(msgspec.structs.replace(user, grants=kept))))
         return [*puts, Put(MODE, msgspec.json.encode(self.mode)), Put(CHANGED, b"{}")] if puts else []
+
+    def scope_revocations(
+        self, namespace: str, before_ms: float = math.inf
+    ) -> tuple[dict[str, int], list[Put | Delete]]:
+        """Return the comparisons and writes that take a namespace from the scopes of up to `TOKEN_WRITES_MAX` tokens.
+
+        A token with no other namespace is deleted. Only tokens created before `before_ms` count.
+        """
+        ops: list[Put | Delete] = []
+        for token_id, token in self.tokens.items():
+            if namespace in token.scope.namespaces and token.created_ms < before_ms and len(ops) < TOKEN_WRITES_MAX:
+                kept = tuple([name for name in token.scope.namespaces if name != namespace])
+                narrowed = msgspec.structs.replace(token, scope=msgspec.structs.replace(token.scope, namespaces=kept))
+                ops.append(Put(TOKENS + token_id, msgspec.json.encode(narrowed)) if kept else Delete(TOKENS + token_id))
+        return {op.key: self._token_revisions[op.key] for op in ops}, [*ops, Put(CHANGED, b"{}")] if ops else []
 
     def holder(self, token: TokenRecord) -> UserRecord | None:
         """Return the user of a token; None if the token has ended with its user or password."""

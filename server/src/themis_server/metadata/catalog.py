@@ -41,6 +41,7 @@ from themis_server.metadata.catalog_records import (
 from themis_server.metadata.foreign_keys import ForeignKeys, collect_keys
 from themis_server.metadata.graphs import graph_registry
 from themis_server.metadata.quotas import check_collections
+from themis_server.metadata.registry import marker_key
 from themis_server.metadata.saved_queries import query_registry
 from themis_server.metadata.schemas import SCHEMAS, Schema, SchemaRecord, decode
 from themis_server.metadata.store import Compacted, Delete, MetadataStore, Put
@@ -249,6 +250,7 @@ class Catalog:
         if key.startswith(_NAMESPACES):
             name = key.removeprefix(_NAMESPACES)
             self.quotas.pop(name, None)
+            self.access.invalidate()
             if data is None:
                 self.namespaces.pop(name, None)
             else:
@@ -481,7 +483,7 @@ class Catalog:
         return _stored_ids([collection])
 
     async def begin_drop_namespace(self, name: str, *, force: bool, extras: TransactionExtras = NO_EXTRAS) -> list[int]:
-        """Remove a namespace, its grants, and with `force` its collections; return the ids of the data to remove."""
+        """Remove a namespace, all access to it, and with `force` its collections; return the ids of their data."""
         namespace = self.namespace(name)
         collections = list(self.collections.get(name, {}).values())
         if collections and not force:
@@ -493,17 +495,16 @@ class Catalog:
         # Creating a collection does not change the namespace's revision, so the id counter is compared as well.
         compares[_NAMESPACES + name] = namespace.revision
         _, compares[NEXT_ID] = await self.next_id()
+        compares[marker_key(name)] = marker.revision if (marker := await self._store.get(marker_key(name))) else 0
         await self.confirm_all()  # every collection up to that counter
         if list(self.collections.get(name, {}).values()) != collections:
             raise ThemisServerError(
                 ErrorCode.METADATA_CONFLICT, "the namespace was modified concurrently; nothing was dropped"
             )
-        ops += [
-            Delete(registry.key(name, record_name))
-            for registry in (self.graphs, self.queries)
-            for record_name in registry.in_namespace(name)
-        ]
-        compares[access.MODE] = self.access.revision
+        while len((scopes := self.access.scope_revocations(name))[0]) == access.TOKEN_WRITES_MAX:
+            await self.commit(compares | scopes[0], scopes[1], NO_EXTRAS)  # too many for one transaction
+        ops += [*self.graphs.deletes(name), *self.queries.deletes(name), Delete(marker_key(name)), *scopes[1]]
+        compares |= {access.MODE: self.access.revision, **scopes[0]}
         await self.commit(compares, [*ops, *self.access.revocations(name), Delete(_NAMESPACES + name)], extras)
         return _stored_ids(collections)
 

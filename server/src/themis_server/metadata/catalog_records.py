@@ -45,8 +45,17 @@ class NamespaceRecord(msgspec.Struct, frozen=True, omit_defaults=True):
 
     options: NamespaceOptions
     created_ms: int
+    """Part of its identity, so it never changes."""
     quota: Quota | None = None
     """Backups leave it out."""
+
+
+class NamespaceId(NamedTuple):
+    """Tells a namespace from earlier and later ones of its name. A restored namespace has the id that it had."""
+
+    name: str
+    created_ms: int
+    """0 if no namespace has the name."""
 
 
 class Namespace(NamedTuple):

@@ -2,6 +2,7 @@
 
 /catalog/graphs/{namespace}/{name}     GraphRecord
 /catalog/queries/{namespace}/{name}    QueryRecord
+/registries/{namespace}                written with each new record, so that a concurrent drop conflicts
 """
 
 from __future__ import annotations
@@ -12,8 +13,14 @@ from typing import Generic, NamedTuple, TypeVar
 import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.metadata.store import Delete
 
 R = TypeVar("R")
+
+
+def marker_key(namespace: str) -> str:
+    """Return the key that changes whenever a namespace gets a record."""
+    return f"/registries/{namespace}"
 
 
 class Entry(NamedTuple, Generic[R]):
@@ -59,6 +66,10 @@ class Registry(Generic[R]):
     def keys(self) -> Iterator[str]:
         """Yield the keys of all records."""
         return (self.key(namespace, name) for namespace, entries in self._entries.items() for name in entries)
+
+    def deletes(self, namespace: str) -> list[Delete]:
+        """Return the operations that remove the records of a namespace."""
+        return [Delete(self.key(namespace, name)) for name in self.in_namespace(namespace)]
 
     def revision_of(self, key: str) -> int | None:
         """Return at which revision a key was last written; None if there is no such record."""

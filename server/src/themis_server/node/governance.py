@@ -2,24 +2,30 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import asyncio
+from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from themis_server.admin.audit.cluster import ClusterAudit
 from themis_server.admin.audit.recorder import Recorder
+from themis_server.admin.stale_scopes import revoke_stale_scopes
 from themis_server.api.auditor import Auditor
 from themis_server.api.handlers.audit import AuditHandlers
 from themis_server.api.handlers.quotas import QuotaHandlers
 from themis_server.api.metering import Meter
+from themis_server.errors import ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.quotas.meter import QuotaMeter
+from themis_server.observability.log import get_logger
 from themis_server.peer import Handler
 from themis_server.shard.point_sizes import PointSizes
 
 if TYPE_CHECKING:
     from themis_server.node.services import Components
+
+_log = get_logger(__name__).limited()
 
 
 @dataclass(frozen=True)
@@ -31,6 +37,7 @@ class Governance:
     recorder: Recorder
     handlers: tuple[QuotaHandlers, AuditHandlers]
     methods: Mapping[str, Handler]
+    jobs: Mapping[str, Callable[[], Awaitable[None]]]
 
 
 def build_governance(components: Components, gateway: Gateway, changes: CatalogChanges) -> Governance:
@@ -42,10 +49,20 @@ def build_governance(components: Components, gateway: Gateway, changes: CatalogC
     directory, keys = config.node.data_path / "audit", components.keyring.keys if components.keyring else None
     recorder = Recorder(directory, config.audit.log_bytes_max, clock, components.instruments, keys)
     audit = ClusterAudit(config.node.id, recorder, components.topology, calls)
+
+    async def revoke_scopes_once() -> None:
+        try:
+            await revoke_stale_scopes(components.catalog, recorder.chains["administration"].files)
+        except ThemisServerError as error:
+            _log.warning("access.scopes.unchecked", why=str(error))
+        else:
+            await asyncio.Event().wait()  # a job that returns is run again
+
     return Governance(
         Meter(gateway.request_quotas, components.instruments.quota_refusals),
         Auditor(recorder, gateway.access, config.audit, clock),
         recorder,
         (QuotaHandlers(gateway, changes, usage, strict_json=config.limits.strict_json), AuditHandlers(gateway, audit)),
         usage.handlers() | audit.handlers(),
+        {"audit": recorder.run, "stale-scopes": revoke_scopes_once},
     )

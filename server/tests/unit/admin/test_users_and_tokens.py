@@ -3,16 +3,23 @@
 from __future__ import annotations
 
 from collections.abc import AsyncIterator
+from pathlib import Path
 from typing import NamedTuple
 
 import pytest
 
 from server.tests.unit.inprocess import InProcess, refused
 from themis_server.admin import passwords
+from themis_server.admin.audit.chain import Chain
+from themis_server.admin.audit.files import AuditFiles
+from themis_server.admin.audit.records import Record, time_of
 from themis_server.admin.credentials import TOKENS_MAX, Credentials
 from themis_server.admin.passwords import PasswordHasher
+from themis_server.admin.stale_scopes import revoke_stale_scopes
 from themis_server.admin.users import Users
 from themis_server.errors import ErrorCode
+from themis_server.metadata.access import TOKEN_WRITES_MAX
+from themis_server.metadata.catalog_records import NamespaceOptions
 from themis_server.security.passwords import PasswordHash, hash_password
 from themis_server.security.rights import CLUSTER_ADMIN, SYSTEM, UNSCOPED, Grant, Principal, Scope
 
@@ -112,3 +119,42 @@ async def test_a_narrowed_token_revokes_no_other_token_of_its_user(cluster: Clus
     caller = Principal("ann", ann.user_id, narrowed.token_id)
     await refused(cluster.credentials.revoke(caller, full.token_id), ErrorCode.TOKEN_NOT_FOUND)
     assert list(await cluster.credentials.listing(ann, None)) == [full.token_id, narrowed.token_id]
+
+
+@pytest.mark.parametrize("count", [1, TOKEN_WRITES_MAX, 2 * TOKEN_WRITES_MAX + 1])
+async def test_a_drop_takes_its_namespace_from_every_scope(cluster: Cluster, count: int) -> None:
+    catalog = cluster.node.catalog
+    await catalog.create_namespace("shop", NamespaceOptions(), 1)
+    for scope in [UNSCOPED, Scope(("bank", "shop"), read_only=True), *[Scope(("shop",))] * count]:
+        await cluster.credentials.create(SYSTEM, "root", None, scope, "")
+    await catalog.begin_drop_namespace("shop", force=False)
+    assert [token.scope for token in catalog.access.tokens.values()] == [UNSCOPED, Scope(("bank",), read_only=True)]
+
+
+async def test_narrowing_a_scope_does_not_revive_a_revoked_token(cluster: Cluster) -> None:
+    issued = await cluster.credentials.create(SYSTEM, "root", None, Scope(("bank", "shop")), "")
+    planned = cluster.node.catalog.access.scope_revocations("shop")
+    await cluster.credentials.revoke(SYSTEM, issued.token_id)
+    assert await cluster.node.store.transaction(*planned) is None
+
+
+async def test_tokens_lose_the_namespaces_that_release_0_4_has_dropped(cluster: Cluster, tmp_path: Path) -> None:
+    catalog, clock = cluster.node.catalog, cluster.node.clock
+    chain = Chain(AuditFiles(tmp_path, "administration", None), 1 << 20, clock)
+
+    async def issue(namespace: str, description: str) -> None:
+        clock.advance(1)
+        await cluster.credentials.create(SYSTEM, "root", None, Scope((namespace,)), description)
+        clock.advance(1)
+
+    for name in ("reused", "gone"):
+        await issue(name, "former")
+        now = time_of(clock.unix_ms())
+        chain.queue.append(Record(now, "administration", operation="dropNamespace", namespace=name, status=200))
+    for name in ("reused", "new"):
+        await issue(name, "ahead")
+        await catalog.create_namespace(name, NamespaceOptions(), clock.unix_ms())
+    chain.write()
+    chain.close()
+    await revoke_stale_scopes(catalog, chain.files)
+    assert [token.description for token in catalog.access.tokens.values()] == ["ahead", "ahead"]

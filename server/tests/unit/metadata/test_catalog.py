@@ -3,15 +3,18 @@ from __future__ import annotations
 import asyncio
 from collections.abc import AsyncIterator
 
+import msgspec
 import pytest
 
 from server.tests.unit.inprocess import InProcess, prefix, refused
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.catalog import within_namespace
 from themis_server.gateway.graphs import GraphChanges
 from themis_server.metadata import embedded
 from themis_server.metadata.catalog import NO_EXTRAS, Catalog, TransactionExtras
 from themis_server.metadata.catalog_records import CollectionOptions, NamespaceOptions
 from themis_server.metadata.graphs import EdgeDefinition, GraphRecord
+from themis_server.metadata.saved_queries import QueryRecord
 from themis_server.metadata.store import Put
 
 USERS = prefix("users")
@@ -289,3 +292,17 @@ async def test_a_graph_is_created_once(node: InProcess, catalog: Catalog) -> Non
 
     errors = [result for result in results if isinstance(result, ThemisServerError)]
     assert [error.code for error in errors] == [ErrorCode.GRAPH_EXISTS] * 2
+
+
+@pytest.mark.parametrize("turns", range(0, 40, 2))
+async def test_a_saved_query_does_not_outlive_a_concurrent_drop(turns: int) -> None:
+    async with InProcess() as node:
+        catalog = node.catalog
+        await catalog.create_namespace("app", NamespaceOptions(), 1)
+        record = QueryRecord(title="", text="RETURN 1", params="{}", view="table", changed_ms=1)
+        put, guard = Put(catalog.queries.key("app", "q"), msgspec.json.encode(record)), within_namespace(catalog, "app")
+        drop = asyncio.create_task(catalog.begin_drop_namespace("app", force=True))
+        for _ in range(turns):
+            await asyncio.sleep(0)
+        await asyncio.gather(catalog.commit({}, [put], guard), drop, return_exceptions=True)
+        assert bool(catalog.queries.in_namespace("app")) == ("app" in catalog.namespaces)

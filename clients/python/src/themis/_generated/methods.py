@@ -2212,7 +2212,7 @@ class OperationMethods(Methods):
         """Give a user a role.
 
         The caller must be an admin of the namespace; for `*` and for the role operator, of all. Grants add up. They
-        name a namespace that need not exist, and outlast its drop.
+        name a namespace that need not exist, and end with its drop.
 
         Args:
             user: The name of the user.

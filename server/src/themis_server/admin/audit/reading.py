@@ -10,7 +10,7 @@ import msgspec
 
 from themis_server.admin.audit.chain import Head
 from themis_server.admin.audit.files import AuditFiles
-from themis_server.admin.audit.records import Record, decode_line, is_intact
+from themis_server.admin.audit.records import Record, decode_line, is_intact, time_of
 
 _LISTED_MAX: Final = 20
 
@@ -24,17 +24,27 @@ class Filter(msgspec.Struct, frozen=True):
     operation: str = ""
     since: datetime | None = None
     until: datetime | None = None
+    created_ms: dict[str, int] = {}
+    """By name, the `NamespaceId` whose events are wanted, rather than those of every namespace that had the name."""
 
     def matches(self, record: Record) -> bool:
         """Whether a record is wanted."""
         return (
             (self.namespaces is None or record.namespace in self.namespaces)
+            and self._matches_identity(record)
             and self.user in ("", record.user)
             and self.kind in ("", record.kind)
             and self.operation in ("", record.operation)
             and (self.since is None or record.time >= self.since)
             and (self.until is None or record.time < self.until)
         )
+
+    def _matches_identity(self, record: Record) -> bool:
+        wanted = self.created_ms.get(record.namespace)
+        if not wanted:
+            return wanted is None
+        recorded = record.namespace_created_ms
+        return record.time >= time_of(wanted) if recorded is None else recorded == wanted
 
     def may_be_in(self, data: bytes) -> bool:
         """Whether a file can have a wanted record; much faster than decoding it."""

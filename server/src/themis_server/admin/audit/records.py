@@ -33,6 +33,8 @@ class Record(msgspec.Struct, frozen=True, omit_defaults=True):
     request_id: str = ""
     operation: str = ""
     namespace: str = ""
+    namespace_created_ms: int | None = None
+    """Of the `NamespaceId`; release 0.4 did not record it."""
     target: str = ""
     status: int = 0
     role: str = ""

@@ -56,13 +56,15 @@ class AuditHandlers:
         kind = str(query.get("kind", ""))
         if kind and kind not in _KINDS:
             raise _invalid("kind", f"{kind!r} is none of {', '.join(_KINDS)}")
+        namespaces = await self._namespaces(call, query.get("namespace"))
         wanted = Filter(
-            await self._namespaces(call, query.get("namespace")),
+            namespaces,
             str(query.get("user", "")),
             kind,
             operation,
             _time(query, "since"),
             _time(query, "until"),
+            {} if self._sees_all(call) else dict(map(self._access.namespace_id, namespaces or ())),
         )
         positions = _positions(str(query["page"])) if "page" in query else {}
         self._gateway.require(Feature.AUDIT)
@@ -78,9 +80,12 @@ class AuditHandlers:
         if named is not None:
             await self._access.require(call.principal, "admin", str(named))
             return frozenset([str(named)])
-        if self._access.allows(call.principal, "admin", ALL):
+        if self._sees_all(call):
             return None
         return self._access.records.rights(call.principal).namespaces["admin"]
+
+    def _sees_all(self, call: Call) -> bool:
+        return self._access.allows(call.principal, "admin", ALL)
 
     async def verify(self, call: Call) -> Response:
         """Verify the chains of all nodes."""

@@ -15,7 +15,7 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
+from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder, within_namespace
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.metadata.registry import Entry
 from themis_server.metadata.saved_queries import QueryRecord
@@ -64,7 +64,7 @@ class SavedQueryHandlers:
 
         async def save(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             catalog = self._freshness.catalog
-            catalog.namespace(namespace)
+            guard = within_namespace(catalog, namespace)
             existing = catalog.queries.in_namespace(namespace)
             if name not in existing and len(existing) >= _QUERIES_MAX:
                 detail = f"namespace {namespace!r} has too many saved queries (limit {_QUERIES_MAX:,})"
@@ -72,7 +72,7 @@ class SavedQueryHandlers:
             key = catalog.queries.key(namespace, name)
             outcome = (200, _encode(_saved_query_model(Entry(namespace, name, record, 0))))
             before = existing[name].revision if name in existing else 0
-            await catalog.commit({key: before}, [Put(key, _encode(record))], record_outcome(outcome))
+            await catalog.commit({key: before}, [Put(key, _encode(record))], record_outcome(outcome).joined(guard))
             return outcome
 
         return await run_idempotent(self._changes, call, raw, save)

@@ -35,7 +35,7 @@ def add_commands(commands: _Actions, add: _AddCommand) -> None:
         help="whether a first write creates its collection (default: catalog.auto_create_collections)",
     )
     add(actions, "list", "list the namespaces that the caller may see", list_namespaces)
-    drop = add_yes_flag(add(actions, "drop", "drop a namespace and revoke the grants in it", drop_namespace))
+    drop = add_yes_flag(add(actions, "drop", "drop a namespace and revoke its grants and tokens", drop_namespace))
     drop.add_argument("--force", action="store_true", help="also drop its collections and their data")
     for command in (create, drop):
         command.add_argument("namespace", metavar="NAMESPACE", help="namespace name")

@@ -9,6 +9,7 @@ from contextlib import contextmanager
 from themis_server.clock import Clock
 from themis_server.gateway.access import AccessControl
 from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.catalog_records import NamespaceId
 from themis_server.metadata.quotas import quota_error
 from themis_server.security.rights import ALL, Principal
 
@@ -39,9 +40,9 @@ class RequestQuotas:
         self._now_s = clock.monotonic_s
         self.limits = catalog.quotas
         """The quotas by namespace; always the same object."""
-        self._buckets: dict[str, _Bucket] = {}
-        self._queries: dict[Hashable, list[str]] = {}
-        self._query_counts = Counter[str]()
+        self._buckets: dict[NamespaceId, _Bucket] = {}
+        self._queries: dict[Hashable, list[NamespaceId]] = {}
+        self._query_counts = Counter[NamespaceId]()
 
     def charge(self, principal: Principal, namespaces: Iterable[str], *, may_refuse: bool = True) -> None:
         """Count a request in those of some distinct namespaces that its caller may read, or raise rate_limited."""
@@ -59,12 +60,13 @@ class RequestQuotas:
             bucket.count += 1
 
     def _bucket(self, name: str) -> _Bucket:
-        now_s = self._now_s()
-        bucket = self._buckets.get(name)
+        now_s, namespace = self._now_s(), self._access.namespace_id(name)
+        bucket = self._buckets.get(namespace)
         if bucket is None:
             if len(self._buckets) > 2 * len(self.limits):
-                self._buckets = {known: one for known, one in self._buckets.items() if known in self.limits}
-            bucket = self._buckets[name] = _Bucket(now_s)
+                limited = set(map(self._access.namespace_id, self.limits))
+                self._buckets = {known: one for known, one in self._buckets.items() if known in limited}
+            bucket = self._buckets[namespace] = _Bucket(now_s)
         bucket.advance(now_s, self.limits[name].requests_per_s)
         return bucket
 
@@ -77,20 +79,21 @@ class RequestQuotas:
 
     def begin_query(self, key: Hashable, principal: Principal, namespace: str) -> None:
         """Count a query until `end_query`, or raise rate_limited."""
-        namespaces = self.namespaces_of_query(principal, namespace)
-        for name in namespaces:
+        namespaces = list(map(self._access.namespace_id, self.namespaces_of_query(principal, namespace)))
+        for one in namespaces:
+            name, count = one.name, self._query_counts[one]
             limit = self.limits[name].concurrent_queries if name in self.limits else None
-            if limit is not None and self._query_counts[name] >= limit:
-                raise quota_error(name, "concurrent_queries", self._query_counts[name], limit)
+            if limit is not None and count >= limit:
+                raise quota_error(name, "concurrent_queries", count, limit)
         self._queries[key] = namespaces
         self._query_counts.update(namespaces)
 
     def end_query(self, key: Hashable) -> None:
         """Stop counting a query, if it was counted."""
-        for name in self._queries.pop(key, ()):
-            self._query_counts[name] -= 1
-            if not self._query_counts[name]:
-                del self._query_counts[name]
+        for namespace in self._queries.pop(key, ()):
+            self._query_counts[namespace] -= 1
+            if not self._query_counts[namespace]:
+                del self._query_counts[namespace]
 
     @contextmanager
     def query(self, principal: Principal, namespace: str) -> Iterator[None]:
@@ -105,4 +108,5 @@ class RequestQuotas:
     def usage(self, namespace: str) -> tuple[int, int]:
         """Return the requests of a namespace with a quota in the last second, and the queries of any."""
         bucket = self._bucket(namespace) if namespace in self.limits else None
-        return 0 if bucket is None else max(bucket.count, bucket.last_count), self._query_counts[namespace]
+        requests = 0 if bucket is None else max(bucket.count, bucket.last_count)
+        return requests, self._query_counts[self._access.namespace_id(namespace)]

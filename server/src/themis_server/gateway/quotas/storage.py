@@ -34,7 +34,9 @@ _PAUSE_MAX_S: Final = 0.05
 class _Account:
     """What this node knows of a namespace's bytes."""
 
-    def __init__(self) -> None:
+    def __init__(self, created_ms: int) -> None:
+        self.created_ms = created_ms
+        """Of the namespace."""
         self.by_shard: dict[str, int] = {}
         self.measured_bytes = 0
         self.measured_s = -math.inf
@@ -102,9 +104,10 @@ class StorageQuotas:
         return account
 
     def _account(self, namespace: str) -> _Account:
-        if namespace not in self._accounts:
+        created_ms = self._catalog.namespace(namespace).record.created_ms
+        if namespace not in self._accounts or self._accounts[namespace].created_ms != created_ms:
             self._accounts = {name: one for name, one in self._accounts.items() if name in self.limits}
-            self._accounts[namespace] = _Account()
+            self._accounts[namespace] = _Account(created_ms)
         return self._accounts[namespace]
 
     def _fits_share(self, namespace: str, account: _Account, size: int) -> bool:

@@ -244,7 +244,7 @@ abstract class AsyncAccessCalls extends AsyncTokenCalls {
    * Gives a user a role.
    *
    * <p>The caller must be an admin of the namespace; for {@code *} and for the role operator, of
-   * all. Grants add up. They name a namespace that need not exist, and outlast its drop.
+   * all. Grants add up. They name a namespace that need not exist, and end with its drop.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#USER_NOT_FOUND}, {@link
    * ErrorCode#ACCESS_LIMIT}, or what any call fails with.
