@@ -7,6 +7,7 @@ deleted through the log, so all replicas stay identical and a consumer can read 
 from __future__ import annotations
 
 import asyncio
+from bisect import bisect_left
 from collections.abc import Iterable
 from contextlib import suppress
 
@@ -24,13 +25,28 @@ async def trim(replicas: Iterable[Replica], oldest_ms: int) -> None:
     Failures are retried on the next run.
     """
     cut = version.from_unix_ms(oldest_ms)
-    await asyncio.gather(*[_trim(replica, cut) for replica in replicas if _is_due(replica, cut)])
+    await asyncio.gather(
+        *[_trim(replica, _end_of_events(replica, cut)) for replica in replicas if _is_due(replica, cut)]
+    )
 
 
 def _is_due(replica: Replica, cut: int) -> bool:
     if not replica.view.is_leader or not replica.view.rules or replica.group == METADATA_GROUP:
         return False
-    events = replica.engine.scan(keys.event(replica.group, 0), keys.event(replica.group, cut), 1)
+    return _has_event(replica, 0, cut)
+
+
+def _end_of_events(replica: Replica, cut: int) -> int:
+    """Return the version after the last event before `cut`.
+
+    It becomes the shard's horizon. `cut` itself would expire recent positions in a quiet shard, where they have the
+    version of an old write.
+    """
+    return bisect_left(range(cut), True, key=lambda start: not _has_event(replica, start, cut))
+
+
+def _has_event(replica: Replica, start: int, end: int) -> bool:
+    events = replica.engine.scan(keys.event(replica.group, start), keys.event(replica.group, end), 1)
     return next(iter(events), None) is not None
 
 

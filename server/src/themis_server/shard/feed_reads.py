@@ -48,7 +48,8 @@ def read(replica: Replica, part: FeedPart) -> FeedPage:
     elif part.probes:
         page = FeedPage(_probe(replica, part), cursor)
     elif part.after is not None:
-        page = _list_entities(replica, part, cursor)
+        is_idle = written <= cursor.version and cursor.epoch == head.epoch
+        page = _list_entities(replica, part, head if is_idle else cursor)  # so a long listing does not expire
     elif written <= cursor.version:
         page = FeedPage([], head)  # no events are needed, so the position of an idle collection never expires
     else:

@@ -178,14 +178,7 @@ def forget_names(monkeypatch):
 
 
 def resume_after_the_page(monkeypatch):
-    read_shares = reader.FeedReader._read_shares
-
-    async def skipping(self, builder, places):
-        results = await read_shares(self, builder, places)
-        builder.cursors |= {result.end.group: result.end for result in results}
-        return results
-
-    monkeypatch.setattr(reader.FeedReader, "_read_shares", skipping)
+    monkeypatch.setattr(reader, "_cursor_before", lambda result, *_: result.end)
 
 
 def deliver_overwritten_puts(monkeypatch):
@@ -355,6 +348,53 @@ async def test_a_position_expires_only_if_it_needs_trimmed_events():
         await put(node, "c")
         assert (await drain(node, after))[0] == [("put", "c")]
         assert len((await drain(node, "start"))[0]) == 3
+
+
+async def an_hour_later(node):
+    """Let time pass without a write; return a time within it."""
+    node.clock.advance(3600)
+    return node.clock.unix_ms() - 60_000
+
+
+async def write_every_shard(node, collection="users"):
+    for number in range(20):
+        await put(node, f"k{number}", collection=collection)
+
+
+@pytest.mark.parametrize("since", ["now", "start"])
+async def test_a_position_taken_after_a_quiet_time_lasts_for_the_retention(since):
+    async with InProcess() as node:
+        await write_every_shard(node)
+        oldest_ms = await an_hour_later(node)
+        _, position = await drain(node, since)
+        await write_every_shard(node)
+        await changefeed.trim(node.replicas.by_group.values(), oldest_ms)
+        assert len((await drain(node, position))[0]) == 20
+
+
+async def test_the_position_of_a_change_needs_no_older_event_of_another_collection():
+    async with InProcess() as node:
+        await put(node, "a")
+        old = await now(node)
+        await write_every_shard(node, "others")
+        oldest_ms = await an_hour_later(node)
+        await write_every_shard(node)
+        changes = (await read(node, old)).changes
+        await changefeed.trim(node.replicas.by_group.values(), oldest_ms)
+        assert [len((await drain(node, one.position))[0]) for one in changes] == list(range(19, -1, -1))
+
+
+async def test_a_listing_may_take_longer_than_the_retention():
+    async with InProcess() as node:
+        await write_every_shard(node)
+        start = (await read(node, "start")).position
+        await write_every_shard(node, "others")
+        oldest_ms = await an_hour_later(node)
+        position = (await read(node, start, limit=5)).position
+        await put(node, "late")
+        await changefeed.trim(node.replicas.by_group.values(), oldest_ms)
+        seen, _ = await drain(node, position)
+        assert (len(seen), seen[-1]) == (16, ("put", "late"))
 
 
 async def test_a_position_from_a_history_that_was_rolled_back_expires():

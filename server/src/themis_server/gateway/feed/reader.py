@@ -192,6 +192,7 @@ class FeedReader:
         )
         taken = listed[: builder.room]
         later = await self._written_later(builder, places, taken)
+        builder.cursors |= {result.end.group: result.end for result in results}
         for item, _ in taken:
             if builder.is_full:
                 return
@@ -231,14 +232,16 @@ class FeedReader:
         merged = list(heapq.merge(*streams, key=lambda pair: pair[0].version))
         moved = await self._read_moved(builder.collection, [item.uuid for item, _ in merged if item.has_moved])
         left = {result.end.group: len(result.items) for result in results}
-        builder.cursors |= {result.end.group: result.end for result in results if not result.items}
+        for result in results:
+            group = result.end.group
+            builder.cursors[group] = _cursor_before(result, left[group], builder.cursors[group].witness)
         superseded = False
         for item, result in merged:
             if builder.is_full or (item.has_moved and item.uuid not in moved):
                 break
             group = result.end.group
             left[group] -= 1
-            builder.cursors[group] = FeedCursor(group, item.version, 0, item.epoch) if left[group] else result.end
+            builder.cursors[group] = _cursor_before(result, left[group], item.version)
             if not item.has_moved:
                 builder.add(item)
             elif (stored := moved[item.uuid]) is not None and values.version_of(stored) <= item.version:
@@ -274,6 +277,14 @@ class FeedReader:
         results = [result for result, _ in await self._shards.feed(wanted)]
         _check_gaps(result.gap for result in results)
         return results
+
+
+def _cursor_before(result: FeedResult, left: int, witness: int) -> FeedCursor:
+    """Return the cursor just before the last `left` items, so that it needs no event that is older than they are."""
+    if not left:
+        return result.end
+    following = result.items[-left]
+    return FeedCursor(result.end.group, following.version - 1, following.version - 1 - witness, following.epoch)
 
 
 def _safe_version(results: Iterable[FeedResult], places: _Places) -> float:
