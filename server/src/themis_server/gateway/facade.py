@@ -28,6 +28,7 @@ from themis_server.gateway.snapshots.manager import Snapshots
 from themis_server.gateway.transactions.operations import Transactions
 from themis_server.gateway.transactions.recovery import TransactionRecovery
 from themis_server.gateway.transactions.service import TransactionService
+from themis_server.gateway.unique.aliases import AliasFinder
 from themis_server.gateway.unique.constraint import UniqueConstraint
 from themis_server.gateway.write import WritePath
 from themis_server.security.rights import NOBODY, Principal
@@ -71,7 +72,8 @@ class Gateway:
         self.feeds = FeedReader(resolver, router, shards, clock)
         self.records = Records(router, self.writes)
         self.schemas = SchemaMonitor(shards)
-        service.constraints.append(UniqueConstraint())  # last: it must see the changes that other constraints add
+        # Last: it must see the changes that other constraints add.
+        service.constraints.append(UniqueConstraint(AliasFinder(catalog_sync.catalog, shards)))
 
     def context(self, consistency: Consistency = STRONG, principal: Principal = NOBODY) -> RequestContext:
         """Return the context of a request that begins now."""

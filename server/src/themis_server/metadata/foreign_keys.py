@@ -74,7 +74,10 @@ class ForeignKey:
 
     def reference(self, document: Mapping[str, Any]) -> Reference | None:
         """Return what a child refers to; None if a field is null or missing. Raises `InvalidReference`."""
-        values = self.values(document)
+        return self.reference_of(self.values(document))
+
+    def reference_of(self, values: tuple[Any, ...]) -> Reference | None:
+        """Like `reference`, for the values of the referring fields."""
         if self.graph:
             return self._endpoint(values[0])
         if any([value is None for value in values]):

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import AsyncIterator, Container, Mapping
-from itertools import product
-from typing import Final, NamedTuple
+from collections.abc import AsyncIterator, Container, Mapping, Sequence
+from itertools import compress, product
+from typing import Any, Final, NamedTuple
 
 from themis_server.gateway.routing import Placement
 from themis_server.gateway.shards import Shards
@@ -78,6 +78,20 @@ async def candidates(
             if children := [child for parent, child in step if parent not in skipped]:
                 yield children
                 size = min(2 * size, _CANDIDATES_MAX)
+
+
+async def spellings_in_use(
+    shards: Shards, key: ForeignKey, spellings: Sequence[tuple[Any, ...]]
+) -> set[tuple[Any, ...]]:
+    """Return those values of the referring fields that a committed child may have: all, until the index is built."""
+    used = set[tuple[Any, ...]]()
+    for start in range(0, len(spellings), _SPANS_MAX):
+        wanted = spellings[start : start + _SPANS_MAX]
+        cursors = [_Cursor(b"", b"".join(map(encode_sortable, values))) for values in wanted]
+        parts = [(place, _part(place, key, cursors, 1)) for place in shards.routing.placements()]
+        for result, _ in await shards.index_lookup(parts, STRONG):
+            used.update(wanted if result.by_span is None else compress(wanted, result.by_span))
+    return used
 
 
 def _take(queue: deque[_Cursor], skipped: Container[bytes]) -> list[_Cursor]:

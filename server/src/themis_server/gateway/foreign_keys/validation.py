@@ -7,10 +7,10 @@ From then on no write adds a violation. As for schemas, the results are only in 
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncIterator, Iterable, Sequence
+from collections.abc import AsyncIterator, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import product
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 import orjson
 
@@ -22,6 +22,8 @@ from themis_server.gateway.rerouting import PageRequest
 from themis_server.gateway.router import Router
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.service import TransactionService
+from themis_server.gateway.unique.aliases import AliasFinder, is_within
+from themis_server.gateway.unique.claims import IndexClaims, holder_of
 from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.metadata.foreign_keys import ForeignKey, InvalidReference, Reference
 from themis_server.observability.confidential import describe_error
@@ -83,6 +85,7 @@ class ReferenceValidator:
         self._router = router
         self._shards = shards
         self._transactions = transactions
+        self._aliases = AliasFinder(catalog, shards)
         self._now_s = clock.monotonic_s
         self._fenced: set[_Definition] = set()
         self._scans: dict[tuple[int, int, _Definition], _Scan] = {}
@@ -185,7 +188,7 @@ class ReferenceValidator:
             scan = self._scans[scan_key] = _Scan(versions)
         request = PageRequest(place, number, scan.after, _ENTITIES, _PAGE_BYTES)
         ((page, _),) = await self._shards.pages([request], STRONG)
-        for (uuid, stored), violated in (await self._violations(keys, page.pairs)).items():
+        for (uuid, stored), violated in (await self._violations(child, keys, page.pairs)).items():
             scan.violated |= violated
             if keys[0].graph or _conforms(child, uuid, stored):  # else the schema's own scan counts it
                 scan.violations += 1
@@ -200,7 +203,7 @@ class ReferenceValidator:
         return False
 
     async def _violations(
-        self, keys: Sequence[ForeignKey], pairs: Sequence[tuple[bytes, bytes]]
+        self, child: Collection, keys: Sequence[ForeignKey], pairs: Sequence[tuple[bytes, bytes]]
     ) -> dict[tuple[bytes, bytes], set[str]]:
         """Return the children, as (uuid, stored form), that violate foreign keys, with the names of those."""
         documents = {uuid: orjson.loads(values.document_of(stored)) for uuid, stored in pairs}
@@ -216,6 +219,8 @@ class ReferenceValidator:
             for uuid, key, reference in references[parent_key]:
                 if parent is None or not key.matches(reference, values.name_of(parent), values.document_of(parent)):
                     suspects.setdefault(uuid, []).append(key)
+        async for uuid, key in self._duplicates(child, keys, documents):
+            suspects.setdefault(uuid, []).append(key)
         # Since the page was read, a child may have been deleted or moved, and then its parent deleted.
         prefix, violations = keys[0].child.to_bytes(4), dict[tuple[bytes, bytes], set[str]]()
         async for child_key, stored in self._read([prefix + uuid for uuid in suspects]):
@@ -224,6 +229,27 @@ class ReferenceValidator:
                 if names := {key.name for key in suspects[uuid] if key.values(current) == key.values(documents[uuid])}:
                     violations[uuid, stored] = names
         return dict(sorted(violations.items()))
+
+    async def _duplicates(
+        self, child: Collection, keys: Sequence[ForeignKey], documents: Mapping[bytes, dict[str, Any]]
+    ) -> AsyncIterator[tuple[bytes, ForeignKey]]:
+        """Yield the children that share a parent against a unique index, which is older than the foreign key."""
+        for index in child.unique:
+            if not (within := [key for key in keys if is_within(key, index.fields)]):
+                continue
+            claims = IndexClaims(child, index)
+            held = {uuid: claims.values_of(document) or {} for uuid, document in documents.items()}
+            claimed = {claim: value for found in held.values() for claim, value in found.items()}
+            aliases = await self._aliases.find(claimed, self._read_all)
+            wanted = {alias for each in aliases.values() for alias in each}
+            holders = {alias: holder.uuid async for alias, one in self._read(wanted) if (holder := holder_of(one))}
+            for (uuid, found), key in product(held.items(), within):
+                if any([holders.get(alias, uuid) != uuid for claim in found for alias in aliases.get(claim, ())]):
+                    yield uuid, key
+
+    async def _read_all(self, entity_keys: Sequence[bytes]) -> list[bytes | None]:
+        found = {key: stored async for key, stored in self._read(entity_keys)}
+        return [found[key] for key in entity_keys]
 
     async def _read(self, entity_keys: Iterable[bytes]) -> AsyncIterator[tuple[bytes, bytes | None]]:
         """Yield entities with their stored forms, holding a bounded number of bytes."""

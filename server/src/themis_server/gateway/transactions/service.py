@@ -145,7 +145,7 @@ class TransactionService:
     ) -> None:
         self._resolver = resolver
         self._router = router
-        self._shards = shards
+        self.shards = shards
         self._quotas = quotas
         self._now_s = clock.monotonic_s
         self.limits = commands.limits
@@ -427,8 +427,8 @@ class TransactionService:
                 if reply.status == StepStatus.RULES_TOO_OLD:
                     raise rules_too_old()
 
-        await self._shards.on_every_shard(send)
-        await self._shards.await_intents()
+        await self.shards.on_every_shard(send)
+        await self.shards.await_intents()
 
 
 def is_conflict(failure: ItemFailure) -> bool:

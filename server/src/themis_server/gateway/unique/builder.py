@@ -25,6 +25,7 @@ from themis_server.gateway.resolve import Action, CollectionHandle
 from themis_server.gateway.scan import Scanner
 from themis_server.gateway.transactions.service import TransactionService
 from themis_server.gateway.transactions.transaction import Transaction
+from themis_server.gateway.unique.aliases import AliasFinder, read_claims
 from themis_server.gateway.unique.claims import Holder, IndexClaims, Value, conditional_write, holder_of, parse
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import Catalog, Collection
@@ -85,6 +86,7 @@ class UniqueIndexBuilder:
         self._remove_dropped = remove_dropped
         self._catalog = catalog
         self._service = service
+        self._aliases = AliasFinder(catalog, service.shards)
         self._scanner = scanner
         self._fenced: set[int] = set()
         """The claim ids of the builds whose state `CLAIMING` this node has fenced."""
@@ -167,7 +169,9 @@ class UniqueIndexBuilder:
             keys += found or ()
             cursor.after, cursor.documents = uuid, cursor.documents + 1
 
-        committed = dict(zip(keys, await transaction.read(keys), strict=True))
+        claimed = {key: value for *_, found in rows for key, value in (found or {}).items()}
+        aliases = await self._aliases.lock(transaction, claimed)
+        committed = await read_claims(transaction, keys, aliases)
         holders = {key: holder_of(claim) for key, claim in committed.items()}
         for row, stored, found in rows:
             check = conditional_write(WriteOp.CHECK, collection.id.to_bytes(4) + row.uuid, stored)
@@ -175,7 +179,9 @@ class UniqueIndexBuilder:
                 cursor.oversized_key = row.key
                 transaction.stage(check)
                 continue
-            for key, value in found.items():
+            for own, value in found.items():
+                taken = (one for one in aliases.get(own, ()) if (holders.get(one) or row).uuid != row.uuid)
+                key = next(taken, own)
                 holder = holders[key]
                 if holder is None:
                     holders[key] = row

@@ -6,7 +6,7 @@ exports them. A claim's uuid is the digest of its value, so claims spread over t
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any, Final, NamedTuple
 
 import msgspec
@@ -21,6 +21,7 @@ from themis_server.metadata.catalog_records import IndexRecord
 from themis_server.query.errors import Number
 from themis_server.statemachine.command import Write, WriteOp
 from themis_server.storage import values
+from themis_server.storage.references import EDGE_ENDPOINTS
 
 VALUES_MAX: Final = ENTRIES_MAX
 """Of one document in one unique index; only `[*]` gives it more than one."""
@@ -45,11 +46,14 @@ class Value(NamedTuple):
 
     claims: IndexClaims
     parts: tuple[Any, ...]
+    endpoints: Mapping[str, Any]
+    """`_from` and `_to` as the document spells them; `parts` has them in canonical form."""
 
     @property
     def shown(self) -> list[Any]:
         """The parts as errors report them."""
-        return list(map(_shortened, self.parts))
+        pairs = zip(self.claims.index.fields, self.parts, strict=True)
+        return [_shortened(self.endpoints.get(field, part)) for field, part in pairs]
 
 
 _encode: Final = msgspec.json.Encoder().encode
@@ -64,13 +68,21 @@ class IndexClaims:
         self.index = index
         self._extractor = EntryExtractor(index.index, collection.namespace)
         self._prefix = index.claims.to_bytes(4)
+        self._endpoints = [field for field in index.fields if field in EDGE_ENDPOINTS]
 
     def values_of(self, document: dict[str, Any] | None) -> dict[bytes, Value] | None:
         """Return a document's values by the entity keys of their claims; None if it has more than `VALUES_MAX`."""
-        found = [] if document is None else self._extractor.field_values(document)
+        if document is None:
+            return {}
+        found = self._extractor.field_values(document)
         if found is None:
             return None
-        return {self._prefix + digest_of(parts): Value(self, parts) for parts in found}
+        endpoints = {field: document.get(field) for field in self._endpoints}
+        return {self.claim_of(parts): Value(self, parts, endpoints) for parts in found}
+
+    def claim_of(self, parts: Sequence[Any]) -> bytes:
+        """Return the entity key of a value's claim."""
+        return self._prefix + digest_of(parts)
 
     def violation(self, shown: Sequence[Any], holder_key: str) -> ThemisServerError:
         """Return the error for a write of a value that another document has."""

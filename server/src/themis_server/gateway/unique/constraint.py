@@ -8,6 +8,7 @@ from typing import Final, NamedTuple
 
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.transactions.transaction import RowChange, Transaction, too_large
+from themis_server.gateway.unique.aliases import AliasFinder, read_claims
 from themis_server.gateway.unique.claims import Holder, IndexClaims, Value, conditional_write, holder_of, parse
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.catalog_records import Uniqueness
@@ -33,6 +34,9 @@ class _Delta(NamedTuple):
 class UniqueConstraint:
     """The `Constraint` of all unique indexes. It must be the last one, to see the changes that the others add."""
 
+    def __init__(self, aliases: AliasFinder) -> None:
+        self._aliases = aliases
+
     def covers(self, collection: Collection) -> bool:
         """Whether a collection has a unique index."""
         return bool(collection.unique)
@@ -41,9 +45,10 @@ class UniqueConstraint:
         """Reject the changes that would duplicate a value, and stage the claims of the others."""
         deltas = await _deltas(transaction)
         keys = list({key for delta in deltas for key in (*delta.added, *delta.removed)})
-        stored = dict(zip(keys, await transaction.read(keys), strict=True))
+        aliases = await self._aliases.lock(transaction, {key: one for d in deltas for key, one in d.added.items()})
+        stored = await read_claims(transaction, keys, aliases)
         committed = {key: holder_of(claim) for key, claim in stored.items()}
-        ledger = _Ledger(committed)
+        ledger = _Ledger(committed, aliases)
         for unit in _units(deltas, independent=transaction.is_independent):
             for origin, key, error in ledger.apply(unit):
                 transaction.reject(origin, error)
@@ -58,8 +63,9 @@ class UniqueConstraint:
 class _Ledger:
     """The holders of some claims as the changes of a transaction are applied."""
 
-    def __init__(self, committed: Mapping[bytes, Holder | None]) -> None:
+    def __init__(self, committed: Mapping[bytes, Holder | None], aliases: Mapping[bytes, Sequence[bytes]]) -> None:
         self.holders = dict(committed)
+        self._aliases = aliases
         self._held: dict[tuple[bytes, bytes], list[bytes]] = {}
         """The committed claims of each (collection id of claims, document)."""
         for key, holder in committed.items():
@@ -77,8 +83,9 @@ class _Ledger:
         }
         violations = []
         for delta in unit:
-            for key, value in delta.added.items():
-                holder = changed.get(key, self.holders[key])
+            spelled = [(alias, one) for key, one in delta.added.items() for alias in self._aliases.get(key, (key,))]
+            for key, value in spelled:
+                holder = changed.get(key, self.holders.get(key))
                 if holder is not None and holder.uuid != delta.holder.uuid:
                     if key in changed:
                         error = value.claims.collision(value.shown, holder.key, delta.holder.key)
