@@ -8,6 +8,7 @@ cannot change; documents are Jackson's trees and are not copied.
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final
 
@@ -22,6 +23,7 @@ from tools.codegen.java_text import (
     listed,
     quoted,
 )
+from tools.codegen.released import ReleasedMembers
 from tools.codegen.source import SpecError
 
 __all__ = ["emit_java_models", "type_text"]
@@ -41,67 +43,6 @@ _IMPORTS: Final = {
     "ObjectNode": f"{_DATABIND}.node.ObjectNode",
     "Objects": "java.util.Objects",
     "ToStringSerializer": f"{_DATABIND}.ser.std.ToStringSerializer",
-}
-# Members that records had when they were released, where there are more by now: programs make them of those.
-_RELEASED: Final = {
-    "AdminMetrics": (
-        *("node_id", "timestamp_ms", "interval_ms", "query_latency_p95", "throughput"),
-        *("operations", "storage", "raft", "process"),
-    ),
-    "BatchItem": ("urn", "version", "doc", "error"),
-    "ClusterStatus": (
-        *("cluster", "node_id", "epoch", "replicas", "coordinator", "nodes"),
-        *("shards", "metadata", "unsettled", "findings", "unreachable"),
-    ),
-    "Collection": ("name", "namespace", "model", "id", "options", "created_at"),
-    "CollectionOptions": ("description", "cache_max_age_s", "change_feed"),
-    "CollectionOptionsChange": ("description", "cache_max_age_s", "change_feed"),
-    "CollectionSchema": (
-        *("schema", "primary_key", "checks", "generated"),
-        *("state", "violations", "violating", "created_at"),
-    ),
-    "CollectionSchemaChange": ("schema", "primary_key", "checks", "generated"),
-    "Graph": ("name", "namespace", "edge_definitions", "orphan_collections", "created_at"),
-    "GraphCreate": ("name", "edge_definitions", "orphan_collections"),
-    "GraphPath": ("nodes", "edges", "weight"),
-    "GraphTraversal": ("start", "max_depth", "edge_type", "min_depth", "direction", "limit", "namespace"),
-    "Health": ("status",),
-    "Index": ("name", "type", "fields", "sparse", "expire_after_s", "stored", "state", "progress", "created_at"),
-    "IndexCreate": ("fields", "name", "type", "sparse", "unique", "expire_after_s", "stored"),
-    "IndexVerified": ("sound", "nodes", "missing"),
-    "QueryOptions": (
-        *("full_count", "count", "profile", "stream", "max_runtime_ms", "memory_limit", "fail_on_warning"),
-        *("max_warning_count", "consistency", "max_lag_ms", "cache", "idle_ttl_s", "optimizer"),
-    ),
-    "QueryStats": (
-        *("writes_executed", "writes_ignored", "documents_scanned", "documents_looked_up", "full_count"),
-        *("execution_time_s", "memory_bytes_max", "from_cache"),
-    ),
-    "SeriesFound": ("tags", "time", "values"),
-    "SeriesToAppend": ("tags", "time", "values"),
-    "ItemError": (
-        *("code", "status", "title", "detail", "retryable", "version", "pointer"),
-        *("position", "limit", "expected", "owner", "epoch", "retry_after_s", "lag_ms"),
-    ),
-    "ListedEntity": ("urn", "version", "doc"),
-    "PutItem": ("urn", "doc", "if_match"),
-    "Problem": (
-        *("type", "title", "status", "detail", "instance", "code", "retryable", "request_id", "parameter", "pointer"),
-        *("position", "limit", "version", "owner", "epoch", "retry_after_s", "allowed", "expected", "lag_ms"),
-    ),
-    "QueryStep": ("id", "depth", "operation", "text", "note", "rows_estimated", "rows", "time_s"),
-    "Topology": ("epoch", "nodes", "shards", "tokens"),
-    "VectorMatch": ("uuid", "score", "urn", "doc"),
-    "VectorSearch": (
-        *("embedding", "k", "filter", "collection", "attribute", "metric", "recall"),
-        *("text", "text_attribute", "analyzer", "namespace"),
-    ),
-}
-# Members that a later release added to those, where there are still more by now.
-_RELEASED_LATER: Final = {
-    "ItemError": ("revision", "violations"),
-    "Problem": ("revision", "violations", "key", "error_num", "line", "column", "writes_executed"),
-    "Topology": ("cluster_id",),
 }
 # Records that are made for people to read, and the member with their text.
 _TEXTS: Final = {"QueryPlan": "text"}
@@ -129,8 +70,8 @@ public final class InstantReader extends JsonDeserializer<Instant> {
 """
 
 
-def emit_java_models(api: Api) -> dict[str, str]:
-    """Return the sources: file name and text, `package-info.java` and the reader of times among them."""
+def emit_java_models(api: Api, released: ReleasedMembers | None = None) -> dict[str, str]:
+    """Return the sources by file name. A record keeps a constructor for the members that it had in each release."""
     emitter = _Emitter({alias.name: alias for alias in api.aliases})
     check_type_names([*(alias.name for alias in api.aliases), *(struct.name for struct in api.structs)])
     files = {"package-info.java": _package_info(), "InstantReader.java": _instant_reader()}
@@ -138,7 +79,7 @@ def emit_java_models(api: Api) -> dict[str, str]:
         if isinstance(alias.type, Scalar):
             files[f"{alias.name}.java"] = _enumeration(alias)
     for struct in api.structs:
-        files[f"{struct.name}.java"] = emitter.record(struct)
+        files[f"{struct.name}.java"] = emitter.record(struct, (released or {}).get(struct.name, ()))
     return files
 
 
@@ -229,7 +170,7 @@ public enum {alias.name} {{
 class _Emitter:
     aliases: dict[str, Alias]
 
-    def record(self, struct: Struct) -> str:
+    def record(self, struct: Struct, released: Sequence[frozenset[str]]) -> str:
         components = [self.component(field, struct) for field in struct.fields]
         tags = [(f"@param {component_name(field.name, struct.name)}", self.about(field)) for field in struct.fields]
         lines = [javadoc(struct.description, tags=tags)]
@@ -237,7 +178,9 @@ class _Emitter:
             lines.append("@JsonIgnoreProperties(ignoreUnknown = true)")
         if any(not field.required for field in struct.fields):
             lines.append("@JsonInclude(JsonInclude.Include.NON_NULL)")
-        members = [self.checked(struct, tags), self.released(struct), self.shown(struct)]
+        current = {field.name for field in struct.fields}
+        constructors = [self.constructor(struct, known) for known in released if known != current]
+        members = [self.checked(struct, tags), *constructors, self.shown(struct)]
         if any(members):
             lines.append(listed(f"public record {struct.name}(", components, ") {", ""))
             lines += ["\n\n".join("\n".join(member) for member in members if member), "}"]
@@ -255,15 +198,7 @@ class _Emitter:
         about = javadoc("Checks what must be there, and copies the lists.", "  ", tags=tags)
         return [about, f"  public {struct.name} {{", *(f"    {check}" for check in checks), "  }"]
 
-    def released(self, struct: Struct) -> list[str]:
-        """Return the constructors that the record had in releases, if it has another one now."""
-        known, later = _RELEASED.get(struct.name), _RELEASED_LATER.get(struct.name)
-        if known is None:
-            return []
-        first = self.constructor(struct, known)
-        return first if later is None else [*first, "", *self.constructor(struct, (*known, *later))]
-
-    def constructor(self, struct: Struct, known: tuple[str, ...]) -> list[str]:
+    def constructor(self, struct: Struct, known: frozenset[str]) -> list[str]:
         """Return a constructor that takes only some members."""
         fields = [field for field in struct.fields if field.name in known]
         if len(fields) != len(known):

@@ -24,6 +24,7 @@ from tools.codegen.python_operations import emit_operations, emit_requests
 from tools.codegen.python_shared import SHARED, copy_for_server
 from tools.codegen.python_text import docstring, format_python
 from tools.codegen.python_twins import emit_twin
+from tools.codegen.released import released_members
 from tools.codegen.source import load_yaml
 from tools.codegen.spec_rules import check_spec_rules
 from tools.codegen.typescript_errors import emit_typescript_errors
@@ -104,7 +105,7 @@ def generate(spec: Spec) -> dict[str, str]:
     files[f"{_TYPESCRIPT}/errors.ts"] = emit_typescript_errors(api)
     files[f"{_TYPESCRIPT}/shapes.ts"] = emit_typescript_shapes(api)
     files[f"{_TYPESCRIPT}/methods.ts"] = emit_typescript_methods(api)
-    for name, text in emit_java_models(api).items():
+    for name, text in emit_java_models(api, released_members(SPEC / "released")).items():
         files[f"{_JAVA}/{name}"] = text
     files[f"{_JAVA}/Operation.java"] = emit_java_operations(api)
     files[f"{_JAVA}/ErrorCode.java"] = emit_java_errors(api)

@@ -51,4 +51,16 @@ public record ListedEntity(
   public ListedEntity(String urn, long version, @Nullable ObjectNode doc) {
     this(urn, version, null, doc, null);
   }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param urn its URN
+   * @param version its version
+   * @param name its name, if it has one; null if absent
+   * @param doc its document, unless only versions were requested; null if absent
+   */
+  public ListedEntity(String urn, long version, @Nullable String name, @Nullable ObjectNode doc) {
+    this(urn, version, name, doc, null);
+  }
 }

@@ -270,6 +270,99 @@ public record Problem(
    * @param expected what was expected there; null if absent
    * @param lagMs with lag_exceeded, the lowest lag that a replica could confirm, in milliseconds;
    *     missing if none could; null if absent
+   * @param errorNum for a query, the AQL error number; null if absent
+   * @param line the line in the query, from 1; null if absent
+   * @param column the column in that line, in characters, from 1; null if absent
+   * @param writesExecuted how many documents a query had written before it failed; null if absent
+   */
+  public Problem(
+      String type,
+      String title,
+      int status,
+      String detail,
+      String instance,
+      String code,
+      boolean retryable,
+      String requestId,
+      @Nullable String parameter,
+      @Nullable String pointer,
+      @Nullable Long position,
+      @Nullable Long limit,
+      @Nullable Long version,
+      @Nullable String owner,
+      @Nullable Long epoch,
+      @Nullable Integer retryAfterS,
+      @Nullable List<String> allowed,
+      @Nullable String expected,
+      @Nullable Long lagMs,
+      @Nullable Integer errorNum,
+      @Nullable Integer line,
+      @Nullable Integer column,
+      @Nullable Long writesExecuted) {
+    this(
+        type,
+        title,
+        status,
+        detail,
+        instance,
+        code,
+        retryable,
+        requestId,
+        parameter,
+        pointer,
+        position,
+        limit,
+        version,
+        owner,
+        epoch,
+        retryAfterS,
+        allowed,
+        expected,
+        lagMs,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        errorNum,
+        line,
+        column,
+        writesExecuted,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null);
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param type https://themisdb.dev/errors/ followed by the code
+   * @param title the short name of the code
+   * @param status the HTTP status
+   * @param detail human-readable details of this occurrence; do not parse them
+   * @param instance the path of the request
+   * @param code the stable code, listed in docs/reference/errors.md. New codes may be added
+   * @param retryable whether the request may be retried unchanged
+   * @param requestId the id under which the server logged the request
+   * @param parameter the parameter or header that is wrong; null if absent
+   * @param pointer where in the body, as a JSON pointer (RFC 6901); null if absent
+   * @param position where in the URN (characters) or in the body (bytes), from 0; null if absent
+   * @param limit the limit that was exceeded; {@code detail} names it; null if absent
+   * @param version with precondition_failed, the current version; null if there is no entity; null
+   *     if absent
+   * @param owner with wrong_shard, the endpoint to use; null if unknown; null if absent
+   * @param epoch with wrong_shard and stale_epoch, the epoch of the newer topology; null if absent
+   * @param retryAfterS the number of seconds to wait before retrying, as in Retry-After; null if
+   *     absent
+   * @param allowed what would have been accepted instead; null if absent
+   * @param expected what was expected there; null if absent
+   * @param lagMs with lag_exceeded, the lowest lag that a replica could confirm, in milliseconds;
+   *     missing if none could; null if absent
    * @param revision with schema_changed, the catalog revision of the active schema; null if absent
    * @param violations with schema_violation, all violations of the document; null if absent
    * @param key with schema_violation, if only the key is wrong: the key that the document's primary
