@@ -8,6 +8,7 @@ from pathlib import Path
 import msgspec
 
 from server.tests.cluster.harness import Cluster, load, urn
+from themis import ThemisClient
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
 from themis_server.storage.rocks import RocksEngine, Role
@@ -56,3 +57,13 @@ def test_intact_replicas_agree_under_load_and_each_kind_of_damage_is_named(tmp_p
         ):
             assert expected in damaged.stdout
         assert all(f"FAILED: {node.id}" not in damaged.stdout for node in cluster.nodes[:2])
+
+
+def test_the_claims_of_a_unique_index_are_not_reported_as_entities(tmp_path: Path) -> None:
+    with Cluster.formed(tmp_path, nodes=1, shards=2) as cluster, ThemisClient([cluster.nodes[0].endpoint]) as db:
+        db.collection("rooms").put_many({f"r{number}": {"door": number} for number in range(30)})
+        db.create_index("rooms", ["door"], unique=True)
+
+        shards = json.loads(cluster.admin("verify-shards", "-o", "json").stdout)["shards"]
+
+        assert sum(shard["replicas"][0]["entities"] for shard in shards) == 30

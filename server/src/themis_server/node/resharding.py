@@ -54,7 +54,7 @@ def build_resharding(components: Components, gateway: Gateway, moves: MoveServic
         automatic=config.cluster.auto_rebalance,
     )
     reaper = ShardReaper(components.shards, health, calls, components.topology_manager, is_elected)
-    scans = ReplicaScans(gateway.routing, calls, components.take_view, components.hold)
+    scans = ReplicaScans(gateway.routing, components.catalog, calls, components.take_view, components.hold)
     verifier = ShardVerifier(scans, records.topology, health, components.catalog)
     sizes = ShardSizes(
         gateway.routing.replicas, components.topology, components.catalog, components.instruments.shard_bytes

@@ -20,6 +20,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, no_leader, not_re
 from themis_server.gateway.node_calls import NodeCalls
 from themis_server.gateway.routing import Routing
 from themis_server.gateway.verify.scan import Finding, Scan, ScanReport
+from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.topology import shard_id
 from themis_server.metadata.transitions import node_not_found
 from themis_server.peer import Handler
@@ -78,8 +79,11 @@ class _OpenScan:
 class ReplicaScans:
     """The views that this node keeps for verifications, and the calls to those of other nodes. Event loop only."""
 
-    def __init__(self, routing: Routing, calls: NodeCalls, take_view: Callable[[], ReadView], hold: WriteHold) -> None:
+    def __init__(
+        self, routing: Routing, catalog: Catalog, calls: NodeCalls, take_view: Callable[[], ReadView], hold: WriteHold
+    ) -> None:
         self._routing = routing
+        self._catalog = catalog
         self._calls = calls
         self._take_view = take_view
         self._hold = hold
@@ -178,7 +182,7 @@ class ReplicaScans:
         if not is_state_intact(state, installs):
             view.release()
             raise not_ready("it is installing a snapshot")
-        scan = Scan(view, request.group, HashRanges(request.owned), HashRanges(request.moving))
+        scan = Scan(view, request.group, HashRanges(request.owned), HashRanges(request.moving), self._catalog.by_id)
         self._scans[request.id] = _OpenScan(view, scan, self._close_later(request.id))
         return load_state(view, request.group).applied_index
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 from typing import Final
 
 import msgspec
@@ -49,9 +49,13 @@ class Scan:
         group: Its Raft group.
         owned: The ranges that the token table gives it.
         moving: The ranges of the move that it takes part in; empty if there is none.
+        collections: The ids whose entities are reported; the others are claims of unique indexes, or dropped.
     """
 
-    def __init__(self, view: Reader, group: int, owned: HashRanges, moving: HashRanges) -> None:
+    def __init__(
+        self, view: Reader, group: int, owned: HashRanges, moving: HashRanges, collections: Container[int]
+    ) -> None:
+        self._collections = collections
         self._view = view
         self._group = group
         self._owned = owned
@@ -72,7 +76,7 @@ class Scan:
 
     def report(self) -> ScanReport:
         """Return the progress, or the result."""
-        entities = self._entities.total()
+        entities = sum(count for collection, count in self._entities.items() if collection in self._collections)
         if self._findings is None:
             return ScanReport(entities, self._scanned_bytes, is_complete=False)
         checksums = [(*part, hashed.intdigest()) for part, hashed in sorted(self._hashes.items())]
