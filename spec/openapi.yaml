@@ -6097,7 +6097,7 @@ components:
           type: array
           description: Additional attributes stored in the entries; missing if there are none.
           items: {type: string, description: A name.}
-        state: {type: string, enum: [building, ready, failed], description: 'ready: queries use it, and a unique index holds. failed: a unique index could not be built, and has no effect; or a node cannot build a vector or full-text index at present.'}
+        state: {type: string, enum: [building, ready, failed], description: 'ready: queries use it, and a unique index holds. failed: a unique index could not be built, and has no effect; or a recovery from quorum loss left duplicates in it, and it rejects new ones; or a node cannot build a vector or full-text index at present.'}
         progress: {type: number, minimum: 0, maximum: 1, description: The fraction of the collection that is indexed.}
         created_at: {type: string, format: date-time, description: When it was created (RFC 3339).}
         unique: {type: boolean, description: Whether no two documents may have the same values. Missing before release 0.4.}
@@ -7594,6 +7594,9 @@ components:
           type: array
           description: The shards that own no keys until a rebalance gives them some; missing if there are none.
           items: {type: string, description: A shard id.}
+        checking_constraints:
+          type: boolean
+          description: True while constraints are rebuilt and checked after a recovery from quorum loss; otherwise missing.
     ReplicaCounts:
       type: object
       description: The replicas that a node holds.

@@ -16,6 +16,7 @@ from typing import Any
 import pytest
 
 from server.tests.cluster.harness import Cluster, Written, client, data_flags, join_token, load, newcomer, until, urn
+from themis import ForeignKeyDefinition, ThemisClient, UniqueViolation
 from tools import tree
 from tools.cluster import process
 from tools.cluster.state import ClusterError, NodeState
@@ -362,6 +363,44 @@ def test_each_shard_goes_on_with_what_is_left_of_it(tmp_path: Path) -> None:
         missing = set(lacking(third, written))
         assert bool(missing) == bool(gone)
         assert len(missing) < len(written.acknowledged) * (len(gone) + 1) / len(held)
+
+
+def test_constraints_are_rebuilt_and_violations_listed_after_shards_are_lost(tmp_path: Path) -> None:
+    names = [f"p{number}" for number in range(60)]
+    with Cluster.formed(tmp_path / "cluster", nodes=5, replicas=1, shards=5) as cluster:
+        with ThemisClient([cluster.nodes[0].endpoint], timeout=60) as db:
+            db.collection("people").put_many({name: {"login": name} for name in names})
+            db.collection("pets").put_many({f"of-{name}": {"owner": name} for name in names})
+            db.create_index("people", ["login"], unique=True)
+            key = ForeignKeyDefinition(name="owner", fields=["owner"], references="people")
+            db.set_schema("pets", {}, foreign_keys=[key])
+        calm(cluster)
+        held, staying = voters(cluster, cluster.nodes[0]), cluster.nodes[:2]
+        lost = lose(cluster, cluster.nodes[2:])
+        for node in staying:
+            cluster.kill(node)
+        gone = [shard for shard, ids in held.items() if ids <= {node.id for node in lost}]
+        file = tmp_path / "plan.json"
+        planned(file, [surveyed(node, tmp_path) for node in staying], lost, "--accept-empty-shards", ",".join(gone))
+        for node in staying:
+            applied(node, file)
+        started(staying)
+
+        status = cluster.admin("status", "--wait").stdout
+
+        with ThemisClient([node.endpoint for node in staying], timeout=60) as db:
+            left = set(db.query("FOR p IN people RETURN p.login"))
+            orphans = set(db.query("FOR p IN pets RETURN p.owner")) - left
+            assert left
+            assert f"default/pets violate the foreign key owner ({len(orphans)}, such as" in status
+            for name in left:
+                with pytest.raises(UniqueViolation):
+                    db.insert("document", "people", {"login": name})
+            for name in set(names) - left:
+                db.insert("document", "people", {"login": name})
+                db.put("document", "people", name, {"login": f"{name} again"})
+            assert db.verify_index("people", "login").sound
+            until(lambda: "violate" not in str(db.admin_status().findings), "the repair to be noticed", 60)
 
 
 @pytest.mark.skipif(

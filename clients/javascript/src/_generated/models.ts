@@ -937,8 +937,9 @@ export interface Index {
 
   /**
    * ready: queries use it, and a unique index holds. failed: a unique index
-   * could not be built, and has no effect; or a node cannot build a vector or
-   * full-text index at present.
+   * could not be built, and has no effect; or a recovery from quorum loss left
+   * duplicates in it, and it rejects new ones; or a node cannot build a vector
+   * or full-text index at present.
    */
   readonly state: string;
 
@@ -2886,6 +2887,12 @@ export interface ClusterStatus {
    * there are none.
    */
   readonly shards_without_keys?: readonly string[];
+
+  /**
+   * True while constraints are rebuilt and checked after a recovery from quorum
+   * loss; otherwise missing.
+   */
+  readonly checking_constraints?: boolean;
 }
 
 /** The replicas that a node holds. */

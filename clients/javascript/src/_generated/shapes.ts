@@ -778,6 +778,7 @@ export const isClusterStatus: Shape<ClusterStatus> = record<ClusterStatus>({
   findings: list(text),
   unreachable: optional(list(isUnreachableNode)),
   shards_without_keys: optional(list(text)),
+  checking_constraints: optional(flag),
 });
 
 export const isReplicaCounts: Shape<ReplicaCounts> = record<ReplicaCounts>({

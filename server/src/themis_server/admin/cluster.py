@@ -87,6 +87,7 @@ class ClusterState(NamedTuple):
     unsettled: tuple[str, ...]
     findings: tuple[str, ...]
     unreachable: tuple[Unreachable, ...]
+    is_checking_constraints: bool = False
 
 
 class ClusterOperations:
@@ -151,6 +152,11 @@ class ClusterOperations:
         statuses |= await self._fetch_status(suspects, (), _RETRY_TIMEOUT_S)
         unresponsive = [node.node_id for node in suspects if statuses[node.node_id] is None]
         metadata = self._metadata()
+        findings = list(_findings(topology, metadata, nodes, unresponsive, shards, unsettled, lagging))
+        reports = [status.constraints for status in statuses.values() if status is not None]
+        if is_checking := any(report.is_checking for report in reports):
+            findings.append("constraints are being rebuilt after a recovery: writes of new unique values may fail")
+        findings += max((report.violations for report in reports), key=len, default=())  # every survivor checks all
         return ClusterState(
             topology=topology,
             coordinator=self._coordinator(),
@@ -159,8 +165,9 @@ class ClusterOperations:
             nodes=nodes,
             shards=shards,
             unsettled=tuple(unsettled),
-            findings=tuple(_findings(topology, metadata, nodes, unresponsive, shards, unsettled, lagging)),
+            findings=tuple(findings),
             unreachable=self._unreachable(statuses),
+            is_checking_constraints=is_checking,
         )
 
     async def nodes(self) -> list[NodeState]:

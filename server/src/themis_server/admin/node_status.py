@@ -17,6 +17,7 @@ import msgspec
 
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.constraint_recovery import ConstraintReport
 from themis_server.peer.identity import Identity
 from themis_server.replication.outcome import NotLeader
 from themis_server.replication.views import GroupStatus
@@ -63,6 +64,7 @@ class NodeStatus(msgspec.Struct, frozen=True):
         disk_free_bytes: Free bytes on its data disk.
         groups: Its replicas of the requested groups.
         metadata_seen: Its high-water mark of an external metadata store.
+        constraints: The state of the constraints, if it has survived a recovery from quorum loss.
     """
 
     node_id: str
@@ -71,6 +73,7 @@ class NodeStatus(msgspec.Struct, frozen=True):
     disk_free_bytes: int
     groups: tuple[GroupStatus, ...] = ()
     metadata_seen: MetadataSeen = MetadataSeen()
+    constraints: ConstraintReport = ConstraintReport()
 
     def by_group(self) -> dict[int, GroupStatus]:
         """Return the replicas by their groups."""
@@ -171,6 +174,8 @@ class StatusService:
         self._clock = clock
         self._metadata_seen = metadata_seen
         self._started_s = clock.monotonic_s()
+        self.constraints: Callable[[], ConstraintReport] = ConstraintReport
+        """Set once the gateway exists."""
 
     def handlers(self, metrics: Callable[[], Awaitable[bytes]]) -> dict[str, Handler]:
         """Return the peer methods; `metrics` returns the dashboard metrics as JSON."""
@@ -196,6 +201,7 @@ class StatusService:
             disk_free_bytes=self._disk_free_bytes(),
             groups=tuple(replica for replica in replicas if groups is None or replica.group in groups),
             metadata_seen=self._metadata_seen(),
+            constraints=self.constraints(),
         )
 
     async def transfer(self, request: TransferRequest) -> TransferReply:

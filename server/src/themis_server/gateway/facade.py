@@ -72,8 +72,8 @@ class Gateway:
         self.feeds = FeedReader(resolver, router, shards, clock)
         self.records = Records(router, self.writes)
         self.schemas = SchemaMonitor(shards)
-        # Last: it must see the changes that other constraints add.
-        service.constraints.append(UniqueConstraint(AliasFinder(catalog_sync.catalog, shards)))
+        self.unique = UniqueConstraint(AliasFinder(catalog_sync.catalog, shards))
+        service.constraints.append(self.unique)  # last: it must see the changes that other constraints add
 
     def context(self, consistency: Consistency = STRONG, principal: Principal = NOBODY) -> RequestContext:
         """Return the context of a request that begins now."""

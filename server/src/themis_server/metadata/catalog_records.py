@@ -125,6 +125,15 @@ class IndexRecord(msgspec.Struct, frozen=True):
     failure: BuildFailure | None = None
     dimensions: int = 0
     analyzer: str = ""
+    recovery: str = ""
+    """The id of the recovery plan after which a unique index was last rebuilt."""
+    violation: BuildFailure | None = None
+    """The duplicates that this rebuild found. Unlike a failed index, it goes on rejecting new ones."""
+
+    @property
+    def is_rebuilding(self) -> bool:
+        """Whether writers rely on its uniqueness, but its claims are incomplete."""
+        return bool(self.recovery) and self.uniqueness != Uniqueness.HOLDS
 
     @property
     def is_search(self) -> bool:

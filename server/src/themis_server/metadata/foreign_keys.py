@@ -146,6 +146,10 @@ class ForeignKeys:
     by_child: dict[int, list[ForeignKey]] = field(default_factory=dict)
     by_parent: dict[int, list[ForeignKey]] = field(default_factory=dict)
 
+    def definitions(self) -> set[tuple[int, int]]:
+        """Return each child collection with the revision of each schema or graph that gives it foreign keys."""
+        return {(key.child, key.revision) for keys in self.by_child.values() for key in keys}
+
     def defined_at(self, revision: int, children: Iterable[int]) -> list[ForeignKey]:
         """Return the foreign keys that the schema or graph of a catalog revision gives some collections."""
         return [key for child in children for key in self.by_child.get(child, ()) if key.revision == revision]

@@ -59,8 +59,12 @@ def find_identical(catalog: Catalog, collection: Collection, definition: IndexRe
 
 
 def _definition(index: IndexRecord) -> IndexRecord:
+    return msgspec.structs.replace(_unbuilt(index, 0), number=0, created_ms=0)
+
+
+def _unbuilt(index: IndexRecord, claims: int, recovery: str = "") -> IndexRecord:
     uniqueness = index.uniqueness and Uniqueness.RELEASING
-    return msgspec.structs.replace(index, number=0, created_ms=0, uniqueness=uniqueness, claims=0)
+    return msgspec.structs.replace(index, uniqueness=uniqueness, claims=claims, recovery=recovery, violation=None)
 
 
 async def create(
@@ -105,11 +109,33 @@ async def recreate(catalog: Catalog, collection: Collection, record: IndexesReco
         if index.uniqueness is None or index.failure is not None:
             created.append(msgspec.structs.replace(index, claims=0))
         else:
-            created.append(msgspec.structs.replace(index, uniqueness=Uniqueness.RELEASING, claims=claims))
+            created.append(_unbuilt(index, claims))
             claims += 1
     compares = {indexes_key(collection): 0, collection_key(collection): collection.revision, NEXT_ID: counter_revision}
     puts = [_put(collection, IndexesRecord(record.next_number, tuple(created))), Put(NEXT_ID, b"%d" % claims)]
     await catalog.commit(compares, puts, NO_EXTRAS)
+
+
+async def rebuild(
+    catalog: Catalog,
+    collection: Collection,
+    index: IndexRecord,
+    recovery: str,
+    extras: Callable[[IndexRecord], TransactionExtras],
+) -> IndexRecord:
+    """Drop the claims of a unique index, and have them built again. Its entries stay, so queries go on using it.
+
+    Raises:
+        ThemisServerError: metadata_conflict if the catalog was modified concurrently.
+    """
+    claims, counter_revision = await catalog.next_id()
+    if index not in indexes_of(catalog, collection):
+        detail = f"the index {index.name!r} was modified concurrently; nothing was changed"
+        raise ThemisServerError(ErrorCode.METADATA_CONFLICT, detail, retry_after_s=0)
+    rebuilt = _unbuilt(index, claims, recovery)
+    counter = TransactionExtras({NEXT_ID: counter_revision}, (Put(NEXT_ID, b"%d" % (claims + 1)),))
+    await _replace(catalog, collection, index, rebuilt, counter.joined(extras(rebuilt)))
+    return rebuilt
 
 
 async def drop(catalog: Catalog, collection: Collection, name: str, extras: TransactionExtras) -> list[int]:
@@ -122,10 +148,12 @@ async def drop(catalog: Catalog, collection: Collection, name: str, extras: Tran
 async def advance(
     catalog: Catalog, collection: Collection, index: IndexRecord, state: Uniqueness, failure: BuildFailure | None = None
 ) -> None:
-    """Move a unique index to its next state, unless it has left the one given. A failure drops its claims."""
+    """Move a unique index to its next state, unless it has left the one given. `FAILED` drops its claims."""
     if index in indexes_of(catalog, collection):
-        claims = index.claims if failure is None else 0
-        advanced = msgspec.structs.replace(index, uniqueness=state, claims=claims, failure=failure)
+        if state == Uniqueness.FAILED:
+            advanced = msgspec.structs.replace(index, uniqueness=state, claims=0, failure=failure)
+        else:
+            advanced = msgspec.structs.replace(index, uniqueness=state, violation=failure)
         await _replace(catalog, catalog.by_id.get(collection.id, collection), index, advanced, NO_EXTRAS)
 
 
@@ -135,7 +163,7 @@ async def _replace(
     record = catalog.indexes[collection.id].record
     replaced = [new if index.number == old.number else index for index in record.indexes]
     puts = [_put(collection, IndexesRecord(record.next_number, tuple(filter(None, replaced))))]
-    if old.claims and (new is None or not new.claims):
+    if old.claims and (new is None or new.claims != old.claims):
         puts.append(begin_removal(old.claims))
     await catalog.commit(_unchanged(catalog, collection), puts, extras)
 

@@ -433,9 +433,7 @@ class Node:
 
     def _serve(self) -> Edge:
         freshness = CatalogSync(
-            self._catalog,
-            (lambda: self._metadata_group.is_alone) if self._external is None else (lambda: False),
-            self._clock,
+            self._catalog, lambda: self._external is None and self._metadata_group.is_alone, self._clock
         )
         services = build_services(
             Components(
@@ -446,6 +444,7 @@ class Node:
                 catalog=self._catalog,
                 freshness=freshness,
                 store=self._store,
+                local=DiskMetadataCache(self._stores.state),
                 topology_manager=self._metadata.topology_manager,
                 standing=self._standing,
                 status=self._status,

@@ -20,6 +20,7 @@ from typing import Final, NamedTuple
 from themis_server.admin import join_tokens
 from themis_server.clock import SystemClock
 from themis_server.config import Encryption
+from themis_server.gateway.constraint_recovery import mark_recovered
 from themis_server.ids import raft_id
 from themis_server.metadata import catalog
 from themis_server.metadata import topology as topologies
@@ -212,6 +213,7 @@ def _apply(opened: _OpenDirectory, plan: Plan, local_groups: list[GroupPlan]) ->
     cache = DiskMetadataCache(state)
     if plan.topology is not None:
         cache.save(SEEN, topologies.encode(plan.topology))
+    mark_recovered(cache, plan.plan_id)
     cache.save(_APPLIED, plan.plan_id.encode())
     ended.delete(keys.RECOVERY_KEY)
     log.write(ended)

@@ -67,6 +67,7 @@ from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.cluster_health import ClusterHealth
 from themis_server.gateway.commands import WriteLimits
+from themis_server.gateway.constraint_recovery import ConstraintRecovery
 from themis_server.gateway.expiry import ExpiryWriter
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.local_state import LocalShards, LocalState, StateDatabase
@@ -80,6 +81,7 @@ from themis_server.gateway.snapshots.manager import Snapshots
 from themis_server.gateway.unique.builder import UniqueIndexBuilder
 from themis_server.indexes.fulltext import analyzers
 from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.local_cache import LocalCache
 from themis_server.metadata.store import MetadataStore
 from themis_server.metadata.topology import TopologyView
 from themis_server.metadata.topology_manager import TopologyManager
@@ -121,6 +123,7 @@ class Components:
     catalog: Catalog
     freshness: CatalogSync
     store: MetadataStore
+    local: LocalCache
     topology_manager: TopologyManager
     standing: ClusterHealth
     status: StatusService
@@ -200,6 +203,8 @@ def build_services(components: Components) -> Services:
     unique = UniqueIndexBuilder(
         components.catalog, gateway.transaction_service, gateway.scanner, changes.remove_dropped
     )
+    constraints = ConstraintRecovery(gateway, components.local, changes.remove_dropped)
+    components.status.constraints = lambda: constraints.report
     rules = DocumentRules(limits.json_depth_max, limits.strict_json)
     operations = ClusterOperations(
         me,
@@ -327,6 +332,7 @@ def build_services(components: Components) -> Services:
         "import-sweep": imports.sweep,
         "import-namespaces": imports.follow_namespaces,
         "unique-indexes": partial(unique.run, lambda: components.coordinator() == me),
+        "constraint-recovery": constraints.run_once,
         "intent-recovery": gateway.transaction_recovery.resolve_intents,
         "transaction-expiry": gateway.transaction_recovery.expire_records,
     }

@@ -797,7 +797,8 @@ class Index(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     state: str
     """ready: queries use it, and a unique index holds. failed: a unique index could not be built, and has no effect;
-    or a node cannot build a vector or full-text index at present.
+    or a recovery from quorum loss left duplicates in it, and it rejects new ones; or a node cannot build a vector
+    or full-text index at present.
     """
 
     progress: float
@@ -2626,6 +2627,9 @@ class ClusterStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tru
 
     shards_without_keys: list[str] | None = None
     """The shards that own no keys until a rebalance gives them some; missing if there are none."""
+
+    checking_constraints: bool | None = None
+    """True while constraints are rebuilt and checked after a recovery from quorum loss; otherwise missing."""
 
 
 class ReplicaCounts(msgspec.Struct, kw_only=True, frozen=True, gc=False):

@@ -89,6 +89,7 @@ class ClusterHandlers:
             findings=list(state.findings),
             unreachable=unreachable_nodes(state.unreachable),
             shards_without_keys=sorted(state.shards.keys() - topology.owners) or None,
+            checking_constraints=state.is_checking_constraints or None,
         )
         return Response(200, _encode(body))
 

@@ -33,7 +33,7 @@ from themis_server.gateway.unique.claims import IndexClaims
 from themis_server.gateway.unique.verifier import verify_claims
 from themis_server.indexes.secondary.entries import FIELDS_MAX, InvalidField, parse_field
 from themis_server.metadata import indexes
-from themis_server.metadata.catalog import Collection
+from themis_server.metadata.catalog import Collection, TransactionExtras
 from themis_server.metadata.catalog_records import GEO, IndexRecord, Uniqueness
 from themis_server.metadata.foreign_key_changes import check_index_drop
 from themis_server.shard.ttl import TTL
@@ -149,14 +149,17 @@ class IndexHandlers:
                 analyzer=analyzer,
             )
             existing = indexes.find_identical(self._catalog, collection, requested)
-            if existing is not None:
+
+            def extras(index: IndexRecord) -> TransactionExtras:
+                return record_outcome((202, _encode(_index_model(index, 0.0))))
+
+            if existing is None:
+                created = await indexes.create(self._catalog, collection, requested, extras)
+            elif existing.violation is None:
                 return 202, _encode(*await self._describe(handle, [existing]))
-            created = await indexes.create(
-                self._catalog,
-                collection,
-                requested,
-                lambda index: record_outcome((202, _encode(_index_model(index, 0.0)))),
-            )
+            else:
+                created = await indexes.rebuild(self._catalog, collection, existing, existing.recovery, extras)
+                await self._changes.remove_dropped([existing.claims])
             return 202, _encode(_index_model(created, 0.0))
 
         return await run_idempotent(self._changes, call, raw, create)
@@ -309,7 +312,7 @@ def _index_model(index: IndexRecord, fraction: float) -> models.Index:
         analyzer=index.analyzer or None,
         created_at=time_of(index.created_ms),
     )
-    if (failure := index.failure) is None:
+    if (failure := index.failure or index.violation) is None:
         return described
     error = item_error(ThemisServerError(ErrorCode(failure.code), failure.detail, **failure.fields), with_key=False)
     duplicates = [models.Duplicate(values=one.values, keys=one.keys) for one in failure.duplicates]

@@ -118,6 +118,8 @@ def until_safe_to_restart(client: Client, options: argparse.Namespace) -> None:
             return f"{response['shards']['down']} shards have no leader"
         if response["unsettled"]:
             return f"replicas are still being changed: {', '.join(response['unsettled'][:5])}"
+        if response.get("checking_constraints"):
+            return "constraints are being rebuilt after the recovery"
         unreachable = {node["node_id"] for node in response.get("unreachable") or ()}
         for node in client.get("/api/admin/nodes")["items"]:
             if node["node_id"] in unreachable:

@@ -144,9 +144,7 @@ class ReferenceValidator:
 
     async def run_once(self) -> bool:
         """Run one step of each unfinished scan in the shards led here; return whether work remains."""
-        definitions = {
-            (key.child, key.revision) for keys in self._catalog.foreign_keys.by_child.values() for key in keys
-        }
+        definitions = self._catalog.foreign_keys.definitions()
         replicas = self._shards.routing.replicas.by_shard
         led = [replica for replica in replicas.values() if replica.view.is_leader]
         wanted = [(replica, definition) for definition in sorted(definitions) for replica in led]

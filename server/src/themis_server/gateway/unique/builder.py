@@ -192,7 +192,8 @@ class UniqueIndexBuilder:
                     cursor.add_duplicate(key, value, holder, row)
                     transaction.stage(conditional_write(WriteOp.CHECK, key, committed[key]))
                 transaction.stage(check)
-        cursor.is_finished |= bool(cursor.oversized_key) or len(cursor.duplicates) == DUPLICATES_MAX
+        if not claims.index.recovery:  # a rebuilt index stays in force, so it needs all claims
+            cursor.is_finished |= bool(cursor.oversized_key) or len(cursor.duplicates) == DUPLICATES_MAX
         transaction.stage(conditional_write(WriteOp.PUT, cursor_key, stored_cursor, cursor))
         return cursor
 
@@ -200,10 +201,10 @@ class UniqueIndexBuilder:
         index = claims.index
         self._fenced.discard(index.claims)
         error = _failure(claims, cursor)
-        if error is None:
-            await indexes.advance(self._catalog, collection, index, Uniqueness.HOLDS)
+        failure = None if error is None else BuildFailure(error.code, error.detail, error.fields, cursor.duplicates)
+        if failure is None or index.recovery:
+            await indexes.advance(self._catalog, collection, index, Uniqueness.HOLDS, failure)
             return
-        failure = BuildFailure(error.code, error.detail, error.fields, cursor.duplicates)
         await indexes.advance(self._catalog, collection, index, Uniqueness.FAILED, failure)
         await self._remove_dropped([index.claims])
 
@@ -217,8 +218,9 @@ def _failure(claims: IndexClaims, cursor: _Cursor) -> ThemisServerError | None:
         return claims.too_many_values(cursor.oversized_key) if cursor.oversized_key else None
     first, *others = cursor.duplicates
     more = "; the index's description lists more duplicates" if others else ""
+    problem = "is violated after a recovery" if claims.index.recovery else "cannot be built"
     detail = (
-        f"the unique index {claims.index.name} cannot be built: the documents {', '.join(first.keys)} of "
+        f"the unique index {claims.index.name} {problem}: the documents {', '.join(first.keys)} of "
         f"{claims.collection.name} have the same {claims.describe(first.values)}{more}; "
         "change or delete them, then create the index again"
     )

@@ -6,7 +6,7 @@ import asyncio
 from collections.abc import Mapping, Sequence
 from typing import Final, NamedTuple
 
-from themis_server.errors import ThemisServerError
+from themis_server.errors import ThemisServerError, not_ready
 from themis_server.gateway.transactions.transaction import RowChange, Transaction, too_large
 from themis_server.gateway.unique.aliases import AliasFinder, read_claims
 from themis_server.gateway.unique.claims import Holder, IndexClaims, Value, conditional_write, holder_of, parse
@@ -36,6 +36,8 @@ class UniqueConstraint:
 
     def __init__(self, aliases: AliasFinder) -> None:
         self._aliases = aliases
+        self.is_recovering = False
+        """Whether any index may have lost claims, although the catalog does not say so yet."""
 
     def covers(self, collection: Collection) -> bool:
         """Whether a collection has a unique index."""
@@ -44,6 +46,7 @@ class UniqueConstraint:
     async def enforce(self, transaction: Transaction) -> None:
         """Reject the changes that would duplicate a value, and stage the claims of the others."""
         deltas = await _deltas(transaction)
+        self._require_claims(deltas)
         keys = list({key for delta in deltas for key in (*delta.added, *delta.removed)})
         aliases = await self._aliases.lock(transaction, {key: one for d in deltas for key, one in d.added.items()})
         stored = await read_claims(transaction, keys, aliases)
@@ -58,6 +61,15 @@ class UniqueConstraint:
             # An unchanged claim is checked: the builder may be about to claim a value that is being removed.
             op = WriteOp.CHECK if holder == committed[key] else WriteOp.DELETE if holder is None else WriteOp.PUT
             transaction.stage(conditional_write(op, key, stored[key], holder))
+
+    def _require_claims(self, deltas: Sequence[_Delta]) -> None:
+        """Raise not_ready if a new value cannot be checked. Unlike a rejection, that is not recorded under a key."""
+        for claims in {value.claims for delta in deltas for value in delta.added.values()}:
+            if self.is_recovering or claims.index.is_rebuilding:
+                raise not_ready(
+                    f"the unique index {claims.index.name} of {claims.collection.name} is being rebuilt after a "
+                    "recovery, and cannot check new values; retry when it is ready"
+                )
 
 
 class _Ledger:
@@ -145,6 +157,6 @@ def _delta(change: RowChange, indexes: Sequence[IndexClaims]) -> _Delta:
             raise claims.too_many_values(delta.holder.key)
         delta.after.update(after)
         delta.removed.update(before.keys() - after.keys())
-        if claims.index.uniqueness != Uniqueness.RELEASING:
+        if claims.index.uniqueness != Uniqueness.RELEASING or claims.index.is_rebuilding:
             delta.added.update({key: value for key, value in after.items() if key not in before})
     return delta

@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  *     null if absent
  * @param shardsWithoutKeys the shards that own no keys until a rebalance gives them some; missing
  *     if there are none; null if absent
+ * @param checkingConstraints true while constraints are rebuilt and checked after a recovery from
+ *     quorum loss; otherwise missing; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -43,7 +45,8 @@ public record ClusterStatus(
     @JsonProperty(value = "unsettled", required = true) List<String> unsettled,
     @JsonProperty(value = "findings", required = true) List<String> findings,
     @Nullable List<UnreachableNode> unreachable,
-    @JsonProperty("shards_without_keys") @Nullable List<String> shardsWithoutKeys) {
+    @JsonProperty("shards_without_keys") @Nullable List<String> shardsWithoutKeys,
+    @JsonProperty("checking_constraints") @Nullable Boolean checkingConstraints) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -63,6 +66,8 @@ public record ClusterStatus(
    *     null if absent
    * @param shardsWithoutKeys the shards that own no keys until a rebalance gives them some; missing
    *     if there are none; null if absent
+   * @param checkingConstraints true while constraints are rebuilt and checked after a recovery from
+   *     quorum loss; otherwise missing; null if absent
    */
   public ClusterStatus {
     Objects.requireNonNull(cluster, "cluster");
@@ -118,6 +123,56 @@ public record ClusterStatus(
         unsettled,
         findings,
         unreachable,
+        null,
+        null);
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param cluster its name
+   * @param nodeId the responding node
+   * @param epoch the epoch of the topology
+   * @param replicas the desired number of voters per shard
+   * @param coordinator the node that places replicas and balances leaders, null while there is
+   *     none; may be null
+   * @param nodes the nodes
+   * @param shards the shards. degraded: a replica is missing or down; down: there is no leader
+   * @param metadata the metadata
+   * @param unsettled the shards, including {@code metadata}, whose replicas do not yet match the
+   *     desired placement
+   * @param findings human-readable problems, most severe first; do not parse them
+   * @param unreachable the nodes that the responding node cannot reach; missing if there are none;
+   *     null if absent
+   * @param shardsWithoutKeys the shards that own no keys until a rebalance gives them some; missing
+   *     if there are none; null if absent
+   */
+  public ClusterStatus(
+      String cluster,
+      String nodeId,
+      long epoch,
+      int replicas,
+      @Nullable String coordinator,
+      HealthCounts nodes,
+      HealthCounts shards,
+      MetadataStatus metadata,
+      List<String> unsettled,
+      List<String> findings,
+      @Nullable List<UnreachableNode> unreachable,
+      @Nullable List<String> shardsWithoutKeys) {
+    this(
+        cluster,
+        nodeId,
+        epoch,
+        replicas,
+        coordinator,
+        nodes,
+        shards,
+        metadata,
+        unsettled,
+        findings,
+        unreachable,
+        shardsWithoutKeys,
         null);
   }
 }

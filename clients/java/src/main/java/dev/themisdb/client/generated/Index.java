@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param stored additional attributes stored in the entries; missing if there are none; null if
  *     absent
  * @param state ready: queries use it, and a unique index holds. failed: a unique index could not be
- *     built, and has no effect; or a node cannot build a vector or full-text index at present
+ *     built, and has no effect; or a recovery from quorum loss left duplicates in it, and it
+ *     rejects new ones; or a node cannot build a vector or full-text index at present
  * @param progress the fraction of the collection that is indexed
  * @param createdAt when it was created (RFC 3339)
  * @param unique whether no two documents may have the same values. Missing before release 0.4; null
@@ -67,7 +68,8 @@ public record Index(
    * @param stored additional attributes stored in the entries; missing if there are none; null if
    *     absent
    * @param state ready: queries use it, and a unique index holds. failed: a unique index could not
-   *     be built, and has no effect; or a node cannot build a vector or full-text index at present
+   *     be built, and has no effect; or a recovery from quorum loss left duplicates in it, and it
+   *     rejects new ones; or a node cannot build a vector or full-text index at present
    * @param progress the fraction of the collection that is indexed
    * @param createdAt when it was created (RFC 3339)
    * @param unique whether no two documents may have the same values. Missing before release 0.4;
@@ -99,7 +101,8 @@ public record Index(
    * @param stored additional attributes stored in the entries; missing if there are none; null if
    *     absent
    * @param state ready: queries use it, and a unique index holds. failed: a unique index could not
-   *     be built, and has no effect; or a node cannot build a vector or full-text index at present
+   *     be built, and has no effect; or a recovery from quorum loss left duplicates in it, and it
+   *     rejects new ones; or a node cannot build a vector or full-text index at present
    * @param progress the fraction of the collection that is indexed
    * @param createdAt when it was created (RFC 3339)
    */

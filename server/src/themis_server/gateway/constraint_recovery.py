@@ -1,0 +1,114 @@
+"""Rebuilds unique indexes and reports violated constraints after a recovery from quorum loss.
+
+Recovered shards resume from different moments, or empty, so a document may have lost its claims or its parent.
+`themis-server recover apply` leaves a marker on every survivor. A node with that marker accepts no new unique value
+until the catalog has scheduled the rebuilds, and reports findings until every constraint holds.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable, Iterator, Sequence
+from typing import Final
+
+import msgspec
+
+from themis_server.errors import ThemisServerError
+from themis_server.gateway.facade import Gateway
+from themis_server.metadata import indexes
+from themis_server.metadata.catalog import NO_EXTRAS, Collection
+from themis_server.metadata.catalog_records import IndexRecord
+from themis_server.metadata.local_cache import LocalCache
+from themis_server.observability.confidential import describe_error
+from themis_server.observability.log import get_logger
+
+_MARKER: Final = "constraint-recovery"
+_SHOWN_MAX: Final = 3
+
+_log: Final = get_logger(__name__).limited(burst=3, interval_s=60.0)
+
+
+class _Marker(msgspec.Struct, frozen=True):
+    """Stored in the node's local cache."""
+
+    plan_id: str
+    is_scheduled: bool = False
+
+
+class ConstraintReport(msgspec.Struct, frozen=True):
+    """Whether constraints are still being rebuilt or checked, and a sentence for each violated one."""
+
+    is_checking: bool = False
+    violations: tuple[str, ...] = ()
+
+
+def mark_recovered(local: LocalCache, plan_id: str) -> None:
+    """Make a stopped node rebuild and check the constraints when it starts."""
+    local.save(_MARKER, msgspec.json.encode(_Marker(plan_id)))
+
+
+class ConstraintRecovery:
+    """One node's part of the work. Create it before the node serves. Event loop only."""
+
+    def __init__(
+        self, gateway: Gateway, local: LocalCache, remove_dropped: Callable[[Sequence[int]], Awaitable[None]]
+    ) -> None:
+        self._gateway = gateway
+        self._catalog = gateway.catalog_sync.catalog
+        self._local = local
+        self._remove_dropped = remove_dropped
+        stored = local.load(_MARKER)
+        self._marker = msgspec.json.decode(stored, type=_Marker) if stored else None
+        self.report = ConstraintReport(is_checking=self._marker is not None)
+        # Also if they were scheduled before a restart: the cached catalog may be older than that.
+        gateway.unique.is_recovering = self._marker is not None
+
+    async def run_once(self) -> None:
+        """Schedule the rebuilds if that is due, and update the report. A failed step is left for the next call."""
+        if self._marker is None:
+            return
+        try:
+            if self._gateway.unique.is_recovering:
+                await self._schedule(self._marker)
+            self.report = await self._check()
+        except ThemisServerError as error:
+            _log.warning("recovery.constraints.delayed", why=describe_error(error))
+            return
+        if self.report == ConstraintReport():
+            self._local.save(_MARKER, b"")
+            self._marker = None
+            _log.info("recovery.constraints.hold")
+
+    async def _schedule(self, marker: _Marker) -> None:
+        await self._catalog.confirm_all()
+        if not marker.is_scheduled:
+            for collection, index in list(self._unique_indexes()):
+                if index.recovery != marker.plan_id:  # else another survivor was first
+                    await indexes.rebuild(self._catalog, collection, index, marker.plan_id, lambda _: NO_EXTRAS)
+                    await self._remove_dropped([index.claims])
+            self._local.save(_MARKER, msgspec.json.encode(_Marker(marker.plan_id, is_scheduled=True)))
+        self._gateway.unique.is_recovering = False
+
+    async def _check(self) -> ConstraintReport:
+        is_checking = any(index.is_rebuilding for _, index in self._unique_indexes())
+        violations = [
+            f"the unique index {index.name} of {collection.namespace}/{collection.name} is violated: its description "
+            "lists the documents; change or delete them, then create the index again"
+            for collection, index in self._unique_indexes()
+            if index.violation is not None
+        ]
+        for number, revision in sorted(self._catalog.foreign_keys.definitions()):
+            if (child := self._catalog.by_id.get(number)) is None:
+                continue
+            status = await self._gateway.references.status([child], revision)
+            is_checking |= not status.is_checked
+            if status.violated:
+                examples = f" ({status.violations:,}, such as {', '.join(status.first[:_SHOWN_MAX])})"
+                violations.append(
+                    f"documents of {child.namespace}/{child.name} violate the foreign key "
+                    f"{', '.join(sorted(status.violated))}{examples if status.first else ''}: "
+                    "restore their parents, or change or delete them"
+                )
+        return ConstraintReport(is_checking, tuple(violations))
+
+    def _unique_indexes(self) -> Iterator[tuple[Collection, IndexRecord]]:
+        return ((collection, index) for collection in self._catalog.by_id.values() for index in collection.unique)
