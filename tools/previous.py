@@ -1,11 +1,11 @@
-"""Prepares runnable copies of the previous release and the first release, for upgrade tests.
+"""Prepares runnable copies of earlier releases, for upgrade tests.
 
 Their sources are in the tree as archives (`robustness/upgrade/`), so a checkout without history has them too. Once for
 each archive, `.cache/previous/` gets them with an environment of their own: packages by the locks of that release, its
-Raft core, and a `themis-server` that runs both.
+native modules, and its `themis-server` and `themis-admin`.
 
-    python -m tools.previous              prepare it and say where its themis-server is
-    python -m tools.previous --pack REV   make REV the release before: done once for each release, at its tag
+    python -m tools.previous              prepare the previous release and say where its themis-server is
+    python -m tools.previous --pack REV   add the archive of REV: done once for each release, at its tag
 """
 
 from __future__ import annotations
@@ -17,6 +17,7 @@ import hashlib
 import io
 import lzma
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -25,12 +26,12 @@ import tomllib
 from dataclasses import dataclass
 from pathlib import Path
 
-from tools import bootstrap, tree
+from tools import bootstrap, rocks, tree
 
 _FOLDER = tree.ROOT / "robustness" / "upgrade"
-PREVIOUS = "previous"
-FIRST = "first"
-"""The oldest release whose data every later one opens."""
+RELEASES = sorted((path.stem for path in _FOLDER.glob("*.toml")), key=lambda name: [*map(int, name.split("."))])
+"""The releases whose data this one must open, as `major.minor`."""
+FIRST, PREVIOUS = RELEASES[0], RELEASES[-1]
 _ARCHIVE_BYTES_MAX = 2_000_000
 _PACKED = (
     "clients/java/src/main",
@@ -44,11 +45,14 @@ _PACKED = (
     "server/native/pyproject.toml",
     "server/native/src",
     "server/native/themis_native.pyi",
+    "server/rocks",
     "server/src",
     ":!server/src/themis_server/console",
 )
 """What a node is made of, and the SDKs of its time, without their tests and the built console."""
-_RUN = "import sys; from themis_server.cli import main; sys.argv[0] = 'themis-server'; sys.exit(main())"
+_PROGRAMS = {"themis-admin": "themis_server.cli.admin", "themis-server": "themis_server.cli"}
+"""The server comes last: it marks a release as prepared."""
+_OWN_VERSION = re.compile(rb'(?<=name = "themis-)(native|rocks)"\nversion = ".*"')
 
 
 class PreviousError(Exception):
@@ -74,15 +78,20 @@ class PreviousRelease:
         """Its `themis-server`, once `prepare` has returned."""
         return self.home / "themis-server"
 
+    @property
+    def admin(self) -> Path:
+        """Its `themis-admin`, likewise."""
+        return self.home / "themis-admin"
+
 
 def known(which: str = PREVIOUS) -> PreviousRelease:
-    """Return which release the manifest of that name names."""
+    """Return one of `RELEASES`."""
     said = tomllib.loads((_FOLDER / f"{which}.toml").read_text(encoding="utf-8"))
     return PreviousRelease(said["version"], said["commit"], _FOLDER / said["archive"], said["sha256"])
 
 
 def prepare(which: str = PREVIOUS) -> PreviousRelease:
-    """Make the release before (or the first one) runnable, if it is not yet; takes up to two minutes the first time.
+    """Make one of `RELEASES` runnable, if it is not yet; takes up to two minutes the first time.
 
     Raises:
         PreviousError: The archive is not what the manifest says, or a step failed.
@@ -118,18 +127,32 @@ def _make(previous: PreviousRelease) -> None:
     install = [str(tree.VENV / "bin" / "uv"), "pip", "install", "--quiet", "--python", str(python), "--no-deps"]
     _run([*install, "--require-hashes", "-r", str(home / "requirements" / "runtime.lock")])
     _run([*install, "--no-index", str(_native_wheel(home, python))])
+    if (home / "server" / "rocks").exists() and rocks.obstacle() is None:
+        _run([*install, "--no-index", str(_rocks_wheel(home))])
     sources = os.pathsep.join(str(home / folder) for folder in ("server/src", "clients/python/src"))
-    partial = previous.program.with_suffix(".partial")
-    partial.write_text(f'#!/bin/sh\nPYTHONPATH={sources} exec {python} -c "{_RUN}" "$@"\n', encoding="utf-8")
-    partial.chmod(0o755)
-    partial.rename(previous.program)
+    for name, module in _PROGRAMS.items():
+        code = f"import sys; from {module} import main; sys.argv[0] = '{name}'; sys.exit(main())"
+        partial = home / f"{name}.partial"
+        partial.write_text(f'#!/bin/sh\nPYTHONPATH={sources} exec {python} -c "{code}" "$@"\n', encoding="utf-8")
+        partial.chmod(0o755)
+        partial.rename(home / name)
+
+
+def _rocks_wheel(home: Path) -> Path:
+    """Return a wheel of that release's themis-rocks: the one built for this tree, if their sources are equal."""
+    package, wheels = home / "server" / "rocks", rocks.WHEELS
+    if not _is_unchanged(package, home):
+        wheels = home / "rocks" / "wheels"
+        for command in rocks.build_commands(wheels):
+            _run(command, package)
+    return next(wheels.glob("*.whl"))
 
 
 def _native_wheel(home: Path, python: Path) -> Path:
     """Return a wheel of that release's native crate: the one built for this tree, if their sources are equal."""
     (crate,) = [path.parent for path in home.glob("server/*/Cargo.toml")]  # server/raft up to release 0.3
     built = tree.CACHE / "wheels"
-    if all(_same(path, tree.ROOT / path.relative_to(home)) for path in _files(crate)):
+    if _is_unchanged(crate, home):
         for wheel in built.glob("themis_native-*.whl"):
             return wheel
     wheels = home / "wheels"
@@ -151,13 +174,18 @@ def _files(folder: Path) -> list[Path]:
     return [path for path in folder.rglob("*") if path.is_file()]
 
 
-def _same(one: Path, other: Path) -> bool:
-    return other.is_file() and one.read_bytes() == other.read_bytes()
+def _is_unchanged(package: Path, home: Path) -> bool:
+    """Whether this tree has the sources of a release's package, apart from its version number."""
+
+    def content(path: Path) -> bytes | None:
+        return _OWN_VERSION.sub(b"", path.read_bytes()) if path.is_file() else None
+
+    return all(content(path) == content(tree.ROOT / path.relative_to(home)) for path in _files(package))
 
 
-def _run(command: list[str], **environment: str) -> None:
+def _run(command: list[str], folder: Path = tree.ROOT, /, **environment: str) -> None:
     done = subprocess.run(
-        command, env={**bootstrap.environment(), **environment}, capture_output=True, text=True, check=False
+        command, cwd=folder, env={**bootstrap.environment(), **environment}, capture_output=True, text=True, check=False
     )
     if done.returncode:
         said = "\n".join((done.stdout + done.stderr).splitlines()[-12:])
@@ -176,11 +204,12 @@ def pack(revision: str) -> PreviousRelease:
     packed = lzma.compress(_git("archive", "--format=tar", commit, *_PACKED), preset=9 | lzma.PRESET_EXTREME)
     if len(packed) > _ARCHIVE_BYTES_MAX:
         raise PreviousError(f"the archive would have {len(packed)} bytes, more than {_ARCHIVE_BYTES_MAX}")
-    made = PreviousRelease(version, commit, _FOLDER / "previous.tar.xz", hashlib.sha256(packed).hexdigest())
+    release = version.rpartition(".")[0]
+    made = PreviousRelease(version, commit, _FOLDER / f"{release}.tar.xz", hashlib.sha256(packed).hexdigest())
     made.archive.write_bytes(packed)
     lines = [f"{name} = {value!r}".replace("'", '"') for name, value in _said(made)]
     text = "\n".join(["# Written by `python -m tools.previous --pack REV`.", *lines, ""])
-    (_FOLDER / f"{PREVIOUS}.toml").write_text(text, encoding="utf-8")
+    (_FOLDER / f"{release}.toml").write_text(text, encoding="utf-8")
     return made
 
 

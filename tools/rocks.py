@@ -11,7 +11,6 @@ from tools import tree
 from tools.steps import BootstrapError, Task
 
 WHEELS = tree.CACHE / "rocks" / "wheels"
-_UNREPAIRED = tree.CACHE / "rocks" / "unrepaired"
 _OWN_PREFIX = tree.CACHE / "rocks" / "prefix"
 _LOCK = tree.REQUIREMENTS / "rocks.lock"
 _PREFIX_VARIABLE = "ROCKSDB_PREFIX"
@@ -40,21 +39,26 @@ def task() -> Task:
     return Task("rocks", name, (_LOCK, *sorted(sources)), _commands, " ".join(_PACKAGES), WHEELS, tree.ROCKS)
 
 
+def build_commands(wheels: Path) -> list[list[str]]:
+    """Return the commands that build the sources in their working directory into a wheel in `wheels`."""
+    python, prefix = str(tree.PYTHON), Path(os.environ.get(_PREFIX_VARIABLE, _OWN_PREFIX)).absolute()
+    unrepaired = wheels.with_name("unrepaired")
+    shutil.rmtree(unrepaired, ignore_errors=True)
+    build = ["env", f"{_PREFIX_VARIABLE}={prefix}", python, "-m", "hatchling", "build", "--target", "wheel"]
+    # auditwheel copies the shared libraries into the wheel, under names that clash with no other copy.
+    repair = ["sh", "-c", '"$0" -m auditwheel repair --wheel-dir "$1" "$2"/*.whl', python, str(wheels)]
+    return [[*build, "--directory", str(unrepaired)], [*repair, str(unrepaired)]]
+
+
 def _commands() -> list[list[str]]:
     if why := obstacle():
         raise BootstrapError(why)
-    for folder in (WHEELS, _UNREPAIRED):
-        shutil.rmtree(folder, ignore_errors=True)
-    python, prefix = str(tree.PYTHON), Path(os.environ.get(_PREFIX_VARIABLE, _OWN_PREFIX)).absolute()
-    fetch = ["micromamba", "create", "--yes", "--prefix", str(prefix), "--override-channels", "-c", "conda-forge"]
-    build = ["env", f"{_PREFIX_VARIABLE}={prefix}", python, "-m", "hatchling", "build", "--target", "wheel"]
-    # auditwheel copies the shared libraries into the wheel, under names that clash with no other copy.
-    repair = ["sh", "-c", '"$0" -m auditwheel repair --wheel-dir "$1" "$2"/*.whl', python, str(WHEELS)]
-    install = [str(tree.VENV / "bin" / "uv"), "pip", "install", "--python", python, "--no-deps"]
+    shutil.rmtree(WHEELS, ignore_errors=True)
+    fetch = ["micromamba", "create", "--yes", "--prefix", str(_OWN_PREFIX), "--override-channels", "-c", "conda-forge"]
+    install = [str(tree.VENV / "bin" / "uv"), "pip", "install", "--python", str(tree.PYTHON), "--no-deps"]
     return [
         *([] if _PREFIX_VARIABLE in os.environ else [[*fetch, *_PACKAGES]]),
         [*install, "--require-hashes", "-r", str(_LOCK)],
-        [*build, "--directory", str(_UNREPAIRED)],
-        [*repair, str(_UNREPAIRED)],
+        *build_commands(WHEELS),
         [*install, "--no-index", "--reinstall", "--find-links", str(WHEELS), "themis-rocks"],
     ]

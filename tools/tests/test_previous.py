@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 
+from themis_server import __version__
 from tools import previous, tree
 from tools.previous import PreviousError
 
@@ -21,7 +22,7 @@ def _names() -> list[str]:
         return archive.getnames()
 
 
-@pytest.mark.parametrize("which", [previous.PREVIOUS, previous.FIRST])
+@pytest.mark.parametrize("which", previous.RELEASES)
 def test_the_archive_is_the_one_that_the_manifest_names_and_small(which: str) -> None:
     named = previous.known(which)
 
@@ -30,13 +31,20 @@ def test_the_archive_is_the_one_that_the_manifest_names_and_small(which: str) ->
     assert len(named.commit) == 40
 
 
+def test_the_previous_release_is_the_one_before_this_tree_s() -> None:
+    major, minor = map(int, __version__.split(".")[:2])
+
+    assert previous.known().version.startswith(f"{major}.{minor - 1}.")
+
+
 def test_it_holds_a_node_its_core_its_locks_and_the_sdks_and_no_tests() -> None:
     names = _names()
 
     for needed in (
         "server/src/themis_server/main.py",
-        "server/raft/src/lib.rs",
-        "server/raft/Cargo.lock",
+        "server/native/src/lib.rs",
+        "server/native/Cargo.lock",
+        "server/rocks/native/module.cc",
         "clients/java/src/main/java/dev/themisdb/client/ThemisClient.java",
         "clients/javascript/src/index.ts",
         "clients/python/src/themis/placement.py",

@@ -30,10 +30,10 @@ _EXPECTED_ERRORS = {"node.dismissed", "node.estranged"}
 
 
 def _expected(event: Mapping[str, Any]) -> bool:
-    """Whether an error is no surprise: release 0.2 cuts off who was accepted just before it ends, and says so."""
+    """Whether an error is no surprise: early releases cut off who was accepted just before they end, and say so."""
     exception = str(event.get("exception", ""))
     return event.get("event") in _EXPECTED_ERRORS or (
-        str(previous.known().home) in exception and "the handler is closed" in exception
+        str(previous.known().home.parent) in exception and "the handler is closed" in exception
     )
 
 
@@ -67,8 +67,8 @@ class Cluster:
         """Form a cluster in `directory`; end every process of it afterwards."""
         settings = {"cluster.node_lease_s": "3", "log.level": "info", **plan.pop("settings", {})}
         base = ports.block()
-        if plan.get("program"):  # an earlier release, which cannot encrypt
-            plan["encrypted"] = False
+        if plan.get("program"):  # releases before 0.4 cannot encrypt
+            plan.setdefault("encrypted", False)
         state = forming.form(
             forming.Plan(directory=directory, nodes=nodes, base_port=base, settings=settings, **plan),
             lambda line: None,
@@ -176,7 +176,7 @@ class Cluster:
     def install(self, node: NodeState, program: str = "") -> None:
         """Choose the release of a stopped node; under `--encrypted`, moving to this tree's also converts its data."""
         node.program = program
-        if not program and node_keys.is_default():
+        if not program and node_keys.is_default() and "encryption.key_file" not in node.settings:
             self.encrypt(node)
 
     def whole(self) -> None:

@@ -1,9 +1,10 @@
-"""Indexes of every type, a schema, edges and points, stored by release 0.3 and checked after an upgrade."""
+"""Indexes of every type, a schema, edges and points, stored by release 0.3 or later and checked after an upgrade."""
 
 from __future__ import annotations
 
 from typing import Any
 
+import httpx
 import pytest
 
 from server.tests.cluster.harness import Cluster, until
@@ -19,6 +20,7 @@ _INDEXES: dict[str, dict[str, Any]] = {
     "by_end": {"fields": ["ends"], "type": "ttl"},
 }
 _SCHEMA = {"required": ["sku"], "properties": {"stock": {"default": 0}, "mail": {"format": "email"}}}
+_FORMAT_ASSERTION = {"$vocabulary": {"https://json-schema.org/draft/2020-12/vocab/format-assertion": True}}
 _POINTS = [{"time": 1_900_000_000_000 + n, "usage": n / 4} for n in range(50)]
 
 
@@ -42,7 +44,8 @@ def fill(node: NodeState) -> None:
         for name, index in _INDEXES.items():
             db.create_index("plots", name=name, **index)
         db.create_collection("goods", "relational")
-        db.set_schema("goods", _SCHEMA, primary_key=["sku"])
+        enforces_formats = httpx.get(f"{node.endpoint}/version", verify=False).json()["server"].startswith("0.3.")
+        db.set_schema("goods", _SCHEMA if enforces_formats else _SCHEMA | _FORMAT_ASSERTION, primary_key=["sku"])
         db.put("relational", "goods", "tea", {"sku": "tea"})
         db.put("graph", "borders", "b", {"_from": "plots/p1", "_to": "plots/p2"})
         db.append_points("cpu", _POINTS, tags={"host": "a"})

@@ -14,10 +14,8 @@ from server.tests.cluster.test_upgrade import Told, clients, nothing_lost
 from server.tests.encryption import contents, files_with, need_extension
 from tools import previous
 from tools.cluster.state import NodeState
-from tools.matrices import is_sampled
 
 pytestmark = pytest.mark.usefixtures("plaintext_nodes")
-_PATHS = [(previous.FIRST, False), (previous.PREVIOUS, True), (previous.FIRST, True), (previous.PREVIOUS, False)]
 
 
 def _more_writes(told: Told) -> None:
@@ -41,7 +39,8 @@ def test_a_cluster_is_converted_node_by_node_under_load_and_fails_no_call(tmp_pa
     assert files_with(b'{"by":', *(Path(node.data) for node in cluster.nodes)) == []
 
 
-@pytest.mark.parametrize(("release", "is_upgraded_first"), _PATHS[:2] if is_sampled() else _PATHS)
+@pytest.mark.parametrize("is_upgraded_first", [False, True])
+@pytest.mark.parametrize("release", previous.RELEASES)
 def test_the_data_of_an_earlier_release_is_converted_whole_and_then_refused_by_it(
     tmp_path: Path, release: str, is_upgraded_first: bool
 ) -> None:
@@ -50,7 +49,7 @@ def test_the_data_of_an_earlier_release_is_converted_whole_and_then_refused_by_i
     with Cluster.formed(tmp_path / "cluster", nodes=1, shards=4, program=program) as cluster:
         (node,) = cluster.nodes
         stored = fill(cluster, node)
-        if release == previous.PREVIOUS:
+        if release != previous.FIRST:
             stored_models.fill(node)
         cluster.kill(node)
         node.program = ""
@@ -62,17 +61,17 @@ def test_the_data_of_an_earlier_release_is_converted_whole_and_then_refused_by_i
         cluster.encrypt(node)
 
         assert files_with(b"patched", Path(node.data)) == []
-        _refuses_unchanged(program, node)
+        _refuses_unchanged(program, node, "has format 3" if release in ("0.1", "0.3") else "is encrypted")
         cluster.start(node)
         is_whole(cluster, node, stored)
         can_be_indexed(cluster, node)
-        if release == previous.PREVIOUS:
+        if release != previous.FIRST:
             stored_models.is_whole(node)
 
 
-def _refuses_unchanged(program: str, node: NodeState) -> None:
+def _refuses_unchanged(program: str, node: NodeState, reason: str) -> None:
     before = contents(Path(node.data))
     command = [program, "start", "--data", node.data, "--port", str(node.client_port)]
     refused = subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
-    assert (refused.returncode, "has format 3" in refused.stderr) == (1, True), refused.stderr
+    assert (refused.returncode, reason in refused.stderr) == (1, True), refused.stderr
     assert contents(Path(node.data)) == before

@@ -1,6 +1,6 @@
 """What older releases have stored opens afterwards, whole: on one node and on three, also if the step is broken off.
 
-The data is made by real nodes of the first release and of the one before this. Afterwards every document, version,
+The data is made by real nodes of each earlier release. Afterwards every document, version,
 count and remembered request must be what it was, and the shards must have gone on to the newer rules.
 """
 
@@ -204,9 +204,13 @@ def test_three_nodes_that_lose_power_while_they_change_over_have_everything(tmp_
         _all_go_by_newest_rules(cluster)
 
 
-def test_a_cluster_that_was_stopped_as_a_whole_starts_as_the_new_release(tmp_path: Path, first: str) -> None:
-    with Cluster.formed(tmp_path / "cluster", shards=_SHARDS, program=first) as cluster:
+@pytest.mark.parametrize("release", previous.RELEASES)
+def test_a_cluster_that_was_stopped_as_a_whole_starts_as_the_new_release(tmp_path: Path, release: str) -> None:
+    program = str(previous.prepare(release).program)
+    with Cluster.formed(tmp_path / "cluster", shards=_SHARDS, program=program) as cluster:
         stored = fill(cluster, cluster.nodes[0])
+        if release != previous.FIRST:
+            stored_models.fill(cluster.nodes[0])
         for node in cluster.nodes:
             cluster.stop(node)
         for node in cluster.nodes:
@@ -217,6 +221,8 @@ def test_a_cluster_that_was_stopped_as_a_whole_starts_as_the_new_release(tmp_pat
         cluster.whole()
 
         is_whole(cluster, cluster.nodes[1], stored)
+        if release != previous.FIRST:
+            stored_models.is_whole(cluster.nodes[1])
         _all_go_by_newest_rules(cluster)
 
 

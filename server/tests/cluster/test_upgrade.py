@@ -28,6 +28,7 @@ from robustness.survey import when_quiet
 from robustness.workloads.callers import NAMESPACE
 from server.tests.cluster import stored_models
 from server.tests.cluster.harness import Cluster, join_token, keyed, newcomer, until, urn
+from server.tests.encryption import need_extension
 from themis import ThemisClient
 from themis.errors import ThemisError
 from themis_server import __version__
@@ -124,8 +125,13 @@ def nothing_lost(cluster: Cluster, told: Told) -> None:
         assert {copy.urn.rpartition(":")[2]: copy.version for copy in copies} == told.acknowledged, node_id
 
 
-def test_a_rolling_upgrade_under_load_fails_no_call_and_loses_nothing(tmp_path: Path, before: str) -> None:
-    with Cluster.formed(tmp_path / "cluster", program=before) as cluster:
+@pytest.mark.parametrize("encrypted", [False, pytest.param(True, marks=pytest.mark.slow)])
+def test_a_rolling_upgrade_under_load_fails_no_call_and_loses_nothing(
+    tmp_path: Path, before: str, encrypted: bool
+) -> None:
+    if encrypted:
+        need_extension()
+    with Cluster.formed(tmp_path / "cluster", program=before, encrypted=encrypted) as cluster:
         stored_models.fill(cluster.nodes[0])
         with clients(cluster) as told:
             for node in cluster.nodes:
@@ -231,25 +237,14 @@ def test_queries_give_the_same_rows_through_nodes_of_either_release(tmp_path: Pa
             for node in cluster.nodes:
                 answer = cluster.ask(node, "POST", "/query/aql", json={"namespace": "app", "query": query})
                 assert answer.json().get("results") == expected, (node.id, answer.text)
-        # What only the newer release knows, it does alone.
-        query = """FOR t IN things
-            FILTER GEO_INTERSECTS({type: "GeometryCollection", geometries: [GEO_POINT(9.9, 0)]}, [t.n / 20, 0])
-            RETURN t.n"""
-        answer = cluster.ask(cluster.nodes[0], "POST", "/query/aql", json={"namespace": "app", "query": query})
-        assert answer.json().get("results") == [198], answer.text
-        # A schema is taken only if the older nodes can check documents by it too.
-        path = "/namespaces/app/collections/few/schema"
-        for pattern, status in (("^(?!_)", 503), ("^[^_]", 200)):
-            schema = {"propertyNames": {"pattern": pattern}}
-            assert cluster.ask(cluster.nodes[0], "PUT", path, json={"schema": schema}).status_code == status
+        # What this release defines, nodes of the previous one enforce.
+        schema = {"propertyNames": {"pattern": "^(?!_)"}}
+        body = {"schema": schema, "foreign_keys": [{"fields": ["thing"], "references": "things"}]}
+        defined = cluster.ask(cluster.nodes[0], "PUT", "/namespaces/app/collections/few/schema", json=body)
+        assert defined.status_code == 200, defined.text
         for node in cluster.nodes:
             assert cluster.put(node, urn(9, "few"), {"_n": 1}).json()["code"] == "schema_violation"
-        edges = [{"collection": "links", "from": ["few"], "to": ["few"]}]
-        for method, target, body in (
-            ("PUT", path, {"schema": {}, "foreign_keys": [{"fields": ["thing"], "references": "things"}]}),
-            ("POST", "/namespaces/app/graphs", {"name": "net", "edge_definitions": edges, "integrity": True}),
-        ):
-            assert "runs 0.3" in cluster.ask(cluster.nodes[0], method, target, json=body).json()["detail"]
+            assert cluster.put(node, urn(9, "few"), {"thing": "none"}).json()["code"] == "foreign_key_violation"
         _queries_write_beside_the_release_before(cluster)
 
 
@@ -263,26 +258,18 @@ def _queries_write_beside_the_release_before(cluster: Cluster) -> None:
 
     increment = "FOR t IN things FILTER t.n < 24 UPDATE t WITH {a: t.a + 1} IN things"
     upsert = "FOR i IN 1..24 UPSERT {_key: CONCAT('k', i)} INSERT {b: 1} UPDATE {b: OLD.b + 1} IN counters"
-    # The release before checks the version of an UPSERT, though not of what a FOR has read.
     old_upsert = "FOR n IN 0..23 UPSERT {n} INSERT {} UPDATE {a: OLD.a + 1} IN things"
     move = "FOR t IN things FILTER t.n >= 100 SORT t.n LIMIT 5 REMOVE t IN things INSERT {n: t.n} INTO moved"
     work = [(newer, increment), (newer, upsert), (newer, move), *[(node, old_upsert) for node in older]] * 4
     with ThreadPoolExecutor(8) as pool:
         assert list(pool.map(lambda one: ask(*one), work)) == [[]] * len(work)
 
-    # What needs records in the shards is refused before anything is written.
-    for refusal in (ask(newer, increment, keyed()), ask(newer, f"{increment} OPTIONS {{exclusive: true}}")):
-        assert refusal["code"] == "not_ready"
-        assert "runs 0.3" in refusal["detail"]
-    body = {"namespace": "app", "query": "INSERT {} INTO parts"}
-    assert cluster.ask(newer, "POST", "/query/aql", json=body).json()["extra"]["stats"]["writes_in_parts"]
-    refused = cluster.ask(newer, "POST", "/query/aql", json={**body, "options": {"atomic": True}}).json()
-    assert "transactions can be used when all nodes have release 0.4" in refused["detail"]
-    index = {"fields": ["a"], "type": "fulltext"}
-    refused = cluster.ask(newer, "POST", "/namespaces/app/collections/things/indexes", json=index).json()
-    assert "fulltext can be used when all nodes have release 0.4" in refused["detail"]
+    # Each release recognizes the other's idempotency records.
+    for nodes in (cluster.nodes, cluster.nodes[::-1]):
+        key = keyed()
+        assert [ask(node, increment, key) for node in nodes] == [[]] * len(nodes)
     for node in cluster.nodes:
-        assert ask(node, "FOR t IN things FILTER t.a RETURN t.a", keyed()) == [12] * 24, node.id
+        assert ask(node, "FOR t IN things FILTER t.a RETURN t.a", keyed()) == [14] * 24, node.id
         assert ask(node, "FOR c IN counters RETURN c.b") == [4] * 24, node.id
         assert ask(node, "FOR m IN moved SORT m.n RETURN m.n") == list(range(100, 120)), node.id
 

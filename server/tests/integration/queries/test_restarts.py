@@ -91,9 +91,9 @@ def test_the_first_searches_after_a_start_use_the_files_and_find_what_was_writte
         assert _files(node.data).items() >= files.items()
 
 
-def test_text_indexes_of_the_release_before_are_rebuilt(fleet: Fleet) -> None:
+def test_text_indexes_of_release_0_3_are_rebuilt(fleet: Fleet) -> None:
     search = 'FOR t IN texts SEARCH PHRASE(t.body, @typed, "text_fr") RETURN t._key'
-    old = fleet.start(program=previous.prepare().program)
+    old = fleet.start(program=previous.prepare("0.3").program)
     shop = Asking(old)
     shop.fill("texts", 1000)
     shop.ask("INSERT @one INTO texts", params={"one": {"_key": "one", "body": "Près de l\u2019église fermée"}})

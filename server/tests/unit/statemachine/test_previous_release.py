@@ -89,6 +89,7 @@ sys.stdout.buffer.write(msgspec.msgpack.encode(list(engine.scan(b"", b"\\xff" * 
         (rules.FIRST, {b"C", b"D", b"E", b"F", b"I", b"J", b"M"}),
         (1, {b"B", b"C", b"D", b"E", b"F", b"G", b"I", b"J", b"M"}),
         (2, {b"A", b"B", b"C", b"D", b"E", b"F", b"G", b"I", b"J", b"M", b"O", b"U", b"W"}),
+        (3, {b"A", b"B", b"C", b"D", b"E", b"F", b"G", b"I", b"J", b"M", b"O", b"U", b"W"}),
     ],
 )
 def test_replicas_of_both_releases_end_up_with_the_same_bytes(tmp_path: Path, by_rules: int, kinds: set[bytes]) -> None:
@@ -100,9 +101,9 @@ def test_replicas_of_both_releases_end_up_with_the_same_bytes(tmp_path: Path, by
     assert _applied(payloads, by_rules) == before
 
 
-def test_new_rules_rebuild_the_geo_indexes_of_the_release_before_and_no_others(tmp_path: Path) -> None:
+def test_new_rules_rebuild_the_geo_indexes_of_release_0_3_and_no_others(tmp_path: Path) -> None:
     engine, written = MemoryEngine(), Overlay(MemoryEngine())
-    written.pending.update(_applied_before(_log(Random(7), 2), tmp_path))
+    written.pending.update(_applied_before(_log(Random(7), 2), tmp_path, "0.3"))
     engine.write(written)
     fed = MachineHarness(engine, by_rules=2)
     fed.entry(*[BackfillIndex(1, index.number, 100) for index in _INDEXES])
@@ -123,8 +124,8 @@ def test_new_rules_rebuild_the_geo_indexes_of_the_release_before_and_no_others(t
     assert levels == {2}
 
 
-def _applied_before(payloads: list[bytes], tmp_path: Path) -> list[tuple[bytes, bytes]]:
-    release = previous.known()
+def _applied_before(payloads: list[bytes], tmp_path: Path, which: str = previous.PREVIOUS) -> list[tuple[bytes, bytes]]:
+    release = previous.known(which)
     previous.unpack(release, tmp_path)
     found = subprocess.run(
         [sys.executable, "-c", _APPLY, release.version],
