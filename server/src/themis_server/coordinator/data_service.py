@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
+from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from typing import Any, Final
 
@@ -33,8 +34,6 @@ from themis_server.query.store import Collection, CommitResult, CommitStatus, Fr
 from themis_server.storage.engine import EngineError
 from themis_server.timeseries.json_output import as_json
 from themis_server.worker.messages import (
-    ApplySchema,
-    Commit,
     CountEntities,
     DerivedFileInfo,
     EndScan,
@@ -49,13 +48,10 @@ from themis_server.worker.messages import (
     Gather,
     IndexState,
     ListCollections,
-    Lock,
-    LockDocuments,
     OpenSnapshot,
     Page,
     ReadPage,
     ReadPoints,
-    Refresh,
     Reply,
     ReportColumnsBuilt,
     ReportScan,
@@ -63,12 +59,19 @@ from themis_server.worker.messages import (
     ReserveSpill,
     Ring,
     SnapshotInfo,
-    SwapRecord,
-    Unlock,
     ValidateSnapshot,
     WatchSearchIndex,
-    WriteChanges,
     make_reply,
+)
+from themis_server.worker.write_messages import (
+    ApplySchema,
+    Commit,
+    Lock,
+    LockDocuments,
+    Refresh,
+    SwapRecord,
+    Unlock,
+    WriteChanges,
 )
 
 _PAGE_ITEMS: Final = 500
@@ -147,8 +150,9 @@ class QueryDataService:
         self._awaits_index = False
         self.written = 0
         """How many documents the query has written."""
-        self.wrote = False
-        """Whether it may have written any."""
+        self.is_in_doubt = False
+        """Whether it may have written more: the outcome of a write is unknown."""
+        self._writing = asyncio.Lock()
         self.transaction = QueryTransaction(services.gateway, services.writer, reads.context, request.idempotency_key)
         self._held: HeldLocks | None = None
         self._is_closed = False
@@ -181,6 +185,11 @@ class QueryDataService:
             Gather: self._gather,
             ReserveSpill: self._reserve_spill,
         }
+
+    @property
+    def wrote(self) -> bool:
+        """Whether it may have written any document."""
+        return bool(self.written) or self.is_in_doubt or self._writing.locked()
 
     @property
     def is_building(self) -> bool:
@@ -395,26 +404,48 @@ class QueryDataService:
         if self._held is not None:
             self._held.release()
 
-    async def _commit(self, request: Commit) -> CommitResult:
+    async def writes_finished(self) -> None:
+        """Wait for a write that is under way. A closed query begins no other, so `written` is then final."""
+        async with self._writing:
+            pass
+
+    @asynccontextmanager
+    async def _write_access(self) -> AsyncIterator[None]:
         if self._held is not None:
             await self._held.confirm()
-        result = await self.transaction.commit(request, self.reads.provenance)
-        if result.status is CommitStatus.COMMITTED:
-            self.written += sum([operation.kind != "check" for operation in request.operations])
-            self.wrote = bool(self.written)
-        return result
+        if self._is_closed:
+            raise ThemisServerError(ErrorCode.QUERY_STOPPED, "the query ended before its write")
+        async with self._writing:
+            try:
+                yield
+            except ThemisServerError as error:
+                self.is_in_doubt |= error.code == ErrorCode.OUTCOME_UNKNOWN
+                raise
+
+    def _record_written(self, count: int) -> None:
+        self.written += count
+        self.transaction.extend_time_limit(count * self._runtime_per_write_s)
+        self.reads.advance(self.reads.provenance)
+
+    async def _commit(self, request: Commit) -> CommitResult:
+        async with self._write_access():
+            result = await self.transaction.commit(request, self.reads.provenance)
+            if result.status is CommitStatus.COMMITTED and not request.is_dry_run:
+                self._record_written(sum([operation.kind != "check" for operation in request.operations]))
+            return result
 
     async def _write(self, request: WriteChanges) -> object:
-        if self._held is not None:
-            await self._held.confirm()
-        self.wrote = True
-        provenance = self.reads.provenance
-        summary = await self._services.writer.apply(
-            self.reads.context, request.collection, request.changes, provenance, atomic=request.atomic, key=request.key
-        )
-        self.written += summary.written
-        self.transaction.extend_time_limit(summary.written * self._runtime_per_write_s)
-        if summary.error is not None:
-            raise summary.error
-        self.reads.advance(provenance)
-        return summary.outcomes
+        reads = self.reads
+        async with self._write_access():
+            summary = await self._services.writer.apply(
+                reads.context,
+                request.collection,
+                request.changes,
+                reads.provenance,
+                atomic=request.atomic,
+                key=request.key,
+            )
+            self._record_written(summary.written)
+            if summary.error is not None:
+                raise summary.error
+            return summary.outcomes

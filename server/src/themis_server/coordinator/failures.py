@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import signal
 from typing import Final
 
@@ -20,6 +21,8 @@ _DOCUMENT_ERRORS: Final = {
     Number.DOCUMENT_TOO_LARGE: ErrorCode.DOCUMENT_TOO_LARGE,
     Number.DOCUMENT_TYPE_INVALID: ErrorCode.DOCUMENT_NOT_OBJECT,
 }
+_NOTHING_WRITTEN: Final = re.compile(r"; nothing was (?:written|deleted|changed)(?:, (?:so|but) (?=\w))?")
+"""How the errors of the write path say that one commit had no effect."""
 _MIB: Final = 1 << 20
 _log = get_logger(__name__)
 
@@ -73,6 +76,27 @@ def _code(outcome: QueryFailure) -> ErrorCode:
     return (
         ErrorCode.QUERY_FAILED if outcome.at_runtime or outcome.number in _RUNTIME_ERRORS else ErrorCode.QUERY_INVALID
     )
+
+
+def after_writes(error: ThemisServerError, written: int, *, is_in_doubt: bool) -> ThemisServerError:
+    """Return an error as it applies to the whole query, which has written that many documents and perhaps more.
+
+    Clients repeat a request after a retryable error, which would repeat the writes. So such an error changes its code.
+    """
+    replayed = error.fields.get("writes_executed")
+    written = replayed if isinstance(replayed, int) else written
+    if is_in_doubt and error.code != ErrorCode.OUTCOME_UNKNOWN:
+        error = outcome_unknown(f"{error.detail}, during a write whose outcome is unknown")
+    if not written:
+        return error
+    code, fields = error.code, error.fields | {"writes_executed": written}
+    problem, *remedy = _NOTHING_WRITTEN.split(error.detail.rstrip("."))
+    if error.retryable(with_key=False):
+        code, remedy = ErrorCode.QUERY_FAILED, []
+        fields.pop("retry_after_s", None)
+    count = f"{'at least ' if is_in_doubt else ''}{written:,} document{'' if written == 1 else 's'}"
+    detail = "; ".join(filter(None, [problem, *remedy]))
+    return ThemisServerError(code, f"{detail}. The query had written {count}, and that is not rolled back", **fields)
 
 
 def unexpected(error: Exception, query_id: str) -> ThemisServerError:
@@ -170,7 +194,7 @@ def worker_lost(lost: WorkerLost, request: QueryRequest, query_id: str, *, wrote
         return out_of_memory(request)
     status = "" if lost.status is None else f" ({_describe_exit(lost.status)})"
     if wrote:
-        return outcome_unknown(f"the query's worker process exited{status} after it had written data")
+        return outcome_unknown(f"the query's worker process exited{status} after it had begun to write")
     return not_ready(f"the query's worker process exited{status} before it wrote anything; retry the query")
 
 

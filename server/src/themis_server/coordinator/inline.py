@@ -37,7 +37,8 @@ from themis_server.query.run import Run
 from themis_server.query.store import CommitStatus
 from themis_server.storage.engine import EngineError
 from themis_server.worker.api_models import query_extra
-from themis_server.worker.messages import Commit, Rows
+from themis_server.worker.messages import Rows
+from themis_server.worker.write_messages import Commit
 
 TEXT_MAX: Final = 2048
 PARAMS_BYTES_MAX: Final = 64 << 10

@@ -21,9 +21,9 @@ from themis_server.gateway.transactions.service import Options, Report, is_confl
 from themis_server.gateway.transactions.transaction import WRITES_MAX, Item, Transaction
 from themis_server.gateway.write import Applied, EntityWrite
 from themis_server.metadata.catalog import Collection
-from themis_server.query.store import CommitResult, CommitStatus, Mutation, TransactionLimits
+from themis_server.query.store import CommitResult, CommitStatus, Mutation, Operation, TransactionLimits
 from themis_server.statemachine.command import SUCCEEDED, Outcome, Status, WriteOp
-from themis_server.worker.messages import ApplySchema, Commit, LockDocuments
+from themis_server.worker.write_messages import ApplySchema, Commit, LockDocuments
 
 _OPS: Final = {"put": WriteOp.PUT, "delete": WriteOp.DELETE, "check": WriteOp.CHECK}
 _RETRIED: Final = {
@@ -98,7 +98,7 @@ class QueryTransaction:
         assert put.document is not None
         self._schemas.setdefault(collection.id, _enforced_revision(collection))
         self._writer.validate(put.document)
-        completed = self._gateway.writes.with_defaults(collection, put.uuid, put.document)
+        completed = self._gateway.writes.with_defaults(collection, put.uuid, put.document, is_update=put.is_update)
         return b"" if completed == put.document else completed
 
     async def lock(self, request: LockDocuments) -> None:
@@ -121,10 +121,13 @@ class QueryTransaction:
             ThemisServerError: nothing was written, unless it is outcome_unknown.
         """
         try:
-            items = await self._items(request)
-            if request.is_observed and self._misses_defaults(items):
-                return CommitResult(CommitStatus.SCHEMA_CHANGED)
-            return _result(await self._run(request, items, provenance))
+            await self._validate(request)
+            creates = any([request.collections[one.collection].id <= 0 for one in request.operations])
+            if creates or request.is_dry_run:  # a commit that fails must leave no new collection behind
+                result = await self._dry_run(request, provenance)
+                if request.is_dry_run or result.status is not CommitStatus.COMMITTED:
+                    return result
+            return await self._commit(request, provenance)
         except ThemisServerError as error:
             if error.code not in _RETRIED:
                 raise
@@ -132,12 +135,34 @@ class QueryTransaction:
         finally:
             self._unlock()
 
-    async def _items(self, request: Commit) -> list[Item]:
+    async def _commit(self, request: Commit, provenance: Provenance) -> CommitResult:
+        items = await self._items(request)
+        if request.is_observed and self._misses_defaults(items):
+            return CommitResult(CommitStatus.SCHEMA_CHANGED)
+        return _result(await self._run(request, items, provenance))
+
+    async def _dry_run(self, request: Commit, provenance: Provenance) -> CommitResult:
+        """Return how a commit would end. A collection that does not exist yet has no documents and no constraints."""
+        collections, operations = request.collections, request.operations
+        for namespace in {collection.namespace for collection in collections if collection.id <= 0}:
+            await self._writer.require_room(namespace, list(map(_entity_write, operations)))
+        positions = [at for at, one in enumerate(operations) if collections[one.collection].id > 0]
+        if not positions:
+            return CommitResult(CommitStatus.COMMITTED)
+        existing = tuple([operations[at] for at in positions])
+        dry_run = msgspec.structs.replace(request, operations=existing, receipt=None, is_dry_run=True)
+        result = await self._commit(dry_run, provenance)
+        refusals = {positions[at]: refusal for at, refusal in result.refusals.items()}
+        return CommitResult(result.status, changed=[positions[at] for at in result.changed], refusals=refusals)
+
+    async def _validate(self, request: Commit) -> None:
         for count, operation in enumerate(request.operations, 1):
             if count % _SLICE == 0:
                 await asyncio.sleep(0)
             if operation.kind == "put":
                 self._writer.validate(operation.document)
+
+    async def _items(self, request: Commit) -> list[Item]:
         written = {operation.collection for operation in request.operations if operation.kind != "check"}
         handles: dict[int, CollectionHandle] = {}
         # Existing collections first, so that none is created if one of them is gone.
@@ -146,10 +171,7 @@ class QueryTransaction:
         ):
             action = Action.WRITE if number in written else Action.READ
             handles[number] = await self._writer.resolve(self._context, request.collections[number], action)
-        return [
-            Item(handles[one.collection], EntityWrite(_OPS[one.kind], one.uuid, one.document, (one.version,), one.name))
-            for one in request.operations
-        ]
+        return [Item(handles[one.collection], _entity_write(one)) for one in request.operations]
 
     def _misses_defaults(self, items: Sequence[Item]) -> bool:
         """Whether the query has seen its documents without the defaults of their current schema."""
@@ -163,11 +185,14 @@ class QueryTransaction:
         time_limit, receipt = self.time_limit, request.receipt
         if self._is_closed or (time_limit is not None and time_limit.expired()):
             raise ThemisServerError(ErrorCode.QUERY_STOPPED, "the query ended before its commit")
-        options = Options(keeps_schemas=request.is_observed)
+        updates = [item.entity_key for item, one in zip(items, request.operations, strict=True) if one.is_update]
+        options = Options(keeps_schemas=request.is_observed, updates=frozenset(updates), is_dry_run=request.is_dry_run)
         if receipt is not None:
             options = options._replace(identity=identity_of(receipt.key, receipt.fingerprint), value=receipt.value)
         context, when = self._bounded_context(), None if time_limit is None else time_limit.when()
         locked, self._locked = self._locked, None
+        if request.is_part or request.is_dry_run:
+            return await self._service.run(context, items, options, provenance, locked)
         self._set_time_limit(None)
         self.is_in_doubt = True
         try:
@@ -192,6 +217,10 @@ class QueryTransaction:
     def _set_time_limit(self, when: float | None) -> None:
         if self.time_limit is not None:
             self.time_limit.reschedule(when)
+
+
+def _entity_write(operation: Operation) -> EntityWrite:
+    return EntityWrite(_OPS[operation.kind], operation.uuid, operation.document, (operation.version,), operation.name)
 
 
 def _enforced_revision(collection: Collection) -> int:

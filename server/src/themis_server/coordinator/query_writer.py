@@ -11,6 +11,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.provenance import Provenance
+from themis_server.gateway.quotas.storage import size_of_write
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.write import Applied, EntityWrite, WriteOptions
 from themis_server.query.errors import Number
@@ -29,6 +30,8 @@ _VIOLATIONS: Final[dict[ErrorCode, dict[str, int]]] = {
     ErrorCode.UNIQUE_VIOLATION: {"error_num": int(Number.UNIQUE_CONSTRAINT_VIOLATED)},
     ErrorCode.FOREIGN_KEY_VIOLATION: {},
 }
+_TOO_LARGE: Final = (ErrorCode.TRANSACTION_TOO_LARGE, ErrorCode.QUERY_LIMIT)
+"""The errors of a batch that is too large to be atomic, with and without constraints."""
 
 
 def refusal_of(error: ThemisServerError) -> Refusal | None:
@@ -38,7 +41,7 @@ def refusal_of(error: ThemisServerError) -> Refusal | None:
 
 
 def _is_too_large(result: Applied | ThemisServerError) -> bool:
-    return isinstance(result, ThemisServerError) and result.code == ErrorCode.TRANSACTION_TOO_LARGE
+    return isinstance(result, ThemisServerError) and result.code in _TOO_LARGE
 
 
 class WriteSummary(NamedTuple):
@@ -55,6 +58,7 @@ class QueryWriter:
     def __init__(self, gateway: Gateway, validate: Callable[[bytes], None]) -> None:
         self._resolver = gateway.resolver
         self._writes = gateway.writes
+        self._quotas = gateway.storage_quotas
         self.validate = validate
 
     async def apply(
@@ -82,12 +86,18 @@ class QueryWriter:
                 mutations[position] = EntityWrite(
                     WriteOp.PUT, change.uuid, change.document, change.versions, change.name
                 )
-        handle = await self.resolve(context, collection)
-        writes = list(mutations.values())
-        results = await self._writes.write(handle, writes, WriteOptions(key, atomic=atomic), provenance)
-        if atomic and any(map(_is_too_large, results)):  # with constraints, an atomic batch is one transaction
-            results = await self._writes.write(handle, writes, WriteOptions(key), provenance)
         outcomes, written, failure = [WriteOutcome(WriteStatus.TOO_LARGE, 0)] * len(changes), 0, None
+        if not mutations:
+            return WriteSummary(outcomes, 0)
+        writes = list(mutations.values())
+        if collection.id <= 0:
+            await self.require_room(collection.namespace, writes)
+        handle = await self.resolve(context, collection)
+        updates = frozenset([handle.collection.id.to_bytes(4) + one.uuid for one in changes if one.is_update])
+        options = WriteOptions(key, atomic=atomic, updates=updates)
+        results = await self._writes.write(handle, writes, options, provenance)
+        if atomic and any(map(_is_too_large, results)):
+            results = await self._writes.write(handle, writes, options._replace(atomic=False), provenance)
         for (position, mutation), result in zip(mutations.items(), results, strict=True):
             if isinstance(result, Applied):
                 outcome, stored = result.outcome, result.write.document
@@ -103,6 +113,12 @@ class QueryWriter:
         if failure is not None and failure.code == ErrorCode.IDEMPOTENCY_KEY_REUSED:
             failure = outcome_unknown("an earlier request with this idempotency key split its writes differently")
         return WriteSummary(outcomes if failure is None else [], written, failure)
+
+    async def require_room(self, namespace: str, writes: Sequence[EntityWrite]) -> None:
+        """Raise quota_exceeded if writes do not fit, before a collection is created for them."""
+        await self._quotas.require_room(
+            namespace, sum([size_of_write(one.op, one.document, one.name) for one in writes])
+        )
 
     async def resolve(
         self, context: RequestContext, collection: Collection, action: Action = Action.WRITE

@@ -137,7 +137,7 @@ class RunningQuery:
         """
         last = self.last
         if self._error is not None:
-            raise self._error
+            raise await self._with_writes(self._error)
         if last is not None and (last.number == number if after is None else last.start == after < last.end):
             self.renew()
             return last
@@ -166,6 +166,8 @@ class RunningQuery:
             if batch.cancelled():
                 raise self._error or failures.stopped()
             return batch.result()
+        except ThemisServerError as error:
+            raise await self._with_writes(error) from None
         finally:
             self._waiters -= 1
             self.renew()
@@ -243,7 +245,7 @@ class RunningQuery:
                 self._finish("ended")
         except Exception as error:
             failure = error if isinstance(error, ThemisServerError) else failures.unexpected(error, self.query_id)
-            self._finish("failed", self._with_writes(failure))
+            self._finish("failed", self._unless_in_commit(failure))
             if not batch.done():
                 batch.set_exception(self._error or failure)
                 batch.exception()  # marks it as retrieved: the waiter may be gone
@@ -342,7 +344,7 @@ class RunningQuery:
         if not self.is_active:
             return False
         idle = self.state == "idle"
-        self._error = self._with_writes(error)
+        self._error = self._unless_in_commit(error)
         if self._task is not None and not self._task.done():
             self._task.cancel()
         elif idle and self.worker is not None and not self.worker.lost:
@@ -368,12 +370,14 @@ class RunningQuery:
             self.state, self._error = state, self._error or error
             self._services.on_finished(self)
 
-    def _with_writes(self, error: ThemisServerError) -> ThemisServerError:
-        """Add the number of writes made so far to an error. A commit that is under way cannot be stopped."""
+    async def _with_writes(self, error: ThemisServerError) -> ThemisServerError:
+        """Return an error that says what the query wrote. A write that is under way cannot be stopped, so wait."""
+        await self.data.writes_finished()
+        return failures.after_writes(error, self.data.written, is_in_doubt=self.data.is_in_doubt)
+
+    def _unless_in_commit(self, error: ThemisServerError) -> ThemisServerError:
         if self.data.transaction.is_in_doubt and error.code != ErrorCode.OUTCOME_UNKNOWN:
             return outcome_unknown("the query was interrupted during its commit; it wrote everything or nothing")
-        if self.data.written:
-            error.fields.setdefault("writes_executed", self.data.written)
         return error
 
 

@@ -35,8 +35,10 @@ def revision_of(collection: Collection) -> int:
     return 0 if collection.schema is None else collection.schema.revision
 
 
-def validate_put(collection: Collection, write: Write, now_ms: int, bytes_max: int) -> Write:
-    """Validate a put, and return it with the schema's defaults.
+def validate_put(
+    collection: Collection, write: Write, now_ms: int, bytes_max: int, *, is_update: bool = False
+) -> Write:
+    """Validate a put, and return it with the schema's defaults. For `is_update` see `Schema.prepare_document`.
 
     Raises:
         ThemisServerError: schema_violation; document_too_large, if the defaults take it over `bytes_max`.
@@ -46,7 +48,7 @@ def validate_put(collection: Collection, write: Write, now_ms: int, bytes_max: i
         return write
     try:
         document, name, violations = schema.prepare_document(
-            write.document, uuid_from_bytes(write.uuid), now_ms, bytes_max
+            write.document, uuid_from_bytes(write.uuid), now_ms, bytes_max, is_update=is_update
         )
     except TooLarge:
         raise _too_large(bytes_max) from None

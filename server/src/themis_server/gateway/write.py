@@ -94,6 +94,8 @@ class WriteOptions(NamedTuple):
     """Each mutation succeeds or fails on its own. Otherwise the first failure stops the rest."""
     atomic: bool = False
     """Each shard applies all of its mutations or none."""
+    updates: frozenset[bytes] = frozenset()
+    """The entity keys of the puts that were derived from the stored document (see `Schema.prepare_document`)."""
 
 
 class ConstrainedWrites(Protocol):
@@ -170,10 +172,11 @@ class WritePath:
             await self._resolver.await_revision(revision)
         return await self._resolver.refresh(handle)
 
-    def with_defaults(self, collection: Collection, uuid: bytes, document: bytes) -> bytes:
+    def with_defaults(self, collection: Collection, uuid: bytes, document: bytes, *, is_update: bool) -> bytes:
         """Return a document as a put would store it; raises schema_violation or document_too_large."""
         write, commands = Write(WriteOp.PUT, collection.id, uuid, document), self.commands
-        return validate_put(collection, write, commands.now_ms(), commands.limits.document_bytes_max).document
+        bytes_max = commands.limits.document_bytes_max
+        return validate_put(collection, write, commands.now_ms(), bytes_max, is_update=is_update).document
 
     async def propose_one(self, shard_id: str, command: Mutate) -> Proposed:
         """Propose a command to the leader of a shard."""

@@ -21,7 +21,7 @@ import orjson
 from themis_server._generated.names import Key
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.query.check_constraints import Check, InvalidCheck, compile_check, referenced_attributes
-from themis_server.schema.defaults import Defaults, TooLarge
+from themis_server.schema.defaults import Defaults, TooLarge, without_default
 from themis_server.schema.generated import UUID, extend_patch, generate_attributes, with_additions
 from themis_server.schema.keys import InvalidPrimaryKey, row_key
 from themis_server.schema.subschemas import InvalidSchema, pointer_of
@@ -161,8 +161,12 @@ class Schema:
 
     # Documents
 
-    def prepare_document(self, document: bytes, uuid: str, now_ms: int, bytes_max: int) -> PreparedDocument:
+    def prepare_document(
+        self, document: bytes, uuid: str, now_ms: int, bytes_max: int, *, is_update: bool = False
+    ) -> PreparedDocument:
         """Fill in and validate a new document with the given lowercase UUID.
+
+        With `is_update` it was derived from the stored one, and a reference that `set_null` may have removed stays so.
 
         Raises:
             TooLarge: the completed document would exceed `bytes_max`.
@@ -172,6 +176,9 @@ class Schema:
             self.record.generated, given, uuid if self.generates_keys else None, now_ms
         )
         parsed = self._defaults.apply({**given, **generated_values} if generated_values else given, bytes_max)
+        for key in self.record.foreign_keys if is_update else ():
+            for path in key.fields if key.on_delete == OnDelete.SET_NULL else ():
+                parsed = without_default(parsed, given, path.split("."))
         if parsed is not given:
             document = with_additions(document, given, parsed)
             if len(document) > bytes_max:

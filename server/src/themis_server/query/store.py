@@ -58,6 +58,8 @@ class Mutation(msgspec.Struct, frozen=True, array_like=True):
     name: str
     document: bytes | None
     versions: tuple[int, ...] | None = None
+    is_update: bool = False
+    """Whether the document is the stored one with some changes, so that a cleared reference gets no default."""
 
 
 class WriteStatus(IntEnum):
@@ -113,6 +115,7 @@ class Operation(msgspec.Struct, frozen=True, array_like=True):
     version: int
     document: bytes = b""
     name: str = ""
+    is_update: bool = False
 
 
 class Receipt(msgspec.Struct, frozen=True, array_like=True):

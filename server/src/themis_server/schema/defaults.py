@@ -6,7 +6,7 @@ object matches as is, or else with that branch's defaults.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Any, Final
 
 import orjson
@@ -84,6 +84,16 @@ class Defaults:
                 found.add(at)
                 pending += [at.rpartition("/")[0], *referrers.get(at, ())]
         return found
+
+
+def without_default(filled: Any, given: Any, path: Sequence[str]) -> Any:
+    """Return a document that has got its defaults, less the one at a path. `given` is the document before."""
+    name, *rest = path
+    if filled is given or not isinstance(given, dict) or name not in filled:
+        return filled
+    if rest:
+        return {**filled, name: without_default(filled[name], given.get(name), rest)}
+    return filled if name in given else {other: value for other, value in filled.items() if other != name}
 
 
 class _Pass:

@@ -13,8 +13,9 @@ import msgspec
 from themis_server.indexes.formats import IndexKind
 from themis_server.indexes.secondary.entries import Span
 from themis_server.query.run import WARNINGS_MAX
-from themis_server.query.store import Collection, Mutation, Operation, Receipt, SeriesQuery, TransactionLimits
+from themis_server.query.store import Collection, SeriesQuery, TransactionLimits
 from themis_server.worker.memory_messages import MemoryRequest, UnmapFiles
+from themis_server.worker.write_messages import WriteRequest
 
 LENGTH_BYTES: Final = 4
 MESSAGE_BYTES_MAX: Final = 1 << 30
@@ -448,73 +449,6 @@ class ReadPoints(msgspec.Struct, array_like=True, frozen=True, tag=23):
     wanted: SeriesQuery
 
 
-class WriteChanges(msgspec.Struct, array_like=True, frozen=True, tag=16):
-    """Apply writes: `list[query.store.WriteOutcome]`."""
-
-    number: int
-    collection: Collection
-    changes: tuple[Mutation, ...]
-    atomic: bool
-    key: str | None = None
-
-
-class Refresh(msgspec.Struct, array_like=True, frozen=True, tag=50):
-    """Make later reads include every write acknowledged so far: no value."""
-
-    number: int
-
-
-class SwapRecord(msgspec.Struct, array_like=True, frozen=True, tag=51):
-    """Compare and swap the record of an idempotency key: `bytes`, its value afterwards."""
-
-    number: int
-    key: str
-    fingerprint: bytes
-    expected: bytes | None
-    wanted: bytes
-
-
-class Lock(msgspec.Struct, array_like=True, frozen=True, tag=52):
-    """Acquire the exclusive locks of collections: no value."""
-
-    number: int
-    namespace: str
-    collections: tuple[str, ...]
-
-
-class Unlock(msgspec.Struct, array_like=True, frozen=True, tag=53):
-    """Release the query's exclusive locks: no value."""
-
-    number: int
-
-
-class Commit(msgspec.Struct, array_like=True, frozen=True, tag=54):
-    """Commit a transaction: `query.store.CommitResult`."""
-
-    number: int
-    collections: tuple[Collection, ...]
-    operations: tuple[Operation, ...]
-    receipt: Receipt | None = None
-    is_observed: bool = False
-
-
-class ApplySchema(msgspec.Struct, array_like=True, frozen=True, tag=55):
-    """Validate documents: `list[bytes]`, each with its defaults, or empty."""
-
-    number: int
-    collection: Collection
-    changes: tuple[Mutation, ...]
-
-
-class LockDocuments(msgspec.Struct, array_like=True, frozen=True, tag=56):
-    """Replace the query's locks of documents: no value."""
-
-    number: int
-    collections: tuple[Collection, ...]
-    keys: tuple[tuple[int, bytes], ...]
-    evaluation_s: float
-
-
 class ReserveSpill(msgspec.Struct, array_like=True, frozen=True, tag=57):
     """Replace the query's reservation of disk space; with it, it may write `written_bytes` in all: no value."""
 
@@ -566,14 +500,7 @@ Request = (
     | Fetch
     | CountEntities
     | ReadPoints
-    | WriteChanges
-    | Refresh
-    | SwapRecord
-    | Lock
-    | Unlock
-    | Commit
-    | ApplySchema
-    | LockDocuments
+    | WriteRequest
     | ReserveSpill
     | MemoryRequest
 )

@@ -47,8 +47,6 @@ from themis_server.worker.channel import Channel
 from themis_server.worker.columns import ColumnProvider
 from themis_server.worker.fulltext import MergedTextIndex, fields_of
 from themis_server.worker.messages import (
-    ApplySchema,
-    Commit,
     CountEntities,
     EndScan,
     Fetch,
@@ -57,20 +55,24 @@ from themis_server.worker.messages import (
     FindGraph,
     Gather,
     ListCollections,
-    Lock,
-    LockDocuments,
     Page,
     ReadPage,
     ReadPoints,
-    Refresh,
     Request,
-    SwapRecord,
-    Unlock,
-    WriteChanges,
 )
 from themis_server.worker.neighbor_search import NeighborSearch
 from themis_server.worker.search_indexes import SearchIndexProvider
 from themis_server.worker.snapshot import Snapshot
+from themis_server.worker.write_messages import (
+    ApplySchema,
+    Commit,
+    Lock,
+    LockDocuments,
+    Refresh,
+    SwapRecord,
+    Unlock,
+    WriteChanges,
+)
 
 T = TypeVar("T")
 

@@ -46,8 +46,8 @@ from themis_server.worker.messages import (
     Request,
     SnapshotInfo,
     ValidateSnapshot,
-    WriteChanges,
 )
+from themis_server.worker.write_messages import WriteChanges
 
 USERS = Collection(0, "users", "app", "document")
 

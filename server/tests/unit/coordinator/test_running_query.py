@@ -101,6 +101,8 @@ class _Data:
         self.wrote = False
         self.serve = None
         self.transaction = SimpleNamespace(is_in_doubt=False, is_committed=False, limits=lambda row_bytes_max: None)
+        self.is_in_doubt = False
+        self.writes_finished = lambda: asyncio.sleep(0)
         self.fragment_count = 1
         self.has_all_shards = True
         self.is_building = self.is_building_columns = self.wants_build = False

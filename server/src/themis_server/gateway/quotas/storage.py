@@ -81,6 +81,12 @@ class StorageQuotas:
                 account.in_flight_bytes -= size
                 account.written_bytes += size
 
+    async def require_room(self, namespace: str, size: int) -> None:
+        """Raise quota_exceeded unless a write of `size` bytes would be admitted."""
+        if self._limit(namespace) is not None:
+            account = await self._reserve(namespace, size)
+            account.in_flight_bytes -= size
+
     def _limit(self, namespace: str) -> int | None:
         quota = self.limits.get(namespace)
         return None if quota is None else quota.stored_bytes

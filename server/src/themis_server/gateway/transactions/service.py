@@ -77,6 +77,10 @@ class Options(NamedTuple):
     """Recorded with the result, and returned by a replay."""
     keeps_schemas: bool = False
     """Fail with schema_changed instead of validating the items against a newer schema."""
+    updates: frozenset[bytes] = frozenset()
+    """The entity keys of the puts that were derived from the stored document (see `Schema.prepare_document`)."""
+    is_dry_run: bool = False
+    """Check preconditions and constraints, and write nothing. If no item fails, the report has no results."""
 
 
 class Report(NamedTuple):
@@ -251,11 +255,15 @@ class TransactionService:
         positions = [] if is_failed else [at for at in range(len(items)) if at not in request.failures]
         if positions:
             transaction.is_independent = options.independent
+            transaction.updates = options.updates
             await transaction.lock(attempts.contended)
             await transaction.write([items[at] for at in positions], positions)
             for constraint in self.constraints:
                 if transaction.changes and not transaction.failures:
                     await constraint.enforce(transaction)
+        if positions and options.is_dry_run:
+            await self._record_failures(transaction, request, provenance)
+            return None if request.failures else Report([], False, b"")
         identity = None if is_failed and options.identity is not None else _identity(request)
         errors = {at: Failure.of(one) for at, one in request.failures.items() if isinstance(one, ThemisServerError)}
         recorded = _Recorded(transaction.provenance.session, errors, b"" if is_failed else options.value)
@@ -332,7 +340,7 @@ class TransactionService:
         spare_parts = count(len(chunks))
         for part, chunk in enumerate(chunks):
             items = [Item(handle, mutation) for mutation in chunk]
-            run = Options(options.idempotency_key, part, independent=not options.atomic)
+            run = Options(options.idempotency_key, part, independent=not options.atomic, updates=options.updates)
             try:
                 results += await self._run_or_split(handle.context, items, run, provenance, spare_parts)
             except ThemisServerError as error:

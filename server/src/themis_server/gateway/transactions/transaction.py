@@ -157,6 +157,8 @@ class Transaction:
         """The failed items that lost only against other items. They are tried again if another item fails."""
         self.is_independent = False
         """Whether each requested item succeeds or fails on its own, as if they were written one after another."""
+        self.updates: frozenset[bytes] = frozenset()
+        """See `Options.updates`."""
 
     def successor(self, lease_ms: int) -> Transaction:
         """Begin the next attempt of the same transaction."""
@@ -227,7 +229,8 @@ class Transaction:
     def _buffer(self, item: Item, origin: int, *, is_read: bool, is_covered: bool) -> None:
         collection, (op, uuid, document, expect, name), key = item.handle.collection, item.write, item.entity_key
         write = Write(op, collection.id, uuid, document, expect, collection.record.options.change_feed, name)
-        write = validate_put(collection, write, self._environment.commands.now_ms(), self._limits.document_bytes_max)
+        now_ms, bytes_max = self._environment.commands.now_ms(), self._limits.document_bytes_max
+        write = validate_put(collection, write, now_ms, bytes_max, is_update=key in self.updates)
         if is_read:
             conditional = self._conditional(collection, write)
             if isinstance(conditional, Outcome):

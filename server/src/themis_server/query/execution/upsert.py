@@ -200,6 +200,7 @@ class Upserter(Writer):
         pending = PendingWrite(
             row.rest, self.key(found), self._updater(row), True, lambda old: self._matches(old, row.search)
         )
+        pending.merges = not self._replaces
         self._buffer(pending, row)
         if self._hash_index is not None and self._matches(old := self._fetch(pending.uuid), row.search):
             assert old is not None

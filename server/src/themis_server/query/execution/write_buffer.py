@@ -78,6 +78,7 @@ class _Entry(NamedTuple):
     base_version: int
     size: int
     last_write: WriteId
+    is_update: bool = True
 
 
 class WriteBuffer:
@@ -178,7 +179,8 @@ class WriteBuffer:
         existed = overlay.images.get(change.uuid, entry.base_version)
         self.growth[document_id[1]] += (document is not None) - bool(existed)
         self._size += len(document or b"") - entry.size
-        self._entries[document_id] = _Entry(entry.position, entry.base_version, len(document or b""), write)
+        is_update = entry.is_update and change.is_update
+        self._entries[document_id] = _Entry(entry.position, entry.base_version, len(document or b""), write, is_update)
         if len(self._entries) > self._limits.writes_max:
             raise self.too_many_writes()
         if self._size > self._limits.bytes_max:
@@ -230,7 +232,7 @@ class WriteBuffer:
                 operations.append(Operation(number, "check", uuid, self._reads.get(document, 0)))
             elif (stored := self.overlays[name].images[uuid]) is not None:
                 json, key = values.document_of(stored), values.name_of(stored)
-                operations.append(Operation(number, "put", uuid, entry.base_version, json, key))
+                operations.append(Operation(number, "put", uuid, entry.base_version, json, key, entry.is_update))
             else:
                 operations.append(
                     Operation(number, "delete" if entry.base_version else "check", uuid, entry.base_version)

@@ -62,6 +62,8 @@ class PendingWrite(msgspec.Struct):
     """Whether the document must exist (True), must not (False), or either (None)."""
     precondition: Callable[[Document | None], bool] | None = None
     """A condition on the current document for this row to apply. If it fails, the row is `postponed`."""
+    merges: bool = False
+    """Whether `make` merges a change into the old document, if there is one."""
     following: Sequence[PendingWrite] = ()
     """Later rows that modify the same document. They are coalesced into one write."""
     number: int = 0
@@ -143,7 +145,8 @@ class Writer:
                 raise QueryError(Number.UNIQUE_CONSTRAINT_VIOLATED, detail)
             return old if overwrite == "ignore" else self.apply_change(old, document, replaces=overwrite == "replace")
 
-        return PendingWrite(row[1:], key, make, False if overwrite in ("conflict", "ignore") else None)
+        exists = False if overwrite in ("conflict", "ignore") else None
+        return PendingWrite(row[1:], key, make, exists, merges=overwrite == "update")
 
     def _new_key(self, document: Document, plain: Document) -> Key:
         """Return the key of a document without `_key`: derived from the primary key, or a new uuid."""
@@ -163,7 +166,7 @@ class Writer:
             self._check_revision(old, key)
             return self.apply_change(old, change, replaces=replaces)
 
-        return PendingWrite(row[2:], self.key_in(key), make, True)
+        return PendingWrite(row[2:], self.key_in(key), make, True, merges=not replaces)
 
     def _prepare_remove(self, row: Row) -> PendingWrite:
         def make(old: Document | None) -> None:
@@ -346,7 +349,7 @@ class Writer:
         if first.old is not None and first.stored is not None:
             plain = preserve_raw_values(plain, first.old, values.document_of(first.stored))
         name = first.key.name or ("" if document["_key"] == first.key.uuid else document["_key"])
-        return Mutation(first.uuid, name, _encode(plain), (first.version,))
+        return Mutation(first.uuid, name, _encode(plain), (first.version,), first.merges and first.old is not None)
 
     def _make(self, pending: PendingWrite) -> None:
         old, key = pending.old, pending.key

@@ -1,0 +1,80 @@
+"""The requests that a worker makes for a query that writes. Each docstring ends with the type of the reply."""
+
+from __future__ import annotations
+
+import msgspec
+
+from themis_server.query.store import Collection, Mutation, Operation, Receipt
+
+
+class WriteChanges(msgspec.Struct, array_like=True, frozen=True, tag=16):
+    """Apply writes: `list[query.store.WriteOutcome]`."""
+
+    number: int
+    collection: Collection
+    changes: tuple[Mutation, ...]
+    atomic: bool
+    key: str | None = None
+
+
+class Refresh(msgspec.Struct, array_like=True, frozen=True, tag=50):
+    """Make later reads include every write acknowledged so far: no value."""
+
+    number: int
+
+
+class SwapRecord(msgspec.Struct, array_like=True, frozen=True, tag=51):
+    """Compare and swap the record of an idempotency key: `bytes`, its value afterwards."""
+
+    number: int
+    key: str
+    fingerprint: bytes
+    expected: bytes | None
+    wanted: bytes
+
+
+class Lock(msgspec.Struct, array_like=True, frozen=True, tag=52):
+    """Acquire the exclusive locks of collections: no value."""
+
+    number: int
+    namespace: str
+    collections: tuple[str, ...]
+
+
+class Unlock(msgspec.Struct, array_like=True, frozen=True, tag=53):
+    """Release the query's exclusive locks: no value."""
+
+    number: int
+
+
+class Commit(msgspec.Struct, array_like=True, frozen=True, tag=54):
+    """Commit a transaction: `query.store.CommitResult`."""
+
+    number: int
+    collections: tuple[Collection, ...]
+    operations: tuple[Operation, ...]
+    receipt: Receipt | None = None
+    is_observed: bool = False
+    is_part: bool = False
+    """Whether the query goes on after it."""
+    is_dry_run: bool = False
+
+
+class ApplySchema(msgspec.Struct, array_like=True, frozen=True, tag=55):
+    """Validate documents: `list[bytes]`, each with its defaults, or empty."""
+
+    number: int
+    collection: Collection
+    changes: tuple[Mutation, ...]
+
+
+class LockDocuments(msgspec.Struct, array_like=True, frozen=True, tag=56):
+    """Replace the query's locks of documents: no value."""
+
+    number: int
+    collections: tuple[Collection, ...]
+    keys: tuple[tuple[int, bytes], ...]
+    evaluation_s: float
+
+
+WriteRequest = WriteChanges | Refresh | SwapRecord | Lock | Unlock | Commit | ApplySchema | LockDocuments
