@@ -406,8 +406,8 @@ paths:
       summary: Create or replace many entities.
       description: |
         Each item behaves like putEntity and is durable when acknowledged. `if_match` makes an item conditional on a
-        version, or with 0 on "must not exist". One Idempotency-Key covers the whole batch. Items with the same URN are
-        applied in order.
+        version, or with 0 on "must not exist". One Idempotency-Key covers the whole batch. Items with the same URN, and
+        items that a unique index or foreign key relates, are applied in order.
       x-themis-routing: urn
       x-themis-idempotent: false
       x-themis-body-limit: batch
@@ -5816,6 +5816,11 @@ components:
           type: array
           description: The outcomes, in request order.
           items: {$ref: '#/components/schemas/BatchItem'}
+        ordered:
+          type: boolean
+          description: |
+            True if unique indexes or foreign keys make the order of such writes matter, among the collections of the
+            items that succeeded; otherwise absent. The requests of a load must then be sent one at a time.
     BatchItem:
       type: object
       description: The outcome of one item; it has either `version` (and `doc`, if it was read) or `error`.

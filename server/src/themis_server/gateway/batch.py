@@ -11,15 +11,16 @@ from typing import Final, NamedTuple
 from themis_server._generated.urn import InvalidUrn, split_urn, uuid_to_bytes
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit, entity_not_found
+from themis_server.gateway.batch_writes import INVALID_DOCUMENT, BatchWriter, WriteGroup
 from themis_server.gateway.commands import outcome_error
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.features import Feature
-from themis_server.gateway.foreign_keys.write_order import in_stages
+from themis_server.gateway.foreign_keys.write_order import prerequisites
 from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.resolve import Action, CollectionHandle, Resolver
 from themis_server.gateway.router import Router
 from themis_server.gateway.shards import Shards
-from themis_server.gateway.write import Applied, EntityWrite, WriteOptions, WritePath
+from themis_server.gateway.write import Applied, EntityWrite
 from themis_server.shard.barriers import wait_for_barriers
 from themis_server.shard.errors import Rejected
 from themis_server.shard.read_guard import Consistency, Level, ReadGrant, ReadRequirement, is_strong
@@ -33,8 +34,6 @@ SLICE: Final = 500
 
 
 _UUID_CHARACTERS: Final = 36
-_INVALID_DOCUMENT: Final = (ErrorCode.SCHEMA_VIOLATION, ErrorCode.DOCUMENT_TOO_LARGE)
-"""Errors of items that were never proposed, and so say nothing about a replay."""
 
 
 class WriteItem(NamedTuple):
@@ -65,15 +64,6 @@ A plain tuple: at 5 us an item, a named one would cost 5 % of a batch.
 
 _Handles = dict[str, CollectionHandle]
 """The collections of a batch, by URN prefix."""
-
-
-class _WriteGroup(NamedTuple):
-    """The writes of a batch to one collection."""
-
-    handle: CollectionHandle
-    items: list[tuple[int, str]]
-    """The position and the URN of each mutation."""
-    mutations: list[EntityWrite]
 
 
 class _RemoteReads:
@@ -110,7 +100,7 @@ class Batches:
         resolver: Resolver,
         router: Router,
         shards: Shards,
-        writes: WritePath,
+        writer: BatchWriter,
         clock: Clock,
         *,
         response_bytes_max: int,
@@ -119,7 +109,7 @@ class Batches:
         self._resolver = resolver
         self._router = router
         self._shards = shards
-        self._writes = writes
+        self._writer = writer
         self._now_s = clock.monotonic_s
         self._me = shards.routing.me
         self._response_bytes_max = response_bytes_max
@@ -372,35 +362,46 @@ class Batches:
         if any([item.name for item in items]):
             self._router.require(Feature.NAMES)
         results: dict[int, ItemResult] = {}
-        groups = await self._group(context, op, items, results)
-        provenance, options = Provenance(self._me), WriteOptions(key, independent=True)
-        by_id = {group.handle.collection.id: group for group in groups}
-        written: list[tuple[_WriteGroup, list[Applied | ThemisServerError]]] = []
-        for stage in in_stages(self._resolver.foreign_keys, list(by_id), deletes=op is WriteOp.DELETE):
-            together = [by_id[collection] for collection in stage]
-            writes = [self._writes.write(group.handle, group.mutations, options, provenance) for group in together]
-            written += zip(together, await asyncio.gather(*writes), strict=True)
-        replayed, limits = list[bool](), self._writes.commands.limits
-        for group, outcomes in written:
-            for (position, urn), result in zip(group.items, outcomes, strict=True):
-                if isinstance(result, Applied):
-                    error = outcome_error(result.outcome, result.collection, urn, limits, result.write)
-                    results[position] = ItemResult(urn, result.outcome.version, error)
-                    replayed.append(result.replayed)
-                    continue
-                if result.code == ErrorCode.IDEMPOTENCY_KEY_REUSED:
-                    raise result
-                results[position] = ItemResult(urn, 0, result)
-                if result.replayed or result.code not in _INVALID_DOCUMENT:
-                    replayed.append(result.replayed)
+        urns: dict[int, str] = {}
+        groups = await self._group(context, op, items, results, urns)
+        provenance, replayed = Provenance(self._me), list[bool]()
+        prefixes = sorted({prefix.lower() for prefix in {item.urn[:-_UUID_CHARACTERS] for item in items}})
+        for position, result in (await self._writer.write(groups, prefixes, key, provenance)).items():
+            urn = urns[position]
+            if isinstance(result, Applied):
+                error = outcome_error(result.outcome, result.collection, urn, self._writer.limits, result.write)
+                results[position] = ItemResult(urn, result.outcome.version, error)
+                replayed.append(result.replayed)
+                continue
+            if result.code == ErrorCode.IDEMPOTENCY_KEY_REUSED:
+                raise result
+            results[position] = ItemResult(urn, 0, result)
+            if result.replayed or result.code not in INVALID_DOCUMENT:
+                replayed.append(result.replayed)
         return [results[position] for position in range(len(items))], bool(replayed) and all(replayed), provenance
 
+    def is_ordered(self, context: RequestContext, op: WriteOp, results: Sequence[ItemResult]) -> bool:
+        """Whether constraints make the order of such writes matter, among the collections that a batch has written."""
+        prefixes = {result.urn[:-_UUID_CHARACTERS] for result in results if result.error is None}
+        handles = [self._resolver.resolve_cached(context, prefix, Action.WRITE) for prefix in prefixes]
+        collections, deletes = [handle.collection for handle in handles if handle is not None], op is WriteOp.DELETE
+        if len(collections) < len(handles) or (not deletes and any([one.unique for one in collections])):
+            return True
+        return any(
+            prerequisites(self._resolver.foreign_keys, [one.id for one in collections], deletes=deletes).values()
+        )
+
     async def _group(
-        self, context: RequestContext, op: WriteOp, items: Sequence[WriteItem], results: dict[int, ItemResult]
-    ) -> list[_WriteGroup]:
-        """Group items by collection; those that cannot be written get their result."""
+        self,
+        context: RequestContext,
+        op: WriteOp,
+        items: Sequence[WriteItem],
+        results: dict[int, ItemResult],
+        urns: dict[int, str],
+    ) -> list[WriteGroup]:
+        """Group items by collection; those that cannot be written get their result, the others their URN."""
         action = Action.CREATE_OR_WRITE if op is WriteOp.PUT else Action.WRITE
-        groups: dict[str, _WriteGroup | ThemisServerError] = {}
+        groups: dict[str, WriteGroup | ThemisServerError] = {}
         unavailable: ThemisServerError | None = None  # an unavailable metadata store is tried only once
         for position, item in enumerate(items):
             if position % SLICE == SLICE - 1:
@@ -417,15 +418,16 @@ class Batches:
                     or unavailable
                     or await self._resolve(context, prefix, action)
                 )
-                group = groups[prefix] = _WriteGroup(handle, [], []) if isinstance(handle, CollectionHandle) else handle
+                group = groups[prefix] = WriteGroup(handle, [], []) if isinstance(handle, CollectionHandle) else handle
             if isinstance(group, ThemisServerError):
                 if group.code == ErrorCode.METADATA_UNAVAILABLE:
                     unavailable = group
                 results[position] = ItemResult(prefix + uuid, 0, group)
                 continue
-            group.items.append((position, prefix + uuid))
+            urns[position] = prefix + uuid
+            group.positions.append(position)
             group.mutations.append(EntityWrite(op, uuid_to_bytes(uuid), item.document, item.expect, item.name))
-        return [group for group in groups.values() if isinstance(group, _WriteGroup)]
+        return [group for group in groups.values() if isinstance(group, WriteGroup)]
 
 
 def _owns(ownership: ShardOwnership, urn: str) -> bool:

@@ -7,6 +7,7 @@ from themis_server.errors import not_ready
 from themis_server.gateway import session
 from themis_server.gateway.access import AccessControl
 from themis_server.gateway.batch import Batches
+from themis_server.gateway.batch_writes import BatchWriter
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.commands import CommandBuilder, WriteLimits
 from themis_server.gateway.context import RequestContext
@@ -66,11 +67,12 @@ class Gateway:
         self.transaction_recovery = TransactionRecovery(shards, service.driver, clock)
         self.writes = WritePath(resolver, router, shards, commands, service, quotas, clock)
         self.entities = Entities(resolver, router, shards, self.writes)
-        self.batches = Batches(resolver, router, shards, self.writes, clock, response_bytes_max=response_bytes_max)
+        self.records = Records(router, self.writes)
+        writer = BatchWriter(resolver, router, self.writes, service, self.records)
+        self.batches = Batches(resolver, router, shards, writer, clock, response_bytes_max=response_bytes_max)
         self.scanner = Scanner(resolver, shards, page_bytes_max=response_bytes_max)
         self.snapshots = Snapshots(router, shards, timeout_s=request_timeout_s)
         self.feeds = FeedReader(resolver, router, shards, clock)
-        self.records = Records(router, self.writes)
         self.schemas = SchemaMonitor(shards)
         self.unique = UniqueConstraint(AliasFinder(catalog_sync.catalog, shards))
         service.constraints.append(self.unique)  # last: it must see the changes that other constraints add

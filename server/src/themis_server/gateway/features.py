@@ -37,6 +37,7 @@ class Feature(Enum):
     QUOTAS = "quotas", "0.4"
     AUDIT = "reads of the audit log", "0.4"
     SEARCH_INDEXES = "indexes of type vector and fulltext", "0.4"
+    DEFERRED_ITEMS = "idempotency records of deferred and invalid batch items", "0.5"
 
 
 def is_enabled(feature: Feature, topology: Topology) -> bool:

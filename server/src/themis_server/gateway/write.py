@@ -57,6 +57,8 @@ _SHARD_LEVEL: Final = (Status.COLLECTION_DROPPED, Status.RULES_TOO_OLD)
 _ENTRY_BYTES: Final = 64
 """What a write adds to a log entry besides its document."""
 _YIELD_EVERY: Final = 100
+_NEVER: Final = ()
+"""A precondition that no version meets. A check with it records that a document was invalid."""
 
 Attempt = Callable[[CollectionHandle, int], Awaitable[tuple[T, ThemisServerError | None]]]
 """Writes once, given the collection and the token table's epoch. Returns its result and why to retry, if at all."""
@@ -96,6 +98,10 @@ class WriteOptions(NamedTuple):
     """Each shard applies all of its mutations or none."""
     updates: frozenset[bytes] = frozenset()
     """The entity keys of the puts that were derived from the stored document (see `Schema.prepare_document`)."""
+    defers: bool = False
+    """Leave a mutation that needs a transaction to the caller, with the outcome `CHECKED`. Under a key its shard
+    records that, and also the rejection of an invalid document (see `gateway.batch_writes`).
+    """
 
 
 class ConstrainedWrites(Protocol):
@@ -228,11 +234,15 @@ class WritePath:
             self._router.require(Feature.NAMES)
         results: dict[int, Applied | ThemisServerError] = {}
         pending = list(range(len(mutations)))
-        is_keyed_batch = options.idempotency_key is not None and len(mutations) > 1
+        is_keyed_batch = options.idempotency_key is not None and (len(mutations) > 1 or options.defers)
 
         async def attempt(handle: CollectionHandle, table_epoch: int) -> tuple[None, ThemisServerError | None]:
             nonlocal pending
-            if self.constrained.covers(handle.collection):
+            is_constrained = self.constrained.covers(handle.collection)
+            if is_constrained and options.defers and options.idempotency_key is None:
+                results.update({at: _deferred(handle.collection, mutations[at]) for at in pending})
+                return None, None
+            if is_constrained and not options.defers:
                 written = await self.constrained.write(handle, [mutations[at] for at in pending], options, provenance)
                 results.update(zip(pending, written, strict=True))
                 return None, None
@@ -276,19 +286,25 @@ class WritePath:
         limits, change_feed = self.commands.limits, collection.record.options.change_feed
         waves: list[list[_Chunk]] = []
         last: dict[str, tuple[int, _Chunk, int]] = {}
+        records_all = options.defers and options.idempotency_key is not None
+        is_deferred = records_all and self.constrained.covers(collection)
         for count, position in enumerate(positions, 1):
             if count % _YIELD_EVERY == 0:
                 await asyncio.sleep(0)
             op, uuid, document, expect, name = mutations[position]
             requested = write = Write(op, collection.id, uuid, document, expect, change_feed, name)
-            if collection.schema is not None:
+            if is_deferred:
+                requested = write = Write(WriteOp.CHECK, collection.id, uuid, b"")
+            elif collection.schema is not None:
                 try:
                     write = validate_put(collection, requested, self.commands.now_ms(), limits.document_bytes_max)
                 except ThemisServerError as error:
                     if not options.independent:
                         raise
                     results[position] = error
-                    continue
+                    if not records_all:
+                        continue
+                    requested = write = Write(WriteOp.CHECK, collection.id, uuid, b"", _NEVER)
             shard_id, size = self._router.shard_of(uuid_from_bytes(uuid)), len(write.document) + _ENTRY_BYTES
             wave, chunk, total = last.get(shard_id, (-1, None, 0))
             if options.atomic and total + size > limits.atomic_bytes_max:
@@ -316,7 +332,8 @@ class WritePath:
     ) -> None:
         collection = handle.collection
         key = key_in_collection(options.idempotency_key, collection.id)
-        # A shard gets nothing more after a rejection: the retry would overwrite later mutations with earlier ones.
+        # A shard gets nothing more after a rejection, or any error under a key: the retry would overwrite later
+        # mutations with earlier ones.
         rejected: dict[str, ThemisServerError] = {}
         stopped: ThemisServerError | None = None
         for number, wave in enumerate(waves):
@@ -343,7 +360,7 @@ class WritePath:
                 error = self._record(collection, chunk, proposed, results, provenance)
                 if error is not None and not options.independent:
                     stopped = stopped or error
-                elif error is not None and error.code in (*_REJECTIONS, ErrorCode.IDEMPOTENCY_KEY_REUSED):
+                elif error is not None and (key is not None or is_rejection(error)):
                     rejected[chunk.shard_id] = error
 
     def _record(
@@ -364,6 +381,8 @@ class WritePath:
                 error := outcome_error(outcome, collection, "", self.commands.limits)
             ):
                 results[position] = failure = error
+            elif write.expect == _NEVER and outcome.status == Status.PRECONDITION_FAILED and position in results:
+                continue  # it keeps the error of its validation
             else:
                 results[position] = Applied(outcome, write, collection, mutated.replayed)
         provenance.add_write(
@@ -377,6 +396,12 @@ def _proposed(result: tuple[MutateResult | KeyReused, str] | ThemisServerError) 
         return result
     mutated, node_id = result
     return key_reused() if isinstance(mutated, KeyReused) else (mutated, node_id)
+
+
+def _deferred(collection: Collection, mutation: EntityWrite) -> Applied:
+    return Applied(
+        Outcome(Status.CHECKED, 0), Write(WriteOp.CHECK, collection.id, mutation.uuid, b""), collection, False
+    )
 
 
 def is_rejection(error: ThemisServerError) -> bool:

@@ -121,7 +121,8 @@ class BatchHandlers:
         return WriteItem(item.urn, document, _expected_versions(item.if_match), name=name)
 
     async def _write(self, call: Call, op: WriteOp, items: list[WriteItem], key: str | None) -> Response:
-        results, replayed, sources = await self._batches.write(self._context(principal=call.principal), op, items, key)
+        context = self._context(principal=call.principal)
+        results, replayed, sources = await self._batches.write(context, op, items, key)
         refusals = (one.error for one in results if one.error is not None and "quota" in one.error.fields)
         if (refusal := next(refusals, None)) is not None:
             call.count_refusal(refusal)
@@ -130,7 +131,8 @@ class BatchHandlers:
         head = multi_shard_headers(sources, read=False)
         if replayed:
             head += "Idempotency-Replayed: true\r\n"
-        return Response(200, b'{"items":[%b]}' % body, head)
+        ordered = b',"ordered":true' if self._batches.is_ordered(context, op, results) else b""
+        return Response(200, b'{"items":[%b]%b}' % (body, ordered), head)
 
     def _encode_result(self, result: ItemResult, with_key: bool) -> bytes:
         if result.error is not None:

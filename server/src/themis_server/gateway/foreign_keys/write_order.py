@@ -2,29 +2,57 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Iterable, Sequence
 
 from themis_server.metadata.foreign_keys import ForeignKeys
+from themis_server.metadata.schemas import OnDelete
+
+Stages = list[list[list[int]]]
+"""Stages run one after another, their components concurrently. A component lists collection ids."""
 
 
-def in_stages(keys: ForeignKeys, collections: Sequence[int], *, deletes: bool) -> list[list[int]]:
-    """Group collection ids into stages, to be written one after another: parents first, or children for deletes.
+def prerequisites(keys: ForeignKeys, collections: Sequence[int], *, deletes: bool) -> dict[int, set[int]]:
+    """Return, for each collection, those whose writes its own may depend on. It may be among them."""
+    if not deletes:
+        given = set(collections)
+        return {
+            child: given & {parent for key in keys.by_child.get(child, ()) for parent in key.parents.values()}
+            for child in collections
+        }
 
-    Collections that refer to each other keep the order in which they are given.
+    def cascades(parent: int) -> list[int]:
+        return [key.child for key in keys.by_parent.get(parent, ()) if key.on_delete == OnDelete.CASCADE]
+
+    deleted = {one: _reachable(one, cascades) for one in collections}
+    found = {}
+    for one in collections:
+        affected = [key for parent in deleted[one] for key in keys.by_parent.get(parent, ())]
+        children = {key.child for key in affected}
+        obstacles = {key.child for key in affected if key.on_delete != OnDelete.CASCADE}
+        found[one] = (
+            {other for other in collections if other in children or obstacles & deleted[other]} if affected else set()
+        )
+    return found
+
+
+def in_stages(keys: ForeignKeys, collections: Sequence[int], *, deletes: bool) -> Stages:
+    """Order collections: parents first, or children for deletes.
+
+    Collections that depend on each other form one component, whose items keep the order of the batch.
     """
-    waits_for: dict[int, set[int]] = {collection: set() for collection in collections}
-    for child in collections:
-        for key in keys.by_child.get(child, ()):
-            for parent in key.parents.values():
-                if parent != child and parent in waits_for:
-                    later, earlier = (parent, child) if deletes else (child, parent)
-                    waits_for[later].add(earlier)
-    stages = []
-    while waits_for:
-        stage = [one for one, earlier in waits_for.items() if waits_for.keys().isdisjoint(earlier)] or [
-            next(iter(waits_for))
-        ]
-        stages.append(stage)
-        for collection in stage:
-            del waits_for[collection]
-    return stages
+    direct = prerequisites(keys, collections, deletes=deletes)
+    needed = {one: _reachable(one, direct.__getitem__) for one in collections}
+    # The members of a component reach the same collections, and more of them than any component that they need.
+    stages: dict[int, dict[frozenset[int], list[int]]] = {}
+    for one, reached in needed.items():
+        stages.setdefault(len(reached), {}).setdefault(reached, []).append(one)
+    return [list(stages[size].values()) for size in sorted(stages)]
+
+
+def _reachable(start: int, successors: Callable[[int], Iterable[int]]) -> frozenset[int]:
+    found, pending = {start}, [start]
+    while pending:
+        new = set(successors(pending.pop())) - found
+        found |= new
+        pending += new
+    return frozenset(found)

@@ -335,19 +335,24 @@ class TransactionService:
         self, handle: CollectionHandle, mutations: Sequence[EntityWrite], options: WriteOptions, provenance: Provenance
     ) -> list[Applied | ThemisServerError]:
         """Apply the mutations of `WritePath.write` to a collection with constraints."""
+        return await self.write_items([Item(handle, mutation) for mutation in mutations], options, provenance)
+
+    async def write_items(
+        self, items: Sequence[Item], options: WriteOptions, provenance: Provenance
+    ) -> list[Applied | ThemisServerError]:
+        """Apply writes to any collections in order, in as many transactions as they need."""
         results: list[Applied | ThemisServerError] = []
-        chunks = self._chunks(mutations, atomic=options.atomic)
+        chunks = self._chunks(items, atomic=options.atomic)
         spare_parts = count(len(chunks))
         for part, chunk in enumerate(chunks):
-            items = [Item(handle, mutation) for mutation in chunk]
             run = Options(options.idempotency_key, part, independent=not options.atomic, updates=options.updates)
             try:
-                results += await self._run_or_split(handle.context, items, run, provenance, spare_parts)
+                results += await self._run_or_split(chunk[0].handle.context, chunk, run, provenance, spare_parts)
             except ThemisServerError as error:
                 # Later mutations must not overtake those that the caller may send again.
                 is_unknown = error.code == ErrorCode.OUTCOME_UNKNOWN
-                skipped = _contention("was not attempted, as an earlier write failed") if is_unknown else error
-                return results + [error] * len(chunk) + [skipped] * (len(mutations) - len(results) - len(chunk))
+                skipped = not_attempted() if is_unknown else error
+                return results + [error] * len(chunk) + [skipped] * (len(items) - len(results) - len(chunk))
         return results
 
     async def _run_or_split(
@@ -376,19 +381,19 @@ class TransactionService:
                     results[at] = result
         return results
 
-    def _chunks(self, mutations: Sequence[EntityWrite], *, atomic: bool) -> list[list[EntityWrite]]:
-        """Split mutations, in order, into transactions that write no entity twice."""
-        chunks: list[list[EntityWrite]] = []
-        uuids: set[bytes] = set()
+    def _chunks(self, items: Sequence[Item], *, atomic: bool) -> list[list[Item]]:
+        """Split items, in order, into transactions that write no entity twice."""
+        chunks: list[list[Item]] = []
+        entities: set[bytes] = set()
         size = 0
-        for mutation in mutations:
-            size += len(mutation.document)
-            is_full = not atomic and (len(uuids) == _CHUNK_ITEMS or size > self.limits.command_bytes_max)
-            if not chunks or is_full or mutation.uuid in uuids:
+        for item in items:
+            size += len(item.write.document)
+            is_full = not atomic and (len(entities) == _CHUNK_ITEMS or size > self.limits.command_bytes_max)
+            if not chunks or is_full or item.entity_key in entities:
                 chunks.append([])
-                uuids, size = set(), len(mutation.document)
-            chunks[-1].append(mutation)
-            uuids.add(mutation.uuid)
+                entities, size = set(), len(item.write.document)
+            chunks[-1].append(item)
+            entities.add(item.entity_key)
         return chunks
 
     async def run_background(self, anchor: bytes, body: Callable[[Transaction], Awaitable[T]]) -> T:
@@ -476,6 +481,11 @@ def _results(
             write = msgspec.structs.replace(buffered, expect=write.expect)
         results.append(Applied(outcome, write, item.handle.collection, replayed))
     return results
+
+
+def not_attempted() -> ThemisServerError:
+    """Return the error for a write that must not overtake an earlier one, which may be sent again."""
+    return _contention("was not attempted, as an earlier write failed")
 
 
 def _contention(what: str = "kept losing against concurrent writes") -> ThemisServerError:
