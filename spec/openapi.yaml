@@ -8482,6 +8482,10 @@ components:
           type: array
           description: The last backups, newest first. Some may have expired.
           items: {$ref: '#/components/schemas/ScheduledBackup'}
+        lineage:
+          type: array
+          description: The last backup of each chain that the cluster has begun, scheduled or not, oldest first; up to 500.
+          items: {type: string, description: The id of a backup.}
     ScheduledBackup:
       type: object
       description: A backup that the schedule has taken.

@@ -193,7 +193,7 @@ def _add_ttl_index(folder: Path) -> None:
     store(repository, [Begin(manifest.id, 0), Content(manifest.definitions, data), *chunks, End(manifest)])
 
 
-def test_a_damaged_backup_is_reported_and_its_restore_resumes_once_it_is_repaired(
+def test_a_damaged_backup_is_reported_and_changes_nothing_until_it_is_repaired(
     source: Source, fleet: Fleet, admin: Admin, tmp_path: Path
 ) -> None:
     target, folder = fleet.start(), shutil.copytree(source.folder, tmp_path / "copy")
@@ -202,6 +202,11 @@ def test_a_damaged_backup_is_reported_and_its_restore_resumes_once_it_is_repaire
     chunk.write_bytes(intact[:-1] + bytes([intact[-1] ^ 1]))
     assert f"{chunk} is damaged" in admin.error(None, "verify", folder)
     assert re.search(f"{chunk} is damaged.*--backup ID", admin.error(target, "restore", folder))
+    with _client(target) as client:
+        assert send(client, "GET", "/namespaces")["items"] == []
+    with pytest.MonkeyPatch.context() as patch:  # as if the damage came after the check
+        patch.setattr("themis_server.cli.admin.backup._check_files", lambda *_: None)
+        assert "drop the restoring_* collections" in admin.error(target, "restore", folder)
     with _client(target) as client:
         assert client.get(f"{SHOP}/collections/users/entities/u1").json()["code"] == "collection_not_found"
     chunk.write_bytes(intact)

@@ -4152,6 +4152,12 @@ export interface BackupSchedule {
 
   /** The last backups, newest first. Some may have expired. */
   readonly items: readonly ScheduledBackup[];
+
+  /**
+   * The last backup of each chain that the cluster has begun, scheduled or not,
+   * oldest first; up to 500.
+   */
+  readonly lineage?: readonly string[];
 }
 
 /** How far a restore is. */

@@ -4007,6 +4007,9 @@ class BackupSchedule(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tr
     items: list[ScheduledBackup]
     """The last backups, newest first. Some may have expired."""
 
+    lineage: list[str] | None = None
+    """The last backup of each chain that the cluster has begun, scheduled or not, oldest first; up to 500."""
+
 
 class RestoreStatus(msgspec.Struct, kw_only=True, frozen=True):
     """How far a restore is."""

@@ -10,6 +10,8 @@ and a node does so only at the destination in its own configuration.
     stream                          carries it to `themis-admin`
     storage, folder, s3             where the files are
     repository, writer              the backups at one destination
+    lineage_store, history          which backup descends from which
+    verification, retention         which can be restored, and which may be deleted
     plan, restore, publication      in a node: loads a backup into staging collections, then renames them
     schedule                        in a node: takes and expires backups
 """

@@ -18,6 +18,7 @@ from themis_server.backup import increments
 from themis_server.backup.chunks import Chunk, encode_chunk, encode_json
 from themis_server.backup.definitions import CollectionDefinition, Definitions, describe
 from themis_server.backup.errors import BackupError
+from themis_server.backup.lineage_store import load_lineage, record_backup
 from themis_server.backup.manifest import BackupId, Basis, CollectionContents, File, Manifest
 from themis_server.backup.stream import Begin, Content, End, Frame, Heartbeat
 from themis_server.clock import Clock
@@ -25,6 +26,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
 from themis_server.gateway.snapshots.snapshot import Snapshot
+from themis_server.metadata.store import MetadataStore
 from themis_server.statemachine.command import WriteOp
 from themis_server.statemachine.events import ChangeEvent
 from themis_server.storage import values
@@ -78,7 +80,7 @@ class _Packer:
 
 
 async def capture(
-    gateway: Gateway, clock: Clock, basis: Basis | None, chunk_bytes: int = CHUNK_BYTES
+    gateway: Gateway, store: MetadataStore, clock: Clock, basis: Basis | None, chunk_bytes: int = CHUNK_BYTES
 ) -> AsyncGenerator[Frame]:
     """Yield a backup: the changes since `basis` if that is possible, else everything. The caller must close it.
 
@@ -86,13 +88,21 @@ async def capture(
         ThemisServerError: no snapshot can be taken, or it was lost.
         BackupError: the basis is invalid.
     """
+    last = await load_lineage(store)  # before the snapshot, so that its positions cannot be the newer ones
     async with _open(gateway) as (snapshot, definitions):
         now_ms = clock.unix_ms()
-        if why_full := "" if basis is None else await increments.obstacle(snapshot, basis):
+        loss = await increments.lost_writes(snapshot, last.shards)
+        if (
+            why_full := ""
+            if basis is None
+            else loss or await increments.obstacle(snapshot, basis, last.lineage, now_ms)
+        ):
             basis = None
         manifest = await _outline(snapshot, definitions, basis, now_ms)
         if basis is not None and manifest.parent is None:
             basis, why_full = None, "no collection of the last backup is left as it was defined"
+        abandoned = last.lineage.id if loss else ""
+        manifest.lineage = await record_backup(store, manifest.backup_id, manifest.shards, abandoned=abandoned)
         yield Begin(manifest.id, sum([one.entities for one in manifest.collections if one.is_whole]), why_full)
         data = encode_json(definitions)
         manifest.definitions = File.of(0, data)
@@ -157,8 +167,7 @@ async def _outline(snapshot: Snapshot, definitions: Definitions, basis: Basis | 
         contents.is_whole = contents.identity not in continued
     backup_id, parent = BackupId(now_ms, secrets.token_hex(4)), None
     if basis is not None and not all([contents.is_whole for contents in collections]):
-        if (previous := BackupId.parse(basis.id)) is None:
-            raise BackupError(f"{basis.id[:64]!r} is not the id of a backup")
+        previous = increments.parent_id(basis)
         backup_id, parent = BackupId(max(now_ms, previous.created_ms + 1), previous.chain), basis.id
     return Manifest(
         id=str(backup_id),
@@ -167,6 +176,7 @@ async def _outline(snapshot: Snapshot, definitions: Definitions, basis: Basis | 
         cluster=snapshot.topology.cluster,
         shards=await increments.positions(snapshot),
         deleted_shards=snapshot.topology.deleted_shards,
+        removed_nodes=len(snapshot.topology.removed),
         definitions=File(0, 0, ""),
         collections=collections,
     )

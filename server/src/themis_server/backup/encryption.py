@@ -19,8 +19,13 @@ from cryptography.hazmat.primitives.kdf.hkdf import HKDF
 from themis_server.backup.errors import BackupError, BackupKeyError
 from themis_server.config import Backup
 from themis_server.security.data_keys import KEY_BYTES
+from themis_server.security.keyring import Keyring
 from themis_server.security.master_keys import EncryptionKeyError, read_key_file, run_key_command
 
+MASTER_KEY_WARNING: Final = (
+    "the backup key is the node's master key, and a rotation discards that: keep a copy for these backups, and give "
+    "further ones their own key from `themis-server keys new FILE`"
+)
 _KEY_ID_BYTES: Final = 8
 _SALT_BYTES: Final = 32
 _NONCE_BYTES: Final = 12
@@ -39,6 +44,11 @@ class BackupKey:
     def data_key(self, salt: bytes) -> bytes:
         """Return the key of the backup with this salt."""
         return HKDF(SHA256(), KEY_BYTES, salt, b"themisdb backup data key").derive(self._secret)
+
+
+def master_key_id(keyring: Keyring | None) -> str:
+    """Return the id that a node's master key would have as a backup key; "" if it has none."""
+    return "" if keyring is None else keyring.master_key_fingerprint(lambda secret: BackupKey(secret).id)
 
 
 def configured_keys(settings: Backup) -> list[BackupKey]:

@@ -11,6 +11,18 @@ class DamagedBackupError(BackupError):
     """A file of a backup is missing, or is not as it was written."""
 
 
+class StorageError(BackupError):
+    """The storage did not carry out a request. That says nothing about the files in it."""
+
+
+class StorageUnavailableError(StorageError):
+    """The storage is unreachable or throttles requests, also after retries."""
+
+
+class AccessDeniedError(StorageError):
+    """The credentials lack the permission for a request."""
+
+
 class BackupKeyError(BackupError):
     """A backup needs a key that was not given, or is not encrypted although one was."""
 

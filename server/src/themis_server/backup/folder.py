@@ -8,7 +8,7 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Final
 
-from themis_server.backup.errors import BackupError
+from themis_server.backup.errors import AccessDeniedError, StorageError
 
 _FOLDER_MODE: Final = 0o700
 _FILE_MODE: Final = 0o600
@@ -80,4 +80,5 @@ def _reporting(verb: str, path: Path) -> Iterator[None]:
     try:
         yield
     except OSError as error:
-        raise BackupError(f"cannot {verb} {path}: {error.strerror or error}") from error
+        kind = AccessDeniedError if isinstance(error, PermissionError) else StorageError
+        raise kind(f"cannot {verb} {path}: {error.strerror or error}") from error

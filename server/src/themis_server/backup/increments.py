@@ -6,32 +6,73 @@ as every shard that took writes is still there. Points have no events; they keep
 
 from __future__ import annotations
 
-from themis_server.backup.manifest import Basis, ShardPosition
+from collections.abc import Mapping
+
+from themis_server.backup.errors import BackupError
+from themis_server.backup.manifest import CLOCK_SKEW_MS, BackupId, Basis, Lineage, ShardPosition
 from themis_server.gateway.snapshots.snapshot import Snapshot
 
 
 async def positions(snapshot: Snapshot) -> dict[str, ShardPosition]:
     """Return where the next increment begins in each shard."""
-    return {
-        shard_id: ShardPosition(version, await _has_event(snapshot, shard_id, version), snapshot.ranges_since(shard_id))
-        for shard_id, version in snapshot.versions.items()
-    }
+    found = {}
+    for shard_id, version in snapshot.versions.items():
+        event = await _last_event(snapshot, shard_id)
+        ranges_since, horizon = snapshot.ranges_since(shard_id), snapshot.horizon(shard_id)
+        found[shard_id] = ShardPosition(version, 0 < event == version, ranges_since, event, horizon)
+    return found
 
 
-async def obstacle(snapshot: Snapshot, basis: Basis) -> str:
-    """Return why the events of the shards do not tell all that has happened since a backup; "" if they do."""
+def parent_id(basis: Basis) -> BackupId:
+    """Return the id in a basis; raises `BackupError`."""
+    if (parent := BackupId.parse(basis.id)) is None:
+        raise BackupError(f"{basis.id[:64]!r} is not the id of a backup")
+    return parent
+
+
+async def obstacle(snapshot: Snapshot, basis: Basis, lineage: Lineage, now_ms: int) -> str:
+    """Return why a cluster with this lineage cannot store only the changes since a backup; "" if it can."""
     if basis.cluster != snapshot.topology.cluster:
         return "the last backup is of another cluster"
     # That includes a shard that was added after the last backup.
     if basis.deleted_shards != set(snapshot.topology.deleted_shards) or basis.shards.keys() - snapshot.versions.keys():
         return "a shard was removed since the last backup, and its change events with it"
-    for shard_id, last_version in snapshot.versions.items():
-        since = events_after(basis, shard_id)
-        if since <= last_version and not snapshot.has_events(shard_id, since):
+    if why := await lost_writes(snapshot, basis.shards) or _doubt(snapshot, basis, lineage):
+        return why
+    for shard_id in snapshot.versions:
+        if not snapshot.has_events(shard_id, events_after(basis, shard_id)):
             return f"the change events of {shard_id} since the last backup have expired"
-        is_checkable = since and basis.shards[shard_id].has_event and snapshot.has_events(shard_id, since - 1)
-        if since > last_version or (is_checkable and not await _has_event(snapshot, shard_id, since)):
+    if parent_id(basis).created_ms > now_ms + CLOCK_SKEW_MS:  # an increment would inherit that date
+        return "the last backup is dated in the future; check the clocks of the nodes"
+    return ""
+
+
+async def lost_writes(snapshot: Snapshot, earlier: Mapping[str, ShardPosition]) -> str:
+    """Say which shard provably lacks writes that it had at earlier positions; "" if none does."""
+    for shard_id, position in earlier.items():
+        if shard_id not in snapshot.versions:
+            continue
+        event, horizon = position.version if position.has_event else position.last_event, snapshot.horizon(shard_id)
+        is_behind = snapshot.versions[shard_id] < position.version or horizon < position.horizon
+        if is_behind or (event >= max(horizon, 1) and event not in await snapshot.event_versions(shard_id, event - 1)):
             return f"{shard_id} has lost writes that the last backup has"
+    return ""
+
+
+def _doubt(snapshot: Snapshot, basis: Basis, lineage: Lineage) -> str:
+    """Return why the cluster may have lost writes of a backup that left no events; "" if it cannot have."""
+    if parent_id(basis) in lineage:
+        # A recovery from quorum loss can keep the lineage, but it always removes a node.
+        if basis.removed_nodes == len(snapshot.topology.removed):
+            return ""
+        cause = "a node was removed"
+    elif basis.has_lineage:
+        return "the last backup is of another history: the cluster was rolled back or cloned, or has lost writes"
+    else:
+        cause = "the cluster has no record of the last backup"
+    for shard_id, position in basis.shards.items():
+        if not position.has_event and position.version not in (0, snapshot.versions[shard_id]):
+            return f"{cause}, and no change event proves that {shard_id} still has all writes of the last backup"
     return ""
 
 
@@ -58,8 +99,17 @@ def points_after(snapshot: Snapshot, basis: Basis, shard_id: str) -> int:
     return min(origins, default=0)
 
 
-async def _has_event(snapshot: Snapshot, shard_id: str, version: int) -> bool:
-    if version and snapshot.has_events(shard_id, version - 1):
-        async for page in snapshot.events(shard_id, version - 1):
-            return page[0][0] == version
-    return False
+async def _last_event(snapshot: Snapshot, shard_id: str) -> int:
+    """Return the version of a shard's last event, or 0. A binary search, since events can only be read forward."""
+    low, high = 0, snapshot.versions[shard_id]
+    probe = high - 1
+    while low < high:
+        if page := await snapshot.event_versions(shard_id, probe):
+            low = page[-1]
+        else:
+            high = probe
+        if low == high or not (page := await snapshot.event_versions(shard_id, low)):
+            break
+        low = page[-1]
+        probe = (low + high) // 2
+    return low

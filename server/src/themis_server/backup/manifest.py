@@ -20,6 +20,10 @@ from themis_server.backup.errors import BackupError
 
 PLAINTEXT_FORMAT: Final = 1
 ENCRYPTED_FORMAT: Final = 2
+CLOCK_SKEW_MS: Final = 60_000
+"""Clocks that differ by more than this cannot both be right."""
+CHAINS_MAX: Final = 500
+"""How many chains a lineage names."""
 _HEAD: Final = re.compile(rb"themisdb-backup ([1-9][0-9]{0,5}) ([0-9a-f]{64})")
 _ID: Final = re.compile(r"(\d{8}T\d{6}\.\d{3})Z-([0-9a-f]{8})", re.ASCII)
 _TIME: Final = "%Y%m%dT%H%M%S.%f"
@@ -51,6 +55,37 @@ class BackupId(NamedTuple):
         except ValueError:
             return None
         return cls((time - _EPOCH) // _MILLISECOND, found[2])
+
+
+class Lineage(msgspec.Struct, frozen=True):
+    """The backups that a cluster has begun, at any destination, in an order that no clock affects."""
+
+    id: str = ""
+    """Random. A cluster begins another lineage when a shard has lost writes."""
+    sequence: int = 0
+    """The number of the last backup."""
+    chains: dict[str, tuple[int, int]] = {}
+    """The `created_ms` and the number of the last backup of each chain, by ascending number."""
+
+    def __contains__(self, backup: BackupId) -> bool:
+        return backup.chain in self.chains and backup.created_ms <= self.chains[backup.chain][0]
+
+    @property
+    def ends(self) -> list[BackupId]:
+        """The last backup of each chain, in the order in which they were taken."""
+        return [BackupId(created_ms, chain) for chain, (created_ms, _) in self.chains.items()]
+
+    def has_forgotten(self, backup: BackupId, sequence: int) -> bool:
+        """Whether the backup with this number is from before all chains that there is room for."""
+        is_full = len(self.chains) >= CHAINS_MAX
+        return is_full and backup.chain not in self.chains and sequence < next(iter(self.chains.values()))[1]
+
+    def extended(self, backup: BackupId) -> Lineage:
+        """Return the lineage after one more backup."""
+        chains = dict(self.chains)
+        created_ms, _ = chains.pop(backup.chain, (0, 0))
+        chains[backup.chain] = max(created_ms, backup.created_ms), self.sequence + 1
+        return Lineage(self.id, self.sequence + 1, dict(list(chains.items())[-CHAINS_MAX:]))
 
 
 class File(msgspec.Struct, array_like=True, frozen=True, gc=False):
@@ -88,6 +123,10 @@ class ShardPosition(msgspec.Struct, frozen=True):
     """Whether a change event has this version. If the shard later lacks it, the shard has lost writes."""
     ranges_since: int = 0
     """The epoch that last changed its key ranges; 0 if it has none."""
+    last_event: Annotated[int, Meta(ge=0, lt=1 << 53)] = 0
+    """The version of its last change event; 0 if none was retained, and before release 0.5."""
+    horizon: int = 0
+    """The version from which its change events were retained."""
 
 
 class Basis(msgspec.Struct, frozen=True):
@@ -98,6 +137,8 @@ class Basis(msgspec.Struct, frozen=True):
     identities: frozenset[str]
     cluster: str = ""
     deleted_shards: frozenset[int] = frozenset()
+    has_lineage: bool = False
+    removed_nodes: int = 0
 
 
 class Manifest(msgspec.Struct, kw_only=True):
@@ -113,8 +154,19 @@ class Manifest(msgspec.Struct, kw_only=True):
     shards: dict[str, ShardPosition]
     deleted_shards: tuple[int, ...] = ()
     """The numbers of the shards that the cluster no longer had."""
+    removed_nodes: int = 0
+    """How many nodes had been removed from the cluster."""
+    lineage: Lineage | None = None
+    """It ends with this backup. None before release 0.5, and if the cluster could not record the backup."""
     definitions: File
     collections: list[CollectionContents]
+
+    @property
+    def backup_id(self) -> BackupId:
+        """Its parsed id."""
+        backup = BackupId.parse(self.id)
+        assert backup is not None, "ids are checked when a manifest is read or written"
+        return backup
 
     @property
     def files(self) -> list[File]:
@@ -130,7 +182,8 @@ class Manifest(msgspec.Struct, kw_only=True):
     def basis(self) -> Basis:
         """The basis for the next incremental backup."""
         identities = frozenset([collection.identity for collection in self.collections])
-        return Basis(self.id, self.shards, identities, self.cluster, frozenset(self.deleted_shards))
+        deleted, has_lineage = frozenset(self.deleted_shards), self.lineage is not None
+        return Basis(self.id, self.shards, identities, self.cluster, deleted, has_lineage, self.removed_nodes)
 
 
 def add_header(format_number: int, body: bytes) -> bytes:

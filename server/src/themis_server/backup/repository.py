@@ -1,8 +1,9 @@
-"""The backups at one destination: listing, reading, verifying and expiring them. Calls block.
+"""The backups at one destination: listing, reading and deleting them. Calls block.
 
 manifests/ID            written last
 data/ID/NUMBER          the definitions and the chunks
 data/ID/incomplete      exists while the backup is written or deleted, which tells that from a lost manifest
+data/ID/complete        overrides `incomplete` where that cannot be deleted
 """
 
 from __future__ import annotations
@@ -11,11 +12,12 @@ import random
 from collections import deque
 from collections.abc import Iterable, Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import suppress
 from pathlib import Path
 from typing import Final, TypeVar
 
 from themis_server.backup.encryption import BackupCipher, BackupKey
-from themis_server.backup.errors import BackupError, BackupKeyError, DamagedBackupError
+from themis_server.backup.errors import BackupError, BackupKeyError, DamagedBackupError, StorageError
 from themis_server.backup.folder import FolderStorage
 from themis_server.backup.manifest import ENCRYPTED_FORMAT, BackupId, File, Manifest, decode_manifest, split_header
 from themis_server.backup.storage import Storage
@@ -24,6 +26,7 @@ from themis_server.config.backup_sections import S3_URL
 TRANSFERS: Final = 4
 """Files read or written at a time."""
 _INCOMPLETE: Final = "incomplete"
+_COMPLETE: Final = "complete"
 _SAMPLE: Final = 4
 
 T = TypeVar("T")
@@ -75,16 +78,16 @@ class Repository:
         """Of the backups whose manifests were read."""
 
     def finished(self) -> list[BackupId]:
-        """Return the backups that were finished, oldest first. That includes those that have lost their manifest."""
+        """Return the backups that were finished, by date. That includes those that have lost their manifest."""
         return self.survey()[0]
 
     def survey(self) -> tuple[list[BackupId], list[BackupId]]:
-        """Return the finished backups and the incomplete ones, each oldest first."""
+        """Return the finished backups and the incomplete ones, each by date."""
         started = self._ids("data")
         finished, incomplete = self._ids("manifests"), []
         for backup in sorted(started - finished):
             names = self.storage.names(f"data/{backup}")
-            if _INCOMPLETE not in names and any(map(str.isdecimal, names)):
+            if _COMPLETE in names or (_INCOMPLETE not in names and any(map(str.isdecimal, names))):
                 finished.add(backup)
             elif names:
                 incomplete.append(backup)
@@ -95,6 +98,11 @@ class Repository:
 
     def manifest(self, backup: BackupId | str) -> Manifest:
         """Read the manifest of a backup."""
+        with suppress(DamagedBackupError):  # damage counts only if it repeats, since it may have happened in transit
+            return self._read_manifest(backup)
+        return self._read_manifest(backup)
+
+    def _read_manifest(self, backup: BackupId | str) -> Manifest:
         path = manifest_path(backup)
         data = self.storage.read(path)
         if data is None:
@@ -141,6 +149,11 @@ class Repository:
 
     def read(self, backup: str, file: File) -> bytes:
         """Read and decrypt a file, and check it against its checksum."""
+        with suppress(DamagedBackupError):  # as in `manifest`
+            return self._read_file(backup, file)
+        return self._read_file(backup, file)
+
+    def _read_file(self, backup: str, file: File) -> bytes:
         path = file_path(backup, file)
         data = self.storage.read(path)
         if data is None:
@@ -165,43 +178,20 @@ class Repository:
                     yield pending.popleft()
             yield from pending
 
-    def verify(self, backups: Iterable[BackupId]) -> dict[str, list[BaseException]]:
-        """Read all files of backups and of those that they build on; return the faults of each, oldest first."""
-        faults: dict[str, list[BaseException]] = {}
-        parents: dict[str, str] = {}
-        wanted = [str(backup) for backup in backups]
-        while wanted:
-            if (backup := wanted.pop()) in faults:
-                continue
-            try:
-                manifest = self.manifest(backup)
-            except BackupError as error:
-                faults[backup] = [error]
-                continue
-            reads = self.read_ahead([(backup, file) for file in manifest.files])
-            faults[backup] = [fault for read in reads if (fault := read.exception()) is not None]
-            if manifest.parent is not None:
-                parents[backup] = manifest.parent
-                wanted.append(manifest.parent)
-        for backup, parent in sorted(parents.items()):
-            if faults[parent]:
-                faults[backup].append(DamagedBackupError(f"{backup} builds on {parent}, which is damaged"))
-        return dict(sorted(faults.items()))
+    def mark_complete(self, backup: str) -> None:
+        """Take back the mark of a backup whose manifest is written, also without the permission to delete."""
+        try:
+            self.storage.delete(marker_path(backup))
+        except StorageError:
+            self.storage.write(f"data/{backup}/{_COMPLETE}", b"")
 
-    def expire(self, before_ms: int) -> list[BackupId]:
-        """Delete the chains that are not needed to restore any time from `before_ms` on; return their backups.
-
-        So a chain goes as a whole, and the newest backup always stays.
-        """
-        finished, incomplete = self.survey()
-        last_before = [backup for backup in finished if backup.created_ms <= before_ms][-1:]
-        kept = {backup.chain for backup in finished if backup.created_ms > before_ms or backup in last_before}
-        expired = [backup for backup in finished if backup.chain not in kept]
-        expired += [backup for backup in incomplete if backup.created_ms < before_ms]
-        for backup in sorted(expired, reverse=True):  # no backup outlives its parent
+    def delete(self, backups: Iterable[BackupId]) -> None:
+        """Delete backups, in an order in which none outlives its parent."""
+        for backup in sorted(backups, reverse=True):
+            # First, so that without the permission to delete nothing is marked.
+            self.storage.delete(f"data/{backup}/{_COMPLETE}")
             self.storage.write(marker_path(backup), b"")
             self.discard(str(backup))
-        return expired
 
     def discard(self, backup: str) -> None:
         """Delete a backup that is marked as incomplete."""
@@ -211,21 +201,15 @@ class Repository:
                 self.storage.delete(f"data/{backup}/{name}")
         self.storage.delete(marker_path(backup))
 
-    def next_basis(self) -> Manifest | None:
-        """Return the newest backup, for an incremental one to build on; None if there is none.
-
-        It reads every file that a restore of that backup needs.
-        """
-        finished = self.finished()
-        if not finished:
-            return None
+    def checked_parent(self, backup: BackupId) -> Manifest:
+        """Return the manifest of a backup for an increment to build on, after reading every file of its chain."""
         try:
-            for manifest in self.chain(finished[-1]):
+            for manifest in self.chain(backup):
                 self._check([(manifest.id, file) for file in manifest.files])
-            return self.manifest(finished[-1])
+            return self.manifest(backup)
         except BackupKeyError as error:
             raise BackupError(f"{error}; an increment needs the key of its parent, or take a full backup") from None
-        except BackupError as error:
+        except DamagedBackupError as error:
             raise BackupError(f"{error}; nothing can build on it, so take a full backup") from None
 
     def spot_check(self, chain: Sequence[BackupId]) -> None:

@@ -5,19 +5,32 @@ The credentials, region and endpoint come from where the AWS tools look for them
 
 from __future__ import annotations
 
+import base64
+import hashlib
+import random
 import re
-from collections.abc import Iterator
-from contextlib import contextmanager, suppress
-from typing import Final
+import time
+from collections.abc import Callable, Iterator
+from contextlib import closing, contextmanager, suppress
+from http import HTTPStatus
+from typing import Final, TypeVar
 
 import boto3
+from botocore import exceptions
 from botocore.config import Config
-from botocore.exceptions import BotoCoreError, ClientError, NoCredentialsError
 
-from themis_server.backup.errors import BackupError
+from themis_server.backup.errors import AccessDeniedError, StorageError, StorageUnavailableError
 
+T = TypeVar("T")
+
+BACKOFF_S: Final = (0.25, 1.0, 2.0, 4.0, 8.0)
+"""The longest pause before each retry. boto3's own retries last about a second, and leave out the response body."""
 _CREDENTIALS: Final = "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE"
 _DENIED: Final = (401, 403)
+_BAD_CREDENTIALS: Final = ("InvalidAccessKeyId", "SignatureDoesNotMatch", "RequestTimeTooSkewed")
+_THROTTLED: Final = ("SlowDown", "Throttling", "ThrottlingException", "RequestLimitExceeded", "TooManyRequests")
+_TRANSIENT: Final = (408, 500, 502, 503, 504)
+_BROKEN_UPLOAD: Final = ("RequestTimeout", "BadDigest", "IncompleteBody")
 _USER_INFO: Final = re.compile(r"(?<=//)[^/\s]*@")
 """An error may quote the URL of an endpoint or a proxy, with its password."""
 
@@ -29,48 +42,93 @@ class S3Storage:
         self._bucket = bucket
         self._prefix = f"{prefix}/" if prefix else ""
         self.location = f"s3://{bucket}/{prefix}".rstrip("/")
-        config = Config(retries={"mode": "standard"}, connect_timeout=10)
+        # Many stores refuse the checksum headers that boto3 adds by default.
+        config = Config(
+            retries={"mode": "standard"},
+            connect_timeout=10,
+            request_checksum_calculation="when_required",
+            response_checksum_validation="when_required",
+        )
         with self._reporting("open", ""):
             self._client = boto3.Session().client("s3", config=config)
 
     def write(self, path: str, data: bytes) -> None:
-        """Put an object."""
-        with self._reporting("write", path):
-            self._client.put_object(Bucket=self._bucket, Key=self._prefix + path, Body=data)
+        """Put an object, with the one checksum that all stores know; Object Lock requires one."""
+        key, md5 = self._prefix + path, base64.b64encode(hashlib.md5(data, usedforsecurity=False).digest()).decode()
+        self._call(
+            "write", path, lambda: self._client.put_object(Bucket=self._bucket, Key=key, Body=data, ContentMD5=md5)
+        )
 
     def read(self, path: str) -> bytes | None:
         """Return an object, or None."""
-        with self._reporting("read", path), suppress(self._client.exceptions.NoSuchKey):
-            return bytes(self._client.get_object(Bucket=self._bucket, Key=self._prefix + path)["Body"].read())
-        return None
+        return self._call("read", path, lambda: self._download(self._prefix + path))
 
     def names(self, folder: str) -> list[str]:
         """List the objects and common prefixes one level below a prefix."""
-        prefix, keys = f"{self._prefix}{folder}/", list[str]()
-        with self._reporting("list", folder):
-            pages = self._client.get_paginator("list_objects_v2")
-            for page in pages.paginate(Bucket=self._bucket, Prefix=prefix, Delimiter="/"):
-                keys += [item["Key"] for item in page.get("Contents", ())]
-                keys += [item["Prefix"] for item in page.get("CommonPrefixes", ())]
-        return [key.removeprefix(prefix).rstrip("/") for key in keys if key != prefix]
+        return self._call("list", folder, lambda: self._list(f"{self._prefix}{folder}/"))
 
     def delete(self, path: str) -> None:
         """Delete an object."""
-        with self._reporting("delete", path):
-            self._client.delete_object(Bucket=self._bucket, Key=self._prefix + path)
+        self._call("delete", path, lambda: self._delete(self._prefix + path))
+
+    def _download(self, key: str) -> bytes | None:
+        try:
+            response = self._client.get_object(Bucket=self._bucket, Key=key)
+        except self._client.exceptions.NoSuchKey:
+            return None
+        with closing(response["Body"]) as body:
+            try:
+                return bytes(body.read())
+            except Exception as error:  # botocore translates only some errors of its HTTP library, and none of TLS
+                raise exceptions.ResponseStreamingError(error=error) from None
+
+    def _list(self, prefix: str) -> list[str]:
+        keys: list[str] = []
+        pages = self._client.get_paginator("list_objects_v2")
+        for page in pages.paginate(Bucket=self._bucket, Prefix=prefix, Delimiter="/"):
+            keys += [item["Key"] for item in page.get("Contents", ())]
+            keys += [item["Prefix"] for item in page.get("CommonPrefixes", ())]
+        return [key.removeprefix(prefix).rstrip("/") for key in keys if key != prefix]
+
+    def _delete(self, key: str) -> None:
+        with suppress(self._client.exceptions.NoSuchKey):  # unlike S3, some stores report it
+            self._client.delete_object(Bucket=self._bucket, Key=key)
+
+    def _call(self, verb: str, path: str, request: Callable[[], T]) -> T:
+        for pause_s in BACKOFF_S:
+            with suppress(StorageUnavailableError), self._reporting(verb, path):
+                return request()
+            time.sleep(random.uniform(pause_s / 2, pause_s))
+        with self._reporting(verb, path):
+            return request()
 
     @contextmanager
     def _reporting(self, verb: str, path: str) -> Iterator[None]:
         what = f"cannot {verb} {self.location}/{path}"
         try:
             yield
-        except NoCredentialsError:
-            raise BackupError(f"{what}: there are no credentials; set {_CREDENTIALS}") from None
-        except ClientError as error:
-            # Only the code: some servers quote the request's signature in their message.
-            code = error.response.get("Error", {}).get("Code")
-            is_denied = error.response.get("ResponseMetadata", {}).get("HTTPStatusCode") in _DENIED
-            remedy = f"; check the credentials ({_CREDENTIALS}) and their permissions" if is_denied else ""
-            raise BackupError(f"{what}: the server answered {code}{remedy}") from None
-        except (BotoCoreError, ValueError) as error:
-            raise BackupError(f"{what}: {_USER_INFO.sub('', str(error))}") from None
+        except exceptions.NoCredentialsError:
+            raise StorageError(f"{what}: there are no credentials; set {_CREDENTIALS}") from None
+        except exceptions.ClientError as error:
+            raise _refusal(what, error) from None
+        except (exceptions.BotoCoreError, ValueError) as error:
+            is_transient = isinstance(error, exceptions.HTTPClientError | exceptions.ConnectionError)
+            kind = StorageUnavailableError if is_transient else StorageError
+            raise kind(f"{what}: {_USER_INFO.sub('', str(error))}") from None
+
+
+def _refusal(what: str, error: exceptions.ClientError) -> StorageError:
+    # Only the code: some servers quote the request's signature in their message.
+    code = error.response.get("Error", {}).get("Code")
+    status = error.response.get("ResponseMetadata", {}).get("HTTPStatusCode")
+    message = f"{what}: the server answered {code}"
+    if code in _THROTTLED or status == HTTPStatus.TOO_MANY_REQUESTS:
+        return StorageUnavailableError(f"{message}; it is throttling requests, so try again later")
+    if code in _BROKEN_UPLOAD or status in _TRANSIENT:
+        return StorageUnavailableError(f"{message}; try again later")
+    if code == "InvalidObjectState":
+        return StorageError(f"{message}; the object is archived, so retrieve it with the provider's tools first")
+    if status in _DENIED:
+        kind = StorageError if code in _BAD_CREDENTIALS else AccessDeniedError
+        return kind(f"{message}; check the credentials ({_CREDENTIALS}) and their permissions")
+    return StorageError(message)

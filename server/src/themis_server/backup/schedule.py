@@ -2,6 +2,7 @@
 
 /backups/lock       the node that is taking a backup, under its lease
 /backups/state      ScheduleState
+/backups/parent     what the next increment builds on, if the credentials cannot read the destination
 /backups/requested  exists while an operator waits for a backup to begin
 """
 
@@ -16,10 +17,13 @@ from msgspec.structs import replace
 
 from themis_server.backup.capture import capture
 from themis_server.backup.definitions import describe
-from themis_server.backup.encryption import configured_keys
-from themis_server.backup.errors import BackupError
-from themis_server.backup.manifest import Basis, Manifest
+from themis_server.backup.encryption import MASTER_KEY_WARNING, configured_keys, master_key_id
+from themis_server.backup.errors import AccessDeniedError, BackupError, StorageUnavailableError
+from themis_server.backup.history import chain_to_continue
+from themis_server.backup.lineage_store import load_lineage
+from themis_server.backup.manifest import BackupId, Basis, Manifest
 from themis_server.backup.repository import Repository, open_repository
+from themis_server.backup.retention import Retention
 from themis_server.backup.storage import Storage
 from themis_server.backup.stream import Begin, Heartbeat
 from themis_server.backup.writer import BackupWriter
@@ -30,10 +34,12 @@ from themis_server.gateway.facade import Gateway
 from themis_server.metadata.store import Delete, MetadataStore, Put
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
+from themis_server.security.keyring import Keyring
 
 _LOCK: Final = "/backups/lock"
 _STATE: Final = "/backups/state"
 _REQUESTED: Final = "/backups/requested"
+_PARENT: Final = "/backups/parent"
 _LEASE_S: Final = 15.0
 _RENEW_S: Final = 3.0
 _POLL_S: Final = 5.0
@@ -65,6 +71,16 @@ class ScheduleState(msgspec.Struct, frozen=True):
     """Newest first."""
 
 
+class _Parent(msgspec.Struct, frozen=True):
+    """The last backup at a write-only destination. Stored."""
+
+    destination: str
+    key_ids: list[str]
+    full_ms: int
+    """When the full backup of its chain was taken."""
+    basis: Basis
+
+
 async def schedule_state(store: MetadataStore) -> tuple[ScheduleState, int]:
     """Return the state of the schedule, and its revision."""
     value = await store.get(_STATE)
@@ -82,13 +98,23 @@ class BackupSchedule:
     """Takes a backup whenever one is due, and expires old ones. Event loop only."""
 
     def __init__(
-        self, node_id: str, config: Backup, gateway: Gateway, store: MetadataStore, clock: Clock, metrics: Instruments
+        self,
+        node_id: str,
+        config: Backup,
+        gateway: Gateway,
+        store: MetadataStore,
+        clock: Clock,
+        metrics: Instruments,
+        keyring: Keyring | None = None,
     ) -> None:
         self._node_id = node_id
         self._config = config
         self._gateway = gateway
         self._store = store
         self._clock = clock
+        self._keyring = keyring
+        self._retention = Retention(config.retention_s, config.interval_s)
+        self._has_written = False
         self._storage: Storage | None = None
         self._last_success = metrics.backup_last_success
         self._failures = metrics.backup_failures
@@ -147,6 +173,8 @@ class BackupSchedule:
         began_ms = state.attempted_ms
         succeeded = replace(state, succeeded_ms=began_ms, failure="")
         keys = await asyncio.to_thread(configured_keys, self._config)  # each time, so a new key needs no restart
+        if keys and keys[0].id == master_key_id(self._keyring):
+            _log.warning("backup.key.reused", why=MASTER_KEY_WARNING)
         await self._gateway.catalog_sync.confirm_all()
         definitions = describe(self._gateway.catalog_sync.catalog)
         if not definitions.collections and not definitions.queries:
@@ -155,15 +183,24 @@ class BackupSchedule:
         if self._storage is None:
             self._storage = (await asyncio.to_thread(open_repository, self._config.destination)).storage
         repository = Repository(self._storage, keys)
-        manifest = await self._write(repository, await asyncio.to_thread(self._basis, repository, began_ms))
+        own = (await load_lineage(self._store)).lineage.ends
+        try:
+            basis = await asyncio.to_thread(self._basis, repository, own, state)
+        except AccessDeniedError:
+            manifest = await self._write_without_reading(repository, began_ms)
+        else:
+            manifest = await self._write(repository, basis)
         _log.info("backup.taken", backup=manifest.id, parent=manifest.parent, key_id=keys[0].id if keys else None)
         taken = TakenBackup(manifest.id, began_ms, manifest.parent is None, manifest.size_bytes)
         succeeded = replace(succeeded, recent=(taken, *state.recent)[:_RECENT])
         if not self._config.retention_s:
             return succeeded
         try:
-            if expired := await asyncio.to_thread(repository.expire, began_ms - self._config.retention_s * 1000):
+            if expired := await asyncio.to_thread(self._retention.expire, repository, manifest):
                 _log.info("backup.expired", backups=len(expired))
+        except AccessDeniedError as error:
+            remedy = "if they are not meant to delete, set backup.retention_s = 0"
+            return self._failed(succeeded, f"the backup was taken, but old ones were not deleted: {error}; {remedy}")
         except BackupError as error:
             return self._failed(succeeded, f"the backup was taken, but old ones were not deleted: {error}")
         return succeeded
@@ -173,26 +210,50 @@ class BackupSchedule:
         _log.warning("backup.failed", why=why)
         return replace(state, failure=f"{self._node_id}: {why}")
 
-    def _basis(self, repository: Repository, now_ms: int) -> Basis | None:
+    def _basis(self, repository: Repository, own: list[BackupId], state: ScheduleState) -> Basis | None:
         """Return what the next backup builds on; None if it must be a full one."""
-        finished = repository.finished()
-        if not finished:
-            return None
-        chain = [backup for backup in finished if backup.chain == finished[-1].chain]
-        # Rounded to the nearest backup, since an id is a little later than the start of its attempt.
-        if (now_ms - chain[0].created_ms) / 1000 + self._config.interval_s / 2 >= self._config.full_interval_s:
+        chain = chain_to_continue(repository.finished(), own)
+        if not chain:
             return None
         try:
+            basis = repository.manifest(chain[-1]).basis
+            if self._is_full_due(chain[0].created_ms, state.attempted_ms):
+                return None
             repository.spot_check(chain)
-            return repository.manifest(chain[-1]).basis
+        except AccessDeniedError:
+            raise
         except BackupError as error:
+            # A full backup is the worst answer to throttling; but one unreadable file must not stop the schedule.
+            if isinstance(error, StorageUnavailableError) and not state.failure:
+                raise
             _log.warning("backup.chain.abandoned", why=str(error))
             return None
+        return basis
+
+    def _is_full_due(self, full_ms: int, now_ms: int) -> bool:
+        # Rounded to the nearest backup, since an id is a little later than the start of its attempt.
+        return (now_ms - full_ms) / 1000 + self._config.interval_s / 2 >= self._config.full_interval_s
+
+    async def _write_without_reading(self, repository: Repository, now_ms: int) -> Manifest:
+        """Take a backup with write-only credentials: the cluster remembers the parent, and cannot check its files."""
+        place = self._config.destination, [key.id for key in repository.keys]
+        basis, full_ms = None, now_ms
+        if (value := await self._store.get(_PARENT)) is not None:
+            parent = msgspec.json.decode(value.data, type=_Parent)
+            # After a restart the cluster may be a copy, whose original has continued the chain.
+            is_usable = self._has_written and (parent.destination, parent.key_ids) == place
+            if is_usable and not self._is_full_due(parent.full_ms, now_ms):
+                basis, full_ms = parent.basis, parent.full_ms
+        manifest = await self._write(repository, basis)
+        parent = _Parent(*place, now_ms if manifest.parent is None else full_ms, manifest.basis)
+        await self._store.put(_PARENT, msgspec.json.encode(parent))
+        self._has_written = True
+        return manifest
 
     async def _write(self, repository: Repository, basis: Basis | None) -> Manifest:
         writer = BackupWriter(repository)
         try:
-            async with aclosing(capture(self._gateway, self._clock, basis)) as frames:
+            async with aclosing(capture(self._gateway, self._store, self._clock, basis)) as frames:
                 async for frame in frames:
                     if isinstance(frame, Begin) and frame.why_full:
                         _log.warning("backup.chain.abandoned", why=frame.why_full)

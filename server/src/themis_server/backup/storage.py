@@ -6,7 +6,7 @@ from typing import Protocol
 
 
 class Storage(Protocol):
-    """Files by relative path. Calls block, may come from several threads, and raise `BackupError`."""
+    """Files by relative path. Calls block, may come from several threads, and raise `StorageError`."""
 
     @property
     def location(self) -> str:

@@ -20,6 +20,8 @@ class Begin(msgspec.Struct, array_like=True, frozen=True, tag="begin"):
     entities: int
     why_full: str = ""
     """Why it is a full backup although it was to build on another."""
+    master_key_id: str = ""
+    """The id that the node's master key would have as a backup key."""
 
 
 class Content(msgspec.Struct, array_like=True, frozen=True, tag="content"):

@@ -8,7 +8,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
 
 from themis_server.backup.encryption import BackupCipher
-from themis_server.backup.errors import BackupError
+from themis_server.backup.errors import AccessDeniedError, BackupError
 from themis_server.backup.manifest import (
     ENCRYPTED_FORMAT,
     PLAINTEXT_FORMAT,
@@ -47,7 +47,7 @@ class BackupWriter:
     def _add(self, frame: Frame) -> None:
         match frame:
             case Begin():
-                if BackupId.parse(frame.id) is None or self._storage.names(f"data/{frame.id}"):
+                if BackupId.parse(frame.id) is None or self._is_taken(frame.id):
                     raise BackupError(f"the backup id {frame.id[:64]!r} is invalid or taken; run the backup again")
                 self._id = frame.id
                 self._storage.write(marker_path(frame.id), b"")
@@ -61,7 +61,7 @@ class BackupWriter:
                     raise BackupError("the files that arrived are not those of the manifest")
                 self._write_manifest(frame.manifest)
                 self._manifest = frame.manifest
-                self._storage.delete(marker_path(self._id))
+                self._repository.mark_complete(self._id)
             case Failure():
                 raise BackupError(frame.detail)
 
@@ -79,6 +79,12 @@ class BackupWriter:
         if self._id and self._manifest is None:
             with suppress(BackupError):  # the caller reports the first error, and what remains is marked as incomplete
                 self._repository.discard(self._id)
+
+    def _is_taken(self, backup: str) -> bool:
+        try:
+            return bool(self._storage.names(f"data/{backup}"))
+        except AccessDeniedError:  # write-only credentials; only two increments in the same millisecond can collide
+            return False
 
     def _write(self, content: Content) -> None:
         if File.of(content.file.number, content.data) != content.file:

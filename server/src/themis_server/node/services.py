@@ -301,7 +301,14 @@ def build_services(components: Components) -> Services:
         InfluxqlHandlers(
             components.freshness, gateway.access, clock, auto_create_collections=config.catalog.auto_create_collections
         ),
-        BackupHandlers(gateway, Restorer(gateway, changes, components.store, clock), components.store, config, clock),
+        BackupHandlers(
+            gateway,
+            Restorer(gateway, changes, components.store, clock),
+            components.store,
+            config,
+            clock,
+            components.keyring,
+        ),
         ClusterHandlers(me, config.node.cluster, operations, components.tokens, strict_json=limits.strict_json),
     )
     handlers = {operation: handler for family in families for operation, handler in family.handlers().items()}
@@ -338,7 +345,7 @@ def build_services(components: Components) -> Services:
     }
     if config.backup.destination:
         jobs["backups"] = BackupSchedule(
-            me, config.backup, gateway, components.store, clock, components.instruments
+            me, config.backup, gateway, components.store, clock, components.instruments, components.keyring
         ).run
     columns = DerivedFileRecovery(
         data.columns, components.state, _local_shards(components, data.local_state).generations

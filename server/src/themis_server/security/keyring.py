@@ -7,6 +7,7 @@ recovery key's X25519 public key, so the recovery key itself can stay offline wh
 from __future__ import annotations
 
 import secrets
+from collections.abc import Callable
 from pathlib import Path
 from typing import Final, Literal, Self
 
@@ -126,6 +127,10 @@ class Keyring:
     def is_rotating(self) -> bool:
         """Whether it has other data keys than the newest."""
         return len(self._content.data_keys) > 1
+
+    def master_key_fingerprint(self, fingerprint: Callable[[bytes], str]) -> str:
+        """Apply a one-way function to the master key; "" while recovering."""
+        return "" if self._master_key is None else fingerprint(self._master_key)
 
     def is_master_key(self, key: bytes) -> bool:
         """Whether `key` wraps the data keys now."""

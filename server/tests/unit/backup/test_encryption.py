@@ -25,6 +25,7 @@ from themis_server.backup.manifest import Manifest, add_header
 from themis_server.backup.repository import open_repository
 from themis_server.backup.schedule import BackupSchedule, schedule_state
 from themis_server.backup.stream import Frame
+from themis_server.backup.verification import verify_backups
 from themis_server.config import Backup, Encryption
 from themis_server.config.backup_sections import check_backup
 from themis_server.observability.instruments import Instruments
@@ -155,7 +156,7 @@ async def test_tampering_is_found_and_leaves_the_live_data_alone(kind: str, chai
     tamper, message = _TAMPERING[kind]
     tamper(chain)
     repository = open_repository(str(chain.folder), [KEY])
-    assert message in str(repository.verify([id_of(chain.last)]))
+    assert message in str(verify_backups(repository, [id_of(chain.last)]))
     async with InProcess() as node:
         await put(node, 1, b'{"v":"live"}')
         with pytest.raises(BackupError, match=message):

@@ -18,7 +18,9 @@ from themis_server.backup.errors import BackupError
 from themis_server.backup.manifest import Manifest, add_header, encode_manifest, split_header
 from themis_server.backup.plan import Selection, plan_restore
 from themis_server.backup.repository import Repository, open_repository
+from themis_server.backup.retention import Retention
 from themis_server.backup.stream import Content, Failure
+from themis_server.backup.verification import verify_backups
 from themis_server.backup.writer import BackupWriter
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
@@ -45,7 +47,7 @@ async def test_verify_finds_a_flipped_bit_in_any_file_and_any_missing_file(
     async with InProcess() as node:
         full = await _next(node, repository)
         last = await _next(node, repository, await _next(node, repository, full))
-    assert list(repository.verify([id_of(last)]).values()) == [[], [], []]
+    assert list(verify_backups(repository, [id_of(last)]).values()) == [[], [], []]
     files = _files(tmp_path)
     assert len(files) == 12
     for path, data in files.items():
@@ -55,8 +57,9 @@ async def test_verify_finds_a_flipped_bit_in_any_file_and_any_missing_file(
                 path.unlink()
             else:
                 path.write_bytes(damaged)
-            faults = repository.verify(repository.finished())
-            assert faults[last.id], (path, damaged)
+            faults = verify_backups(repository, repository.finished())
+            is_needed = path.name != "00000000" or path.parent.name == last.id
+            assert bool(faults[last.id]) == is_needed, (path, damaged)
             assert str(path) in str(faults)
         path.write_bytes(data)
 
@@ -88,10 +91,10 @@ async def test_nothing_builds_on_a_broken_chain(repository: Repository) -> None:
     async with InProcess() as node:
         full = await _next(node, repository)
         last = await _next(node, repository, full)
-    assert repository.next_basis() == last
+    assert repository.checked_parent(repository.finished()[-1]) == last
     repository.storage.delete(f"manifests/{full.id}")
     with pytest.raises(BackupError, match="take a full backup"):
-        repository.next_basis()
+        repository.checked_parent(repository.finished()[-1])
     with pytest.raises(BackupError, match="is missing"):
         plan_restore(repository, id_of(last), Selection())
 
@@ -105,9 +108,9 @@ async def test_nothing_builds_on_a_chain_with_any_damaged_or_missing_file(
         for harm, fault in ((partial(path.write_bytes, data + b"!"), "is damaged"), (path.unlink, "is missing")):
             harm()
             with pytest.raises(BackupError, match=f"{path.name} {fault}.*take a full backup"):
-                repository.next_basis()
+                repository.checked_parent(repository.finished()[-1])
         path.write_bytes(data)
-    assert repository.next_basis() == last
+    assert repository.checked_parent(repository.finished()[-1]) == last
 
 
 async def test_an_interrupted_backup_is_never_taken_for_a_whole_one(repository: Repository, tmp_path: Path) -> None:
@@ -132,7 +135,7 @@ async def test_an_interrupted_backup_is_never_taken_for_a_whole_one(repository: 
         killed.add(frame)
     finished, incomplete = repository.survey()
     assert (finished, len(incomplete)) == ([id_of(good)], 1)
-    assert repository.next_basis() == good
+    assert repository.checked_parent(repository.finished()[-1]) == good
     killed.close()
 
 
@@ -159,15 +162,15 @@ async def test_a_disk_that_fills_up_at_any_write_harms_nothing(
 
 
 async def test_expiry_keeps_what_any_time_since_the_limit_needs(tmp_path: Path) -> None:
-    for limit, expected in enumerate([0, 0, 0, 3, 3, 5, 5]):
+    for limit, expected in enumerate([0, 0, 0, 3, 3, 5]):
         repository, manifest, taken = open_repository(str(tmp_path / str(limit))), None, []
         async with InProcess() as node:
             for is_full in (True, False, False, True, False, True):
                 manifest = await _next(node, repository, None if is_full else manifest)
                 taken.append(id_of(manifest))
-        assert repository.expire(taken[0].created_ms + 1000 * limit + 1) == taken[:expected]
+        assert Retention(5 - limit, 1).expire(repository, manifest) == taken[:expected]
         assert repository.survey() == (taken[expected:], [])
-        assert not any(repository.verify(repository.finished()).values())
+        assert not any(verify_backups(repository, repository.finished()).values())
         assert len(repository.storage.names("data")) == len(taken) - expected
 
 

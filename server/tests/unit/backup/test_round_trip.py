@@ -123,7 +123,7 @@ async def test_writes_and_drops_during_a_backup_are_not_in_it_and_its_chunks_are
     async with InProcess() as node:
         await _fill(node, 200)
         chunks = []
-        async for frame in capture(node.gateway, node.clock, None, CHUNK_BYTES):
+        async for frame in capture(node.gateway, node.store, node.clock, None, CHUNK_BYTES):
             await _fill(node, 3, b'{"new":true}')
             if isinstance(frame, Content) and frame.file.number:
                 chunks.append(decode_chunk(frame.data).entities)

@@ -22,7 +22,7 @@ async def frames_of(node: InProcess, previous: Manifest | None = None) -> list[F
     """Return the frames of a backup with tiny chunks, taken a second after the last."""
     node.clock.advance(1)
     basis = None if previous is None else previous.basis
-    return [frame async for frame in capture(node.gateway, node.clock, basis, CHUNK_BYTES)]
+    return [frame async for frame in capture(node.gateway, node.store, node.clock, basis, CHUNK_BYTES)]
 
 
 def store(repository: Repository, frames: list[Frame]) -> Manifest:

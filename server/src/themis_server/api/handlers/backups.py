@@ -9,6 +9,7 @@ from functools import partial
 
 import msgspec
 from aiohttp.http import HttpVersion11
+from msgspec.structs import replace
 
 from themis_server._generated import models
 from themis_server.api.call import Call
@@ -17,25 +18,34 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.backup.capture import capture
 from themis_server.backup.chunks import decode_json
+from themis_server.backup.encryption import master_key_id
 from themis_server.backup.errors import BackupError
+from themis_server.backup.lineage_store import load_lineage
 from themis_server.backup.manifest import Basis
 from themis_server.backup.plan import Plan
 from themis_server.backup.restore import Restorer
 from themis_server.backup.schedule import request_backup, schedule_state
-from themis_server.backup.stream import Failure, encode_frame
+from themis_server.backup.stream import Begin, Failure, encode_frame
 from themis_server.clock import Clock
 from themis_server.config import Config
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
 from themis_server.metadata.store import MetadataStore
+from themis_server.security.keyring import Keyring
 
 
 class BackupHandlers:
     """Serves backups and restores."""
 
     def __init__(
-        self, gateway: Gateway, restorer: Restorer, store: MetadataStore, config: Config, clock: Clock
+        self,
+        gateway: Gateway,
+        restorer: Restorer,
+        store: MetadataStore,
+        config: Config,
+        clock: Clock,
+        keyring: Keyring | None,
     ) -> None:
         self._store = store
         self._config = config.backup
@@ -43,6 +53,7 @@ class BackupHandlers:
         self._gateway = gateway
         self._restorer = restorer
         self._clock = clock
+        self._keyring = keyring
 
     def handlers(self) -> Mapping[str, Handler]:
         """Return operationId -> handler."""
@@ -77,7 +88,10 @@ class BackupHandlers:
             for one in state.recent
         ]
         interval_s = self._config.interval_s if self._config.destination else None
-        body = models.BackupSchedule(interval_s=interval_s, failure=state.failure or None, items=items)
+        lineage = list(map(str, (await load_lineage(self._store)).lineage.ends))
+        body = models.BackupSchedule(
+            interval_s=interval_s, failure=state.failure or None, items=items, lineage=lineage or None
+        )
         return msgspec.json.encode(body)
 
     async def back_up(self, call: Call) -> Response:
@@ -100,12 +114,14 @@ class BackupHandlers:
         return response
 
     async def _stream(self, call: Call, basis: Basis | None, send: Callable[[bytes], Awaitable[None]]) -> bool:
+        key_id = master_key_id(self._keyring)
         try:
             try:
-                async with aclosing(capture(self._gateway, self._clock, basis)) as frames:
+                async with aclosing(capture(self._gateway, self._store, self._clock, basis)) as frames:
                     async for frame in frames:
                         await call.recheck()
-                        await send(encode_frame(frame))
+                        sent = replace(frame, master_key_id=key_id) if isinstance(frame, Begin) else frame
+                        await send(encode_frame(sent))
             except (ThemisServerError, BackupError) as error:
                 await send(encode_frame(Failure(str(error))))
         except ConnectionError:

@@ -11,6 +11,7 @@ quotas.py    subcommands for quotas
 audit.py     subcommands that read and verify the audit log
 encryption.py  subcommands that report on encryption at rest and rotate keys
 backup.py    subcommands for backups
+backup_choice.py  which backup a restore takes
 backup_keys.py  their flags for keys
 certs.py     subcommands that issue certificates (offline)
 confirmation.py  --yes, and the question that it skips

@@ -1,29 +1,40 @@
-"""`themis-admin backup`: create, list, verify and restore. The files are read and written here, never by a node."""
+"""`themis-admin backup`: the commands for backups. The files are read and written here, never by a node."""
 
 from __future__ import annotations
 
 import argparse
+import heapq
 import re
 import sys
 import time
 from collections.abc import Sequence
 from contextlib import closing, suppress
 from datetime import UTC, datetime
+from functools import partial
 from typing import Any, Final
 
 from themis_server.backup.chunks import encode_json
-from themis_server.backup.errors import BackupError, BackupKeyError, DamagedBackupError
-from themis_server.backup.manifest import BackupId, Manifest
+from themis_server.backup.encryption import MASTER_KEY_WARNING
+from themis_server.backup.errors import (
+    AccessDeniedError,
+    BackupError,
+    BackupKeyError,
+    DamagedBackupError,
+    StorageError,
+    StorageUnavailableError,
+)
+from themis_server.backup.history import chain_to_continue, find_histories
+from themis_server.backup.manifest import BackupId, File, Manifest
 from themis_server.backup.repository import Repository, open_repository
 from themis_server.backup.stream import Begin, Content, read_frames
 from themis_server.backup.writer import BackupWriter
+from themis_server.cli.admin.backup_choice import choose_backup, format_time, named_history
 from themis_server.cli.admin.backup_keys import load_keys, with_remedy
 from themis_server.cli.admin.client import AdminError, Client, ResponseError, UnreachableError
 from themis_server.cli.admin.confirmation import confirm
 from themis_server.cli.admin.output import Column, render, table
+from themis_server.clock import SystemClock
 
-GAP_MAX_S: Final = 60
-"""A backup that is this much older than the requested time is restored without a question."""
 _CHOOSE_ANOTHER: Final = "`themis-admin backup verify` shows the intact backups, and --backup ID restores one"
 _RETRYABLE: Final = (429, 503, 504)
 _RETRY_FOR_S: Final = 60.0
@@ -41,9 +52,11 @@ _COLUMNS: Final = (
     Column("ENTITIES", lambda row: row.get("entities")),
     Column("BYTES", lambda row: row.get("size_bytes")),
     Column("KEY", lambda row: row.get("key_id")),
+    Column("CLUSTER", lambda row: row.get("cluster"), wide=True),
     Column("PARENT", lambda row: row.get("parent"), wide=True),
     Column("RELEASE", lambda row: row.get("release"), wide=True),
 )
+_HISTORY: Final = Column("HISTORY", lambda row: ",".join(row["histories"]) or None)
 
 
 class _Progress:
@@ -64,16 +77,24 @@ def create(client: Client, options: argparse.Namespace) -> int:
     repository = open_repository(options.destination, load_keys(options))
     if len(repository.keys) > 1:
         raise AdminError(f"a backup is encrypted with one key, but {len(repository.keys)} were given")
-    previous = repository.next_basis() if options.incremental else None
-    if options.incremental and previous is None:
-        _say("this is a full backup: there is no earlier one")
     try:
+        previous = _parent(client, repository) if options.incremental else None
         manifest = _receive(client, repository, b"" if previous is None else encode_json(previous.basis))
     except UnreachableError as error:
         raise AdminError(f"no backup was taken: {str(error).removesuffix('; the outcome is unknown')}") from error
     row = _describe(repository, manifest)
     _print(options, row, [row])
     return 0
+
+
+def _parent(client: Client, repository: Repository) -> Manifest | None:
+    try:
+        if chain := chain_to_continue(repository.finished(), _lineage_ends(client)):
+            return repository.checked_parent(chain[-1])
+        _say("this is a full backup: there is no earlier one")
+    except AccessDeniedError as error:
+        _say(f"this is a full backup: {error}")
+    return None
 
 
 def request(client: Client, options: argparse.Namespace) -> int:
@@ -94,6 +115,8 @@ def _receive(client: Client, repository: Repository, basis: bytes) -> Manifest:
             writer.add(frame)
             if isinstance(frame, Begin):
                 total = frame.entities
+                if repository.keys and repository.keys[0].id == frame.master_key_id:
+                    _say(f"warning: {MASTER_KEY_WARNING}")
                 if frame.why_full:
                     _say(f"this is a full backup: {frame.why_full}")
             elif isinstance(frame, Content):
@@ -103,7 +126,7 @@ def _receive(client: Client, repository: Repository, basis: bytes) -> Manifest:
 
 
 def list_backups(options: argparse.Namespace) -> int:
-    """List the backups at a destination, as their manifests describe them."""
+    """List the backups at a destination, each history in the order in which they were taken."""
     repository = open_repository(options.destination, load_keys(options))
     finished, incomplete = repository.survey()
     if not finished and not incomplete:
@@ -114,34 +137,60 @@ def list_backups(options: argparse.Namespace) -> int:
             row = _describe(repository, repository.manifest(backup))
         except BackupKeyError as error:
             row = _row(backup, "plaintext" if error.key_id is None else "locked") | {"key_id": error.key_id}
-        except BackupError as error:
+        except DamagedBackupError as error:
             _say(str(error))
             row = _row(backup, "damaged")
-        if row.get("parent") and rows.get(row["parent"], {}).get("state") != "complete":
-            row["state"] = "damaged"
+        except StorageUnavailableError:
+            raise
+        except StorageError as error:
+            _say(str(error))
+            row = _row(backup, "unreadable")
+        if row.get("parent") and (state := rows.get(row["parent"], {}).get("state")) != "complete":
+            row["state"] = "unreadable" if state == "unreadable" else "damaged"
         rows[str(backup)] = row
-    items = [rows[backup] for backup in sorted(rows)]
+    histories = find_histories(repository, finished)
+    names: dict[str, list[str]] = {}
+    for history in histories:
+        for backup in history.backups:
+            names.setdefault(str(backup), []).append(history.name)
+    order = heapq.merge(names, sorted(rows.keys() - names.keys()))
+    items = [rows[key] | {"histories": names.get(key, [])} for key in order]
+    columns = (*_COLUMNS, _HISTORY) if len(histories) > 1 else _COLUMNS
+    sys.stdout.write(render({"items": items}, options.output, lambda wide: table(items, columns, wide=wide)))
+    return 0
+
+
+def delete(options: argparse.Namespace) -> int:
+    """Delete the backups that belong to one history and to no other."""
+    repository = open_repository(options.destination, load_keys(options))
+    histories = find_histories(repository, _candidates(repository, None))
+    history = named_history(histories, options.history)
+    backups = set(history.backups).difference(*[other.backups for other in histories if other is not history])
+    confirm(options, f"Delete {len(backups):,} backups of history {history.name}, the last being {history.head}?")
+    repository.delete(backups)
+    items = [_row(backup, "deleted") for backup in history.backups if backup in backups]
     _print(options, {"items": items}, items)
     return 0
 
 
 def verify(options: argparse.Namespace) -> int:
     """Check every file of the backups at a destination; return 1 if any is damaged, missing or cannot be checked."""
+    from themis_server.backup.verification import verify_backups  # slow to import, and only needed here
+
     repository = open_repository(options.destination, load_keys(options))
-    faults = repository.verify(_candidates(repository, options.backup))
+    faults = verify_backups(repository, _candidates(repository, options.backup))
     items = [{"id": key, "state": _state(found), "faults": list(map(_explain, found))} for key, found in faults.items()]
     columns = (Column("BACKUP", lambda row: row["id"]), Column("STATE", lambda row: row["state"]))
     sys.stdout.write(render({"items": items}, options.output, lambda wide: table(items, columns, wide=wide)))
-    for found in faults.values():
-        for fault in found:
-            _say(_explain(fault))
+    for message in dict.fromkeys([_explain(fault) for found in faults.values() for fault in found]):
+        _say(message)
     return int(any(faults.values()))
 
 
 def _state(faults: Sequence[BaseException]) -> str:
     if not faults:
         return "intact"
-    return "unverified" if isinstance(faults[0], BackupKeyError) else "damaged"
+    return "damaged" if any([isinstance(fault, DamagedBackupError) for fault in faults]) else "unverified"
 
 
 def _explain(fault: BaseException) -> str:
@@ -155,7 +204,7 @@ def restore(client: Client, options: argparse.Namespace) -> int:
     if options.new_name is not None and options.collection is None:
         raise AdminError("--as needs --collection")
     repository = open_repository(options.destination, load_keys(options))
-    backup = _choose(_candidates(repository, options.backup), options)
+    backup = _choose(client, repository, options)
     selection = Selection(options.collection, options.new_name, options.without_expiry)
     try:
         plan, chunks, notes = plan_restore(repository, backup, selection)
@@ -169,6 +218,10 @@ def restore(client: Client, options: argparse.Namespace) -> int:
         confirm(options, f"Replace existing data with that of backup {backup}?", scripts_need_yes=False)
     path, body = f"/api/admin/restores?overwrite={str(options.overwrite).lower()}", encode_json(plan)
     client.get("/version")  # a wrong endpoint fails at once; from here on, a node that is down is waited for
+    try:
+        _check_files(repository, [source for files in chunks for source in files])
+    except DamagedBackupError as error:
+        raise AdminError(f"{error}; nothing was changed; {_CHOOSE_ANOTHER}") from None
     status = _send(client, f"{path}&first=true", body)
     _say(f"{'resuming the restore of' if any(status['chunks']) else 'restoring'} backup {backup}")
     for note in notes:
@@ -232,26 +285,26 @@ def _candidates(repository: Repository, wanted: str | None) -> list[BackupId]:
     return found
 
 
-def _choose(backups: Sequence[BackupId], options: argparse.Namespace) -> BackupId:
-    """Return the newest backup that has no write made after --to."""
-    wanted: datetime | None = options.to
-    if wanted is None:
-        return backups[-1]
-    earlier = [backup for backup in backups if backup.time <= wanted]
-    if not earlier:
-        raise AdminError(f"no backup is as old as {_time(wanted)}; the oldest is of {_time(backups[0].time)}")
-    gap = wanted - earlier[-1].time
-    _say(
-        f"the last backup before {_time(wanted)} is of {_time(earlier[-1].time)}: "
-        f"the writes of the {gap.total_seconds():,.1f} s in between will be missing"
-    )
-    if gap.total_seconds() > GAP_MAX_S and not options.accept_gap:
-        if sys.stdin.isatty():
-            _say("restore it anyway? [y/N]")
-            if sys.stdin.readline().strip().lower() in ("y", "yes"):
-                return earlier[-1]
-        raise AdminError(f"the gap is above {GAP_MAX_S} s, so nothing was restored; pass --accept-gap to accept it")
-    return earlier[-1]
+def _choose(client: Client, repository: Repository, options: argparse.Namespace) -> BackupId:
+    if options.backup is not None and options.history is not None:
+        raise AdminError("--backup names one backup, so leave out --history")
+    finished = _candidates(repository, options.backup)
+    if options.backup is not None:
+        return finished[0]
+    histories = find_histories(repository, finished)
+    return choose_backup(histories, options, partial(_lineage_ends, client), SystemClock().unix_ms())
+
+
+def _lineage_ends(client: Client) -> list[BackupId]:
+    return list(filter(None, map(BackupId.parse, client.get("/api/admin/backups").get("lineage") or ())))
+
+
+def _check_files(repository: Repository, files: Sequence[tuple[str, File]]) -> None:
+    """Read all files of a restore, so that damage is found before the cluster is changed."""
+    progress = _Progress()
+    for count, read in enumerate(repository.read_ahead(files), 1):
+        read.result()
+        progress.show(f"checked {count:,} of {len(files):,} files")
 
 
 def _send(client: Client, path: str, body: bytes) -> Any:
@@ -273,25 +326,20 @@ def _send(client: Client, path: str, body: bytes) -> Any:
 
 
 def _row(backup: BackupId, state: str) -> dict[str, Any]:
-    return {"id": str(backup), "taken_at": _time(backup.time), "state": state}
+    return {"id": str(backup), "taken_at": format_time(backup.time), "state": state}
 
 
 def _describe(repository: Repository, manifest: Manifest) -> dict[str, Any]:
-    backup = BackupId.parse(manifest.id)
-    assert backup is not None
-    return _row(backup, "complete") | {
+    return _row(manifest.backup_id, "complete") | {
         "kind": "full" if manifest.parent is None else "incremental",
         "parent": manifest.parent,
+        "cluster": manifest.cluster,
         "release": manifest.release,
         "collections": len(manifest.collections),
         "entities": sum([collection.entities for collection in manifest.collections]),
         "size_bytes": manifest.size_bytes,
         "key_id": repository.key_id(manifest.id),
     }
-
-
-def _time(moment: datetime) -> str:
-    return moment.astimezone(UTC).isoformat(timespec="milliseconds").replace("+00:00", "Z")
 
 
 def _print(options: argparse.Namespace, document: object, rows: Sequence[dict[str, Any]]) -> None:

@@ -22,6 +22,7 @@ from themis_server.cli.admin import (
     resharding,
     trust,
 )
+from themis_server.cli.admin.backup_choice import GAP_MAX_S
 from themis_server.cli.admin.backup_keys import add_key_flags, with_remedy
 from themis_server.cli.admin.client import AdminError, Client, TlsFiles
 from themis_server.cli.admin.confirmation import add_yes_flag
@@ -297,13 +298,17 @@ def _add_backups(commands: _Actions) -> None:
     listing = add_offline("list", "list the backups at a destination", backup.list_backups)
     verify = add_offline("verify", "check every file of the backups at a destination", backup.verify)
     restore = _add_api_command(actions, "restore", "restore a backup, or resume its restore", backup.restore)
-    for command in (create, listing, verify, restore):
+    delete = add_yes_flag(add_offline("delete", "delete the backups of one history", backup.delete))
+    for command in (delete, restore):
+        summary = "a history as `list` names it, or the id of its cluster"
+        command.add_argument("--history", metavar="NAME", required=command is delete, help=summary)
+    for command in (create, listing, verify, restore, delete):
         command.add_argument("destination", metavar="DESTINATION", help="folder on this machine, or s3://BUCKET/PREFIX")
         add_key_flags(command, is_reading=command is not create)
     create.add_argument("--incremental", action="store_true", help="store only the changes since the last backup")
     verify.add_argument("--backup", metavar="ID", help="check only this backup and those that it builds on")
     which = restore.add_mutually_exclusive_group()
-    which.add_argument("--backup", metavar="ID", help="restore this backup (default: the newest)")
+    which.add_argument("--backup", metavar="ID", help="restore this backup (default: the last one taken)")
     which.add_argument(
         "--to",
         metavar="TIME",
@@ -311,7 +316,7 @@ def _add_backups(commands: _Actions) -> None:
         help="restore the last backup before this time, which is local unless it has an offset",
     )
     restore.add_argument(
-        "--accept-gap", action="store_true", help=f"accept a backup more than {backup.GAP_MAX_S} s older than --to"
+        "--accept-gap", action="store_true", help=f"accept a backup more than {GAP_MAX_S} s older than --to"
     )
     restore.add_argument("--collection", metavar="NAMESPACE/NAME", help="restore only this collection")
     restore.add_argument("--as", dest="new_name", metavar="NAME", help="give that collection another name")

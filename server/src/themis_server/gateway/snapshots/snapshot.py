@@ -102,6 +102,15 @@ class Snapshot:
         shard = self._captured[shard_id]
         return shard.horizon - 1 <= since <= shard.version
 
+    def horizon(self, shard_id: str) -> int:
+        """Return the version from which the events of a shard are retained."""
+        return self._captured[shard_id].horizon
+
+    async def event_versions(self, shard_id: str, since: int) -> list[int]:
+        """Return the versions of the next page of a shard's events above `since`, up to its last version."""
+        page = await self._shards.snapshot_events(shard_id, since, self.consistency)
+        return [version for version, _ in page if version <= self.versions[shard_id]]
+
     async def events(self, shard_id: str, since: int) -> AsyncIterator[list[tuple[int, events.Event]]]:
         """Yield a shard's events above version `since` in order, as pages of (version, event).
 

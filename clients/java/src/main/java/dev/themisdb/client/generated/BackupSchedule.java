@@ -14,21 +14,39 @@ import org.jspecify.annotations.Nullable;
  * @param intervalS the time between backups; absent if this node has no schedule; null if absent
  * @param failure the node and the reason, if the last attempt failed; null if absent
  * @param items the last backups, newest first. Some may have expired
+ * @param lineage the last backup of each chain that the cluster has begun, scheduled or not, oldest
+ *     first; up to 500; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record BackupSchedule(
     @JsonProperty("interval_s") @Nullable Integer intervalS,
     @Nullable String failure,
-    @JsonProperty(value = "items", required = true) List<ScheduledBackup> items) {
+    @JsonProperty(value = "items", required = true) List<ScheduledBackup> items,
+    @Nullable List<String> lineage) {
   /**
    * Checks what must be there, and copies the lists.
    *
    * @param intervalS the time between backups; absent if this node has no schedule; null if absent
    * @param failure the node and the reason, if the last attempt failed; null if absent
    * @param items the last backups, newest first. Some may have expired
+   * @param lineage the last backup of each chain that the cluster has begun, scheduled or not,
+   *     oldest first; up to 500; null if absent
    */
   public BackupSchedule {
     items = List.copyOf(items);
+    lineage = lineage == null ? null : List.copyOf(lineage);
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param intervalS the time between backups; absent if this node has no schedule; null if absent
+   * @param failure the node and the reason, if the last attempt failed; null if absent
+   * @param items the last backups, newest first. Some may have expired
+   */
+  public BackupSchedule(
+      @Nullable Integer intervalS, @Nullable String failure, List<ScheduledBackup> items) {
+    this(intervalS, failure, items, null);
   }
 }
