@@ -518,7 +518,8 @@ paths:
       summary: Apply all of some writes, or none.
       description: |
         The writes are applied only if every `if_match` holds; otherwise the error is transaction_conflict. Each URN may
-        occur once. Deleting a missing entity without `if_match` succeeds; patching one fails with entity_not_found. An
+        occur once, unless `mode` is `sequential`.
+        Deleting a missing entity without `if_match` succeeds; patching one fails with entity_not_found. An
         invalid operation fails the whole request, and `pointer` names it. A transaction that writes also creates the
         missing collections in which it only checks or deletes, in order to lock those keys.
 
@@ -5895,9 +5896,20 @@ components:
       properties:
         operations:
           type: array
-          description: One operation per entity.
+          description: One operation per entity, or the steps of a sequential transaction.
           maxItems: 20000
           items: {$ref: '#/components/schemas/TransactionOperation'}
+        mode:
+          description: How the operations relate to each other; by default `simultaneous`. All nodes must run release 0.5.
+          $ref: '#/components/schemas/TransactionMode'
+    TransactionMode:
+      type: string
+      enum: [simultaneous, sequential, collapsed]
+      description: >-
+        With `simultaneous` the order is irrelevant, and deletes cascade after all operations. With `sequential` each
+        operation takes effect in turn, with its defaults and cascades, and a URN may recur; `if_match` refers to the
+        version before the transaction, and the results to that after it. `collapsed` is `simultaneous` for the net
+        writes of steps that are too many to send, and fails with transaction_too_large where their order may matter.
     TransactionOperation:
       type: object
       description: What a transaction does with one entity. A member that the operation does not take is an error.

@@ -107,7 +107,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("columns of a primary key", "CollectionSchemaChange/primary_key/maxItems"),
         Limit("foreign keys of a schema", "api.foreign_keys:FOREIGN_KEYS_MAX"),
         Limit("fields of a foreign key", "api.foreign_keys:FOREIGN_KEY_FIELDS_MAX"),
-        Limit("levels of a cascading delete", "gateway.foreign_keys.constraint:CASCADE_DEPTH_MAX"),
+        Limit("levels of a cascading delete", "gateway.foreign_keys.violations:CASCADE_DEPTH_MAX"),
         Limit("checks of a schema", "api.handlers.schemas:_CHECKS_MAX"),
         Limit("one check", "query.check_constraints:TEXT_MAX", "characters"),
         Limit(

@@ -1,7 +1,7 @@
 /** Adds the entity's name, which only the client knows, to server errors. */
 
 import type { Address } from "./addresses.js";
-import { type ApiError, DuplicateKeyError, EntityNotFoundError, PreconditionFailedError } from "./errors.js";
+import { ApiError, DuplicateKeyError, PreconditionFailedError } from "./errors.js";
 
 /** What an insert throws for the error of its conditional write. */
 export function asDuplicateKey(error: unknown, collection: string, key: string): unknown {
@@ -10,13 +10,15 @@ export function asDuplicateKey(error: unknown, collection: string, key: string):
     : error;
 }
 
-/** An error that there is no entity, with `users/alice` for its URN. */
+/** An error about an entity, with `users/alice` for its URN or UUID. */
 export function withName(error: unknown, { urn, name }: Address): unknown {
-  if (!(error instanceof EntityNotFoundError) || name === null) {
+  if (!(error instanceof ApiError) || name === null) {
     return error;
   }
-  const detail = error.detail.replace(urn.toString(), () => `${urn.collection}/${name}`);
-  return new EntityNotFoundError(factsOf(error, { detail }));
+  const label = (): string => `${urn.collection}/${name}`;
+  const detail = error.detail.replace(urn.toString(), label).replace(`${urn.collection}/${urn.uuid}`, label);
+  const kind = error.constructor as typeof ApiError;
+  return detail === error.detail ? error : new kind(factsOf(error, { detail }));
 }
 
 function factsOf(

@@ -19,7 +19,7 @@ import { ApiError, ModelMismatchError, TransactionConflictError, TransactionEnde
 import { newUuid } from "./ids.js";
 import { decodeJson, EncodedDocument, encodeDocument } from "./json.js";
 import { membersOf, objectOf } from "./merge_patch.js";
-import { asDuplicateKey } from "./named_errors.js";
+import { asDuplicateKey, withName } from "./named_errors.js";
 import type { CallOptions } from "./options.js";
 import { keyHalves } from "./placement.js";
 import { CHECKS_MAX, type CommitOperation, labelOf, localError, TransactionBuffer } from "./transaction_buffer.js";
@@ -159,7 +159,7 @@ export class Attempt {
     await Promise.all(this.#running);
     const operations = this.#buffer.operations();
     try {
-      await this.#send(operations);
+      await this.#commit(operations);
     } catch (error) {
       this.#commitError = error;
       this.#forgetModels(error);
@@ -187,7 +187,7 @@ export class Attempt {
     const checks = this.#buffer.checks();
     try {
       for (let start = 0; checks.length > 1 && start < checks.length; start += CHECKS_MAX) {
-        await this.#send(checks.slice(start, start + CHECKS_MAX));
+        await this.#send(checks.slice(start, start + CHECKS_MAX), keyHeader(this.core, undefined));
       }
     } catch (failure) {
       // If the reads cannot be validated, the caller learns more from its own error.
@@ -196,22 +196,43 @@ export class Attempt {
     return null;
   }
 
-  async #send(operations: readonly CommitOperation[]): Promise<void> {
+  async #commit(operations: readonly CommitOperation[]): Promise<void> {
+    const key = keyHeader(this.core, undefined);
+    const mode = this.#buffer.mode();
+    try {
+      await this.#send(mode === "sequential" ? this.#buffer.steps() : operations, key, mode);
+    } catch (error) {
+      if (!(error instanceof ApiError && error.code === "invalid_body" && error.detail.includes("member 'mode'"))) {
+        throw error;
+      }
+      // A cluster with nodes of release 0.4 takes only the net writes.
+      await this.#send(operations, key);
+    }
+  }
+
+  async #send(
+    operations: readonly CommitOperation[],
+    key: Readonly<Record<string, string>>,
+    mode?: string,
+  ): Promise<void> {
     const [first] = operations;
     if (first === undefined) {
       return;
     }
     const operation = OPERATIONS.commitTransaction;
-    const key = keyHeader(this.core, undefined);
+    const head = mode === undefined ? "" : `"mode":"${mode}",`;
     const answer = await perform(this.core, {
       operation,
       target: operation.path,
       ...limitsOf(this.core, this.#options),
       headers: { "Content-Type": "application/json", ...key },
-      body: `{"operations":[${operations.map(({ encoded }) => encoded).join(",")}]}`,
+      body: `{${head}"operations":[${operations.map(({ encoded }) => encoded).join(",")}]}`,
       // The shard of the first operation holds the commit record, so its leader saves a hop.
       hash: keyHalves(first.urn.uuid),
       repeatable: "Idempotency-Key" in key,
+    }).catch((error: unknown) => {
+      const address = error instanceof ApiError ? this.#buffer.address(error.problem["urn"]) : undefined;
+      throw address === undefined ? error : withName(error, address);
     });
     const { items } = decoded(this.core, answer, isTransactionResponse, "transaction response");
     if (items.length !== operations.length) {

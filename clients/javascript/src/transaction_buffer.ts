@@ -1,4 +1,4 @@
-/** What a transaction has read and written so far, collapsed to one operation per entity. It does no I/O. */
+/** What a transaction has read and written so far: its steps, and the net write of each entity. It does no I/O. */
 
 import type { Address } from "./addresses.js";
 import { apiError } from "./error_classes.js";
@@ -11,6 +11,7 @@ const WRITES_MAX = 10_000;
 const BYTES_MAX = 8 * 1024 * 1024;
 /** How many entities a commit can check beside those that it writes. */
 export const CHECKS_MAX = 10_000;
+const OPERATIONS_MAX = WRITES_MAX + CHECKS_MAX;
 
 /** One operation of a commit request. */
 export interface CommitOperation {
@@ -38,6 +39,13 @@ export class TransactionBuffer {
   readonly #reads = new Map<string, Read>();
   readonly #writes = new Map<string, Write>();
   #bytes = 0;
+  readonly #named = new Map<unknown, Address>();
+  /** The writes as they were made, until they exceed the limits of a request. */
+  readonly #steps: Write[] = [];
+  #stepBytes = 0;
+  #hasDelete = false;
+  /** Whether cascades or defaults could give the steps another effect than the net writes. */
+  #dependsOnOrder = false;
 
   /** The version that was read: 0 if there was no entity, undefined if it was not read. */
   version(urn: Urn): number | undefined {
@@ -74,6 +82,7 @@ export class TransactionBuffer {
 
   /** A known entity as the transaction sees it. Throws EntityNotFoundError if it was patched but does not exist. */
   document(address: Address): string | null {
+    this.#remember(address);
     const write = this.#writes.get(String(address.urn));
     if (write !== undefined && write.op !== "patch") {
       return write.op === "put" ? write.body : null;
@@ -89,13 +98,13 @@ export class TransactionBuffer {
   }
 
   /** Replaces any earlier write of the entity with a put. */
-  put({ urn, name }: Address, document: string): void {
-    this.#store(urn, "put", document, name ?? this.#writes.get(String(urn))?.name);
+  put(address: Address, document: string): void {
+    this.#store(address, "put", document);
   }
 
   /** Replaces any earlier write of the entity with a delete. */
-  delete({ urn }: Address): void {
-    this.#store(urn, "delete", "");
+  delete(address: Address): void {
+    this.#store(address, "delete", "");
   }
 
   /** Adds a patch. Returns false if the entity must be read first; throws EntityNotFoundError. */
@@ -109,24 +118,43 @@ export class TransactionBuffer {
     if (earlier?.op !== "put") {
       const composed = earlier === undefined ? changes : composePatches(earlier.body, changes);
       if (composed !== null) {
-        this.#store(urn, "patch", composed);
+        this.#store(address, "patch", composed, changes);
         return true;
       }
     }
     if (current === undefined || (this.isPatched(urn) && this.#reads.get(String(urn))?.isRounded === true)) {
       return false;
     }
-    this.put(address, applyPatch(current, changes));
+    this.#store(address, "put", applyPatch(current, changes), changes);
     return true;
   }
 
   /** The writes, then a check for each entity that was only read. Throws TooLargeError. */
   operations(): CommitOperation[] {
-    const checks = this.checks().filter(({ urn }) => !this.#writes.has(String(urn)));
+    const checks = this.#unwritten();
     if (checks.length > CHECKS_MAX) {
       throw tooLarge(checks.length, "entities read but not written", CHECKS_MAX);
     }
     return [...Array.from(this.#writes.values(), (write) => this.#operation(write.urn, write)), ...checks];
+  }
+
+  /** The mode of the commit: `steps` are sent as sequential, `operations` otherwise. */
+  mode(): "sequential" | "collapsed" | undefined {
+    if (!this.#dependsOnOrder) {
+      return undefined;
+    }
+    const count = this.#steps.length + this.#unwritten().length;
+    return count <= OPERATIONS_MAX && this.#stepBytes <= BYTES_MAX ? "sequential" : "collapsed";
+  }
+
+  /** Every write in the order made, then a check for each entity that was only read. */
+  steps(): CommitOperation[] {
+    return [...this.#steps.map((step) => this.#operation(step.urn, step)), ...this.#unwritten()];
+  }
+
+  /** The entity with the URN that an error gives, if the transaction knows it by a name. */
+  address(urn: unknown): Address | undefined {
+    return this.#named.get(urn);
   }
 
   /** A check for each entity that was read. */
@@ -134,7 +162,19 @@ export class TransactionBuffer {
     return Array.from(this.#reads.values(), ({ urn }) => this.#operation(urn));
   }
 
-  #store(urn: Urn, op: Write["op"], body: string, name: string | null = null): void {
+  #unwritten(): CommitOperation[] {
+    return this.checks().filter(({ urn }) => !this.#writes.has(String(urn)));
+  }
+
+  #remember(address: Address): void {
+    if (address.name !== null) {
+      this.#named.set(String(address.urn), address);
+    }
+  }
+
+  /** Sets the net write of an entity; `changes` is the patch that has led to it, if any. */
+  #store(address: Address, op: Write["op"], body: string, changes?: string): void {
+    const { urn } = address;
     const earlier = this.#writes.get(String(urn));
     if (earlier === undefined && this.#writes.size >= WRITES_MAX) {
       throw tooLarge(this.#writes.size + 1, "writes", WRITES_MAX);
@@ -144,14 +184,29 @@ export class TransactionBuffer {
     if (total > BYTES_MAX) {
       throw tooLarge(total, "bytes of documents", BYTES_MAX);
     }
-    this.#writes.set(String(urn), { urn, name, op, body, bytes });
+    const write = { urn, name: op === "put" ? (address.name ?? earlier?.name ?? null) : null, op, body, bytes };
+    this.#writes.set(String(urn), write);
     this.#bytes = total;
+    this.#remember(address);
+    this.#dependsOnOrder ||= changes !== undefined && earlier !== undefined;
+    this.#log(
+      changes === undefined ? write : { urn, name: null, op: "patch", body: changes, bytes: utf8Length(changes) },
+    );
+  }
+
+  #log(step: Write): void {
+    if (this.#steps.length <= OPERATIONS_MAX && this.#stepBytes <= BYTES_MAX) {
+      this.#steps.push(step);
+    }
+    this.#stepBytes += step.bytes;
+    this.#hasDelete ||= step.op === "delete";
+    this.#dependsOnOrder ||= this.#hasDelete && this.#stepBytes > 0;
   }
 
   #operation(urn: Urn, write?: Write): CommitOperation {
     const version = this.version(urn);
     let members = '"op":"check"';
-    if (write !== undefined && !(write.op === "delete" && version === 0)) {
+    if (write !== undefined && !(write.op === "delete" && version === 0 && !this.#dependsOnOrder)) {
       members = `"op":"${write.op}"`;
       members += write.body === "" ? "" : `,"doc":${write.body}`;
       members += write.name === null ? "" : `,"name":${JSON.stringify(write.name)}`;

@@ -40,6 +40,58 @@ cases:
     value: {attempts: 1, results: [null, null, "${with.doc}"]}
   - {call: get, args: {model: document, collection: things, uuid: k}, value: "${with.doc}"}
 
+- name: cascades-and-defaults-apply-step-by-step
+  about: A parent that is deleted and put again has only its later children, and a patch meets the defaults of the put before it.
+  collections: {cards: document}
+  requires: {features: [schemas]}
+  steps:
+  - call: set_schema
+    args: {collection: cards, schema: {properties: {limits: {default: {day: 1}}}}, foreign_keys: [{fields: [account], references: accounts, on_delete: cascade}]}
+    any: true
+  - {query: "INSERT {_key: 'old', account: 'a'} INTO cards", rows: []}
+  - call: transaction
+    args:
+      steps:
+      - {op: put, collection: cards, uuid: before, data: {account: a}}
+      - {op: delete, collection: accounts, uuid: a}
+      - {op: put, collection: accounts, uuid: a, data: {}}
+      - {op: put, collection: cards, uuid: after, data: {account: a}}
+    any: true
+  - call: transaction
+    args: {steps: [{op: put, collection: cards, uuid: patched, data: {}}, {op: patch, collection: cards, uuid: patched, changes: {limits: {week: 5}}}]}
+    any: true
+  - {query: "FOR c IN cards SORT c._key RETURN [c._key, c.limits]", rows: [[after, {day: 1}], [patched, {day: 1, week: 5}]]}
+
+- name: a-server-without-modes-gets-the-net-writes
+  about: Release 0.4 refuses the member mode, and the commit is sent again without it under the same key.
+  faults:
+  - match: {operation: commitTransaction}
+    do: {answer: {status: 400, headers: {Content-Type: application/problem+json}, json: {code: invalid_body, status: 400, detail: "the body has the unknown member 'mode'"}}}
+  steps:
+  - call: transaction
+    args: {steps: [{op: delete, model: document, collection: accounts, uuid: a}, {op: put, model: document, collection: accounts, uuid: a, data: {n: 7}}]}
+    value: {attempts: 1, results: [null, null]}
+  - wire: {count: {commitTransaction: 2}, same_header: [idempotency-key]}
+  - {call: get, args: {model: document, collection: accounts, uuid: a}, value: {n: 7}}
+
+- name: steps-beyond-the-limits-are-collapsed
+  about: Only the net writes count where no foreign key or default makes the order matter.
+  steps:
+  - call: transaction
+    args: {steps: {$make: {list: 9, of: {op: patch, collection: accounts, uuid: a, changes: {last: "s${i}", t: {$make: {text: 1000000}}}}}}}
+    any: true
+  - {query: "RETURN DOCUMENT('accounts/a').last", rows: [s8]}
+
+- name: an-error-of-the-commit-names-the-key
+  about: The server knows only the uuid of an entity that is gone.
+  each:
+  - {id: conflict, with: {step: {op: get, collection: accounts, uuid: a}, type: TransactionConflict}}
+  - {id: patch, with: {step: {op: patch, collection: accounts, uuid: a, changes: {}}, type: EntityNotFound}}
+  steps:
+  - call: transaction
+    args: {once: true, steps: ["${with.step}", {op: query_outside, query: "REMOVE 'a' IN accounts"}]}
+    error: {type: "${with.type}", message: {$$regex: "accounts/a[ .]"}}
+
 - name: a-key-is-read-once
   about: Later reads come from the buffer, absence too; a batch asks only for what is not known.
   steps:

@@ -37,6 +37,34 @@ export type OpenapiDocument = Record<string, unknown>;
 export type Figures = Record<string, unknown>;
 
 /**
+ * With `simultaneous` the order is irrelevant, and deletes cascade after all
+ * operations. With `sequential` each operation takes effect in turn, with its
+ * defaults and cascades, and a URN may recur; `if_match` refers to the version
+ * before the transaction, and the results to that after it. `collapsed` is
+ * `simultaneous` for the net writes of steps that are too many to send, and
+ * fails with transaction_too_large where their order may matter.
+ */
+export const TransactionMode = {
+  /** `simultaneous`. */
+  SIMULTANEOUS: "simultaneous",
+  /** `sequential`. */
+  SEQUENTIAL: "sequential",
+  /** `collapsed`. */
+  COLLAPSED: "collapsed",
+} as const;
+
+// prettier-ignore
+/**
+ * With `simultaneous` the order is irrelevant, and deletes cascade after all
+ * operations. With `sequential` each operation takes effect in turn, with its
+ * defaults and cascades, and a URN may recur; `if_match` refers to the version
+ * before the transaction, and the results to that after it. `collapsed` is
+ * `simultaneous` for the net writes of steps that are too many to send, and
+ * fails with transaction_too_large where their order may matter.
+ */
+export type TransactionMode = (typeof TransactionMode)[keyof typeof TransactionMode];
+
+/**
  * The kind of an operation. `check` writes nothing and needs `if_match`; `put`
  * and `patch` need `doc`.
  */
@@ -688,8 +716,14 @@ export interface TransactionOperation {
 
 /** What to write, and what must not have changed. */
 export interface TransactionRequest {
-  /** One operation per entity. */
+  /** One operation per entity, or the steps of a sequential transaction. */
   readonly operations: readonly TransactionOperation[];
+
+  /**
+   * How the operations relate to each other; by default `simultaneous`. All
+   * nodes must run release 0.5.
+   */
+  readonly mode?: TransactionMode;
 }
 
 /** The outcome of one operation. */

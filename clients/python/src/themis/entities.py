@@ -23,7 +23,7 @@ from themis.errors import (
 from themis.flow import Flow
 from themis.json_codec import Document, decode_as, decode_document, encode_document
 from themis.keys import Address, CollectionKeys, resolve_address
-from themis.named_errors import duplicate_key, with_detail
+from themis.named_errors import duplicate_key, with_name
 from themis.options import STRONG, IdempotencyKey, ReadOptions
 from themis.placement import key_hash
 from themis.urn import Urn
@@ -270,7 +270,7 @@ def patch(
     try:
         reply = yield from perform(core, call)
     except EntityNotFound as error:
-        raise with_detail(error, EntityNotFound, error.detail.replace(str(urn), where.label)) from None
+        raise with_name(error, where) from None
     return _write_result(reply, where, created=False)
 
 

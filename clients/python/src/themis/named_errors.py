@@ -3,13 +3,20 @@
 from __future__ import annotations
 
 from themis.errors import ApiError, DuplicateKey
+from themis.keys import Address
 
-__all__ = ["duplicate_key", "with_detail"]
+__all__ = ["duplicate_key", "with_detail", "with_name"]
 
 
 def duplicate_key(error: ApiError, collection: str, key: str) -> ApiError:
     """Convert the failure of an insert's conditional write to DuplicateKey."""
     return with_detail(error, DuplicateKey, f"{collection}/{key} already exists.", key=key)
+
+
+def with_name(error: ApiError, where: Address) -> ApiError:
+    """Copy a server error with `users/alice` for the entity's URN or UUID."""
+    detail = error.detail.replace(str(where.urn), where.label)
+    return with_detail(error, type(error), detail.replace(f"{where.urn.collection}/{where.urn.uuid}", where.label))
 
 
 def with_detail(error: ApiError, kind: type[ApiError], detail: str, **members: str) -> ApiError:

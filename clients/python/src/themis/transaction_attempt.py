@@ -9,7 +9,7 @@ key across its retries. An attempt is run again only if it certainly wrote nothi
 
 from __future__ import annotations
 
-from collections.abc import Generator, Sequence
+from collections.abc import Generator, Mapping, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
 from typing import Any, Final, Literal, NamedTuple, TypeVar
@@ -36,7 +36,7 @@ from themis.errors import (
 from themis.flow import Flow, Sleep
 from themis.json_codec import Document, decode_as, decode_document, encode_document
 from themis.keys import Address, CollectionKeys, EntityKey, find_model, keys_in
-from themis.named_errors import duplicate_key
+from themis.named_errors import duplicate_key, with_name
 from themis.options import STRONG, check_timeout
 from themis.placement import key_hash
 from themis.retry import RetryPolicy
@@ -196,7 +196,7 @@ class Attempt:
         if not operations:
             return
         try:
-            yield from self._send(operations)
+            yield from self._commit(operations)
         except ThemisError as error:
             self._commit_error = error
             self._forget_models(error)
@@ -219,7 +219,7 @@ class Attempt:
             return None
         try:
             for start in range(0, len(checks), CHECKS_MAX):
-                yield from self._send(checks[start : start + CHECKS_MAX])
+                yield from self._send(checks[start : start + CHECKS_MAX], key_header(self.core, None))
         except ThemisError as failure:
             if isinstance(failure, TransactionConflict) or (
                 isinstance(failure, ApiError) and failure.code == "lock_timeout"
@@ -228,19 +228,35 @@ class Attempt:
             error.add_note(f"The transaction's reads may have been inconsistent; validating them failed: {failure}")
         return None
 
-    def _send(self, operations: list[Operation]) -> Flow[None]:
-        key = key_header(self.core, None)
+    def _commit(self, operations: list[Operation]) -> Flow[None]:
+        key, mode = key_header(self.core, None), self._buffer.mode
+        try:
+            yield from self._send(self._buffer.steps() if mode == "sequential" else operations, key, mode)
+        except ApiError as error:
+            if mode is None or error.code != "invalid_body" or "member 'mode'" not in error.detail:
+                raise
+        else:
+            return
+        yield from self._send(operations, key)  # a cluster with nodes of release 0.4 takes only the net writes
+
+    def _send(self, operations: list[Operation], key: Mapping[str, str], mode: str | None = None) -> Flow[None]:
+        head = b"" if mode is None else b'"mode":"%b",' % mode.encode()
         call = Call(
             _COMMIT,
             _COMMIT.path,
             self.core.options.timeout_s,
             {"Content-Type": "application/json", **key},
-            b'{"operations":[%b]}' % b",".join([operation.encoded for operation in operations]),
+            b'{%b"operations":[%b]}' % (head, b",".join([operation.encoded for operation in operations])),
             # The shard of the first operation holds the commit record, so its leader saves a hop.
             key_hash(operations[0].urn.uuid),
             repeatable=bool(key),
         )
-        reply = yield from perform(self.core, call)
+        try:
+            reply = yield from perform(self.core, call)
+        except ApiError as error:
+            if (where := self._buffer.address(error.problem.get("urn"))) is None:
+                raise
+            raise with_name(error, where) from None
         count = len(decode_body(reply, TransactionResponse).items)
         if count != len(operations):
             raise reply.malformed(f"it has {count} items instead of {len(operations)}")

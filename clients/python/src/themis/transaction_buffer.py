@@ -1,4 +1,4 @@
-"""What a transaction has read and written so far, collapsed to one operation per entity. It does no I/O."""
+"""What a transaction has read and written so far: its steps, and the net write of each entity. It does no I/O."""
 
 from __future__ import annotations
 
@@ -15,6 +15,7 @@ __all__ = ["BYTES_MAX", "CHECKS_MAX", "WRITES_MAX", "Operation", "TransactionBuf
 
 WRITES_MAX: Final = 10_000
 CHECKS_MAX: Final = 10_000
+_OPERATIONS_MAX: Final = WRITES_MAX + CHECKS_MAX
 BYTES_MAX: Final = 8 * 1024 * 1024
 
 
@@ -41,12 +42,19 @@ class _Write(NamedTuple):
 class TransactionBuffer:
     """The read set and the write set of one attempt. A method that raises changes nothing."""
 
-    __slots__ = ("_bytes", "_reads", "_writes")
+    __slots__ = ("_bytes", "_depends_on_order", "_has_delete", "_names", "_reads", "_step_bytes", "_steps", "_writes")
 
     def __init__(self) -> None:
         self._reads: dict[Urn, _Read] = {}
         self._writes: dict[Urn, _Write] = {}
         self._bytes = 0
+        self._names: dict[Urn, str] = {}
+        self._steps: list[tuple[Urn, _Write]] = []
+        """The writes as they were made, until they exceed the limits of a request."""
+        self._step_bytes = 0
+        self._has_delete = False
+        self._depends_on_order = False
+        """Whether cascades or defaults could give the steps another effect than the net writes."""
 
     def version(self, urn: Urn) -> int | None:
         """The version that was read: 0 if there was no entity, None if it was not read."""
@@ -73,6 +81,7 @@ class TransactionBuffer:
 
     def document(self, where: Address) -> bytes | None:
         """A known entity as the transaction sees it. Raises EntityNotFound if it was patched but does not exist."""
+        self._remember(where)
         write = self._writes.get(where.urn)
         if write is not None and write.op != "patch":
             return write.body or None
@@ -85,25 +94,24 @@ class TransactionBuffer:
 
     def put(self, where: Address, document: bytes) -> None:
         """Replace any earlier write of the entity with a put."""
-        earlier = self._writes.get(where.urn)
-        self._store(where.urn, _Write("put", document, where.name or (earlier.name if earlier else "")))
+        self._store(where, self._put(where, document))
 
     def delete(self, where: Address) -> None:
         """Replace any earlier write of the entity with a delete."""
-        self._store(where.urn, _Write("delete"))
+        self._store(where, _Write("delete"))
 
     def patch(self, where: Address, changes: bytes) -> bool:
         """Add a patch. Returns False if the entity must be read first; raises EntityNotFound."""
         earlier = self._writes.get(where.urn)
-        current = None
+        current, step = None, _Write("patch", changes)
         if self.knows(where.urn) and (current := self.document(where)) is None:
             raise _nothing_to_patch(where)
         if earlier is None:
-            self._store(where.urn, _Write("patch", changes))
+            self._store(where, step)
         elif earlier.op == "patch" and (composed := compose_patches(earlier.body, changes)) is not None:
-            self._store(where.urn, _Write("patch", composed))
+            self._store(where, _Write("patch", composed), step)
         elif current is not None:
-            self.put(where, apply_patch(current, changes))
+            self._store(where, self._put(where, apply_patch(current, changes)), step)
         else:
             return False
         return True
@@ -115,11 +123,38 @@ class TransactionBuffer:
             raise _too_large(len(checks), "entities read but not written", CHECKS_MAX)
         return [self._operation(urn, write) for urn, write in self._writes.items()] + checks
 
+    @property
+    def mode(self) -> Literal["sequential", "collapsed"] | None:
+        """The mode of the commit: `steps` are sent as sequential, `operations` otherwise."""
+        if not self._depends_on_order:
+            return None
+        count = len(self._steps) + len(self._reads.keys() - self._writes.keys())
+        return "sequential" if count <= _OPERATIONS_MAX and self._step_bytes <= BYTES_MAX else "collapsed"
+
+    def steps(self) -> list[Operation]:
+        """Every write in the order made, then a check for each entity that was only read."""
+        checks = [self._operation(urn, None) for urn in self._reads if urn not in self._writes]
+        return [self._operation(urn, step) for urn, step in self._steps] + checks
+
+    def address(self, urn: object) -> Address | None:
+        """The entity with the URN that an error gives, if the transaction knows it by a name."""
+        return next((Address(each, name) for each, name in self._names.items() if str(each) == urn), None)
+
     def checks(self) -> list[Operation]:
         """A check for each entity that was read."""
         return [self._operation(urn, None) for urn in self._reads]
 
-    def _store(self, urn: Urn, write: _Write) -> None:
+    def _remember(self, where: Address) -> None:
+        if where.name:
+            self._names[where.urn] = where.name
+
+    def _put(self, where: Address, document: bytes) -> _Write:
+        earlier = self._writes.get(where.urn)
+        return _Write("put", document, where.name or (earlier.name if earlier else ""))
+
+    def _store(self, where: Address, write: _Write, step: _Write | None = None) -> None:
+        """Set the net write of an entity; `step` is the write that was made, if it is another."""
+        urn, step = where.urn, step or write
         earlier = self._writes.get(urn)
         if earlier is None and len(self._writes) >= WRITES_MAX:
             raise _too_large(len(self._writes) + 1, "writes", WRITES_MAX)
@@ -127,10 +162,17 @@ class TransactionBuffer:
         if size > BYTES_MAX:
             raise _too_large(size, "bytes of documents", BYTES_MAX)
         self._writes[urn], self._bytes = write, size
+        self._remember(where)
+        if len(self._steps) <= _OPERATIONS_MAX and self._step_bytes <= BYTES_MAX:
+            self._steps.append((urn, step))
+        self._step_bytes += len(step.body)
+        self._has_delete |= step.op == "delete"
+        if (self._has_delete and self._step_bytes > 0) or (step.op == "patch" and earlier is not None):
+            self._depends_on_order = True
 
     def _operation(self, urn: Urn, write: _Write | None) -> Operation:
         version = self.version(urn)
-        if write is None or (write.op == "delete" and version == 0):
+        if write is None or (write.op == "delete" and version == 0 and not self._depends_on_order):
             members = b'"op":"check"'
         else:
             members = b'"op":"%b"' % write.op.encode()

@@ -36,9 +36,11 @@ def revision_of(collection: Collection) -> int:
 
 
 def validate_put(
-    collection: Collection, write: Write, now_ms: int, bytes_max: int, *, is_update: bool = False
+    collection: Collection, write: Write, now_ms: int, bytes_max: int, *, is_update: bool = False, enforce: bool = True
 ) -> Write:
     """Validate a put, and return it with the schema's defaults. For `is_update` see `Schema.prepare_document`.
+
+    Without `enforce`, violations are ignored.
 
     Raises:
         ThemisServerError: schema_violation; document_too_large, if the defaults take it over `bytes_max`.
@@ -52,6 +54,7 @@ def validate_put(
         )
     except TooLarge:
         raise _too_large(bytes_max) from None
+    violations = violations if enforce else []
     if len(violations) == 1 and violations[0].rule == PRIMARY_KEY and (key := schema.key(document)) is not None:
         _raise_violations(violations, collection, write.name, key=key.name or key.uuid)
     _raise_violations(violations, collection, write.name)
@@ -61,7 +64,7 @@ def validate_put(
 
 
 def validate_patch(
-    collection: Collection, write: Write, stored: bytes | None, bytes_max: int
+    collection: Collection, write: Write, stored: bytes | None, bytes_max: int, *, enforce: bool = True
 ) -> tuple[Write, Validation]:
     """Validate a patch against a stored entity, and return it with the defaults of the objects that it creates.
 
@@ -78,7 +81,8 @@ def validate_patch(
         changes, violations = schema.prepare_patch(values.document_of(stored), write.document, uuid, bytes_max)
     except TooLarge:
         raise _too_large(bytes_max) from None
-    _raise_violations(violations, collection, values.name_of(stored))
+    if enforce:
+        _raise_violations(violations, collection, values.name_of(stored))
     validation = Validation(schema.revision, values.version_of(stored), requested=(write,))
     return msgspec.structs.replace(write, document=changes), validation
 

@@ -76,6 +76,24 @@ class ForeignKey:
         """Return what a child refers to; None if a field is null or missing. Raises `InvalidReference`."""
         return self.reference_of(self.values(document))
 
+    def valid_reference(self, document: bytes | None) -> Reference | None:
+        """Return what a child (JSON) refers to; None also if its fields can refer to nothing."""
+        try:
+            return None if document is None else self.reference(orjson.loads(document))
+        except InvalidReference:
+            return None
+
+    def removal_patch(self) -> bytes:
+        """Return the merge patch that removes a child's reference."""
+        patch: dict[str, Any] = {}
+        for path in self.fields:
+            *outer, last = path.split(".")
+            members = patch
+            for name in outer:
+                members = members.setdefault(name, {})
+            members[last] = None
+        return orjson.dumps(patch)
+
     def reference_of(self, values: tuple[Any, ...]) -> Reference | None:
         """Like `reference`, for the values of the referring fields."""
         if self.graph:

@@ -118,6 +118,11 @@ class Schema:
         key = self.record.primary_key
         return len(key) == 1 and self.record.generated.get(key[0]) == UUID
 
+    @property
+    def has_defaults(self) -> bool:
+        """Whether it adds defaults or generated values to documents."""
+        return self.is_enforced and bool(self.record.generated or self._defaults.relevant)
+
     # Compiled on first use: a node caches all schemas but writes to few collections.
 
     @cached_property

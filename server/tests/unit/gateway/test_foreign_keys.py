@@ -19,7 +19,7 @@ from themis_server._generated.urn import uuid_to_bytes
 from themis_server.errors import ErrorCode
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.expiry import ExpiryWriter
-from themis_server.gateway.foreign_keys import constraint, validation
+from themis_server.gateway.foreign_keys import validation, violations
 from themis_server.gateway.transactions import transaction
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.metadata import indexes
@@ -201,7 +201,7 @@ async def test_self_references_and_cycles_cascade_once(shop):
 
 
 async def test_a_deep_cascade_works_up_to_its_limit(shop):
-    depth = constraint.CASCADE_DEPTH_MAX
+    depth = violations.CASCADE_DEPTH_MAX
     await shop.define("posts", foreign_key("parent", "posts", CASCADE))
     assert not await shop.batch({f"posts/{n}": {"parent": n - 1 if n else None} for n in range(depth + 2)})
     assert (await refused(shop.delete("posts/0"), ErrorCode.TRANSACTION_TOO_LARGE)).fields["limit"] == depth

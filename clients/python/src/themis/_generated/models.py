@@ -229,6 +229,7 @@ __all__ = [
     "TimeUnit",
     "TokenRange",
     "Topology",
+    "TransactionMode",
     "TransactionOp",
     "TransactionOperation",
     "TransactionRequest",
@@ -264,6 +265,13 @@ OpenapiDocument: TypeAlias = dict[str, Any]
 
 Figures: TypeAlias = dict[str, Any]
 """Metrics by name, with the unit as the name's suffix. Names may be added at any time."""
+
+TransactionMode: TypeAlias = Literal["simultaneous", "sequential", "collapsed"]
+"""With `simultaneous` the order is irrelevant, and deletes cascade after all operations. With `sequential` each
+operation takes effect in turn, with its defaults and cascades, and a URN may recur; `if_match` refers to the
+version before the transaction, and the results to that after it. `collapsed` is `simultaneous` for the net
+writes of steps that are too many to send, and fails with transaction_too_large where their order may matter.
+"""
 
 TransactionOp: TypeAlias = Literal["check", "put", "patch", "delete"]
 """The kind of an operation. `check` writes nothing and needs `if_match`; `put` and `patch` need `doc`."""
@@ -556,11 +564,14 @@ class TransactionOperation(msgspec.Struct, kw_only=True, frozen=True, forbid_unk
     """The version that the entity must have; 0 if it must not exist."""
 
 
-class TransactionRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True):
+class TransactionRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
     """What to write, and what must not have changed."""
 
     operations: list[TransactionOperation]
-    """One operation per entity."""
+    """One operation per entity, or the steps of a sequential transaction."""
+
+    mode: TransactionMode | None = None
+    """How the operations relate to each other; by default `simultaneous`. All nodes must run release 0.5."""
 
 
 class TransactionResult(msgspec.Struct, kw_only=True, frozen=True, gc=False):

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Awaitable, Callable, Mapping
 from typing import NamedTuple
 from uuid import NAMESPACE_OID, uuid4, uuid5
 
 from themis_server._generated.names import InvalidName, key_of
-from themis_server._generated.urn import UrnPrefix
+from themis_server._generated.urn import UrnPrefix, parse_prefix
 from themis_server.api.call import Call
 from themis_server.api.codec import DocumentRules, check_document, parse_if_match, parse_if_none_match
 from themis_server.api.consistency import ErrorWithHeaders, consistency_of, read_headers, write_headers
@@ -67,8 +67,17 @@ class EntityHandlers:
 
     async def get_by_key(self, call: Call) -> Response:
         """Return the document with a key."""
-        prefix, uuid, _ = await self._address(call)
-        return await self._get(call, prefix, uuid)
+        return await self._by_key(call, self._get)
+
+    async def _by_key(self, call: Call, handle: Callable[[Call, str, str], Awaitable[Response]]) -> Response:
+        """Handle a request by URN, and report a missing entity by the key that the request gives."""
+        prefix, uuid, name = await self._address(call)
+        try:
+            return await handle(call, prefix, uuid)
+        except ThemisServerError as error:
+            if name and error.code == ErrorCode.ENTITY_NOT_FOUND:
+                error.detail = entity_not_found(f"{parse_prefix(prefix).collection}/{name}").detail
+            raise
 
     async def _get(self, call: Call, prefix: str, uuid: str) -> Response:
         consistency = consistency_of(call, call.query())
@@ -136,8 +145,7 @@ class EntityHandlers:
 
     async def patch_by_key(self, call: Call) -> Response:
         """Merge a patch into the entity with a key."""
-        prefix, uuid, _ = await self._address(call)
-        return await self._patch(call, prefix, uuid)
+        return await self._by_key(call, self._patch)
 
     async def _patch(self, call: Call, prefix: str, uuid: str) -> Response:
         document = await call.body()
@@ -161,8 +169,7 @@ class EntityHandlers:
 
     async def delete_by_key(self, call: Call) -> Response:
         """Delete the entity with a key."""
-        prefix, uuid, _ = await self._address(call)
-        return await self._delete(call, prefix, uuid)
+        return await self._by_key(call, self._delete)
 
     async def _delete(self, call: Call, prefix: str, uuid: str) -> Response:
         key = call.idempotency_key()

@@ -21,6 +21,7 @@ from themis_server.config import Limits
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import SLICE
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.features import Feature
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.statemachine.command import WriteOp
 
@@ -36,6 +37,7 @@ class TransactionHandlers:
 
     def __init__(self, gateway: Gateway, rules: DocumentRules, limits: Limits) -> None:
         self._transactions = gateway.transactions
+        self._router = gateway.router
         self._context = gateway.context
         self._rules = rules
         self._document_bytes_max = limits.body_bytes_max
@@ -49,6 +51,10 @@ class TransactionHandlers:
         call.query()
         key = call.idempotency_key()
         request = decode_body(_decoder, await call.body(), strict=self._rules.strict, by_item=True)
+        if request.mode is not UNSET and not self._router.has(Feature.TRANSACTION_MODES):
+            # As release 0.4 refuses it. A client then commits without it, which is safe only if no node accepts it.
+            detail = "the member 'mode' can be used when all nodes have release 0.5; leave it out until then"
+            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/mode")
         deletes = {operation.op for operation in request.operations} - {"check"} == {"delete"}
         call.use_urns([operation.urn for operation in request.operations], deletes=deletes)
         items: list[TransactionItem] = []
@@ -58,7 +64,10 @@ class TransactionHandlers:
             if index % SLICE == SLICE - 1:
                 await asyncio.sleep(0)
         results, replayed, sources = await self._transactions.execute(
-            self._context(principal=call.principal), items, key
+            self._context(principal=call.principal),
+            items,
+            key,
+            "simultaneous" if request.mode is UNSET else request.mode,
         )
         body = b",".join([b'{"urn":"%b","version":%d}' % (result.urn.encode(), result.version) for result in results])
         head = multi_shard_headers(sources, read=False)

@@ -4,6 +4,8 @@ Invariant: a new reference commits only under a shared lock on its parent, and a
 under an exclusive one. So no write leaves an orphan. See docs/internals/transactions.md.
 
     constraint    what a transaction must check, delete and change
+    sequential    the effect of a transaction's steps in order
+    violations    the errors
     children      finds the children of parents by index, in all shards
     validation    fences out gateways with an older catalog, and validates existing documents
 """

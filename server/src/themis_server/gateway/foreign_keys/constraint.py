@@ -1,6 +1,6 @@
 """Keeps foreign keys true in a transaction: cascades its deletes, and checks its new references.
 
-Foreign keys hold at the commit, like deferred constraints in SQL, so the order of a transaction's writes is irrelevant:
+Foreign keys hold at the commit. A sequential transaction has done 1 to 3 for each of its steps (see `sequential`):
 
     1  cascade     lock the deleted parents, then find and delete their children; repeat for those
     2  set null    in the children that are left
@@ -14,10 +14,11 @@ deletes the parent finds the child.
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncIterator, Container, Iterable, Mapping
+from collections.abc import AsyncIterator, Awaitable, Container, Iterable, Mapping, Sequence
 from contextlib import suppress
+from functools import partial
 from itertools import islice
-from typing import Any, Final, NamedTuple
+from typing import Final, NamedTuple
 
 import orjson
 
@@ -25,20 +26,20 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.commands import PRESENT
+from themis_server.gateway.foreign_keys import violations
 from themis_server.gateway.foreign_keys.children import IndexNotReady, candidates
+from themis_server.gateway.foreign_keys.sequential import SequentialWriter
 from themis_server.gateway.resolve import Action, CollectionHandle
 from themis_server.gateway.shards import Shards
-from themis_server.gateway.transactions.transaction import Item, Retry, RowChange, Transaction, too_large
+from themis_server.gateway.transactions.transaction import Item, Retry, RowChange, Transaction
 from themis_server.gateway.validation import validate_patch
 from themis_server.gateway.write import EntityWrite
 from themis_server.metadata.catalog import Catalog, Collection
-from themis_server.metadata.foreign_keys import ForeignKey, InvalidReference, Reference
+from themis_server.metadata.foreign_keys import ForeignKey, ForeignKeys, InvalidReference, Reference
 from themis_server.metadata.schemas import OnDelete
 from themis_server.statemachine.command import Write, WriteOp
 from themis_server.storage import values
 
-CASCADE_DEPTH_MAX: Final = 100
-"""Each level takes several round trips, during which the locks are held."""
 _YIELD_EVERY: Final = 200
 
 _Rows = Mapping[bytes, RowChange]
@@ -62,9 +63,22 @@ class ForeignKeyConstraint:
     async def enforce(self, transaction: Transaction) -> None:
         """Add cascades and checks to a transaction, and reject the items that would leave an orphan."""
         enforcement = _Enforcement(self._catalog, self._shards, transaction, self._document_bytes_max)
-        unbuilt = None
+        await self._run(transaction, enforcement.run())
+
+    async def write_in_order(self, transaction: Transaction, items: Sequence[Item]) -> None:
+        """Buffer the steps of a sequential transaction, with the referential actions of each."""
+        keys = self._catalog.foreign_keys
+        handle = partial(_child_handle, self._catalog, keys, transaction)
+        await self._run(transaction, SequentialWriter(keys, self._shards, transaction, handle).write(items))
+
+    def has_children(self, collection: Collection) -> bool:
+        """Whether a foreign key refers to a collection."""
+        return collection.id in self._catalog.foreign_keys.by_parent
+
+    async def _run(self, transaction: Transaction, work: Awaitable[None]) -> None:
+        keys, unbuilt = self._catalog.foreign_keys, None
         try:
-            await enforcement.run()
+            await work
         except IndexNotReady as error:
             unbuilt = error.key
         if unbuilt is None and not transaction.failures:
@@ -72,7 +86,7 @@ class ForeignKeyConstraint:
         # No shard sees a refused write, so none can tell this node that the foreign key has been removed.
         with suppress(ThemisServerError):  # then this node's catalog is the best there is
             await self._catalog_sync.confirm_all()
-        if self._catalog.foreign_keys is not enforcement.keys:
+        if self._catalog.foreign_keys is not keys:
             raise Retry
         if unbuilt is not None:
             raise not_ready(f"the index for {unbuilt} is still being built; nothing was deleted, so retry")
@@ -102,15 +116,14 @@ class _Enforcement:
 
     async def run(self) -> None:
         transaction = self._transaction
-        if deleted := self._deleted_parents(transaction.changes):
+        if deleted := self._deleted_parents([one for one in transaction.changes if one not in transaction.cascaded]):
             try:
                 await self._delete(deleted)
             except ThemisServerError as error:
                 if error.code != ErrorCode.TRANSACTION_TOO_LARGE:
                     raise
-                detail = f"with the cascades of its deletes, {error.detail}, or delete children first"
                 for parent in islice(deleted.values(), None if transaction.is_independent else 1):
-                    transaction.reject(parent.origin, ThemisServerError(error.code, detail, **error.fields))
+                    transaction.reject(parent.origin, violations.with_cascades(error))
         # After a failure, a parent that looks deleted may stay.
         if not transaction.failures:
             await self._check_new_references()
@@ -144,8 +157,8 @@ class _Enforcement:
             await self._transaction.lock(level)
             cascaded = await self._cascade(level)
             depth += 1
-            if cascaded and depth > CASCADE_DEPTH_MAX:
-                raise too_large(f"cascades through more than {CASCADE_DEPTH_MAX} levels", CASCADE_DEPTH_MAX)
+            if cascaded:
+                violations.check_depth(depth)
             level = self._deleted_parents(cascaded)
             deleted |= level
         for key, parents in self._by_key(deleted, OnDelete.SET_NULL):
@@ -162,7 +175,7 @@ class _Enforcement:
         return cascaded
 
     async def _set_null(self, key: ForeignKey, parents: _Rows) -> None:
-        patch, transaction = _removal_patch(key.fields), self._transaction
+        patch, transaction = key.removal_patch(), self._transaction
         async for children in self._children(key, parents):
             collection, valid = self._handle(key).collection, []
             committed = await transaction.read([child.entity_key for child in children])
@@ -173,8 +186,7 @@ class _Enforcement:
                 try:
                     validate_patch(collection, write, current, self._document_bytes_max)
                 except ThemisServerError as error:
-                    problem = f"cannot lose its reference, because {error.detail}"
-                    transaction.reject(child.parent.origin, _undeletable(key, child, problem))
+                    transaction.reject(child.parent.origin, _undeletable(key, child, error))
                 else:
                     valid.append(child)
             await self._write(key, valid, WriteOp.PATCH, patch)
@@ -195,14 +207,14 @@ class _Enforcement:
             children: dict[bytes, _Child] = {}
             for entity_key, stored in zip(entity_keys, await transaction.read(entity_keys), strict=True):
                 change = transaction.changes.get(entity_key)
-                reference = None if stored is None else _valid_reference(key, values.document_of(stored))
+                reference = None if stored is None else key.valid_reference(values.document_of(stored))
                 if stored is None or reference is None or reference.parent not in parents:
                     # The attempt may have read it before the parent was locked, and it may have become a child since.
                     transaction.stage(_check(entity_key, (0 if stored is None else values.version_of(stored),)))
                     continue
-                child_id = _id(key.child_name, values.name_of(stored), entity_key[4:])
+                child_id = violations.id_of(key.child_name, values.name_of(stored), entity_key[4:])
                 child = _Child(entity_key, child_id, reference.parent, parents[reference.parent])
-                if change is None or _is_same(reference, _valid_reference(key, change.after)):
+                if change is None or _is_same(reference, key.valid_reference(change.after)):
                     children[entity_key] = child
                 elif key.on_delete == OnDelete.RESTRICT and transaction.is_independent and not self._has_cascaded:
                     dependent = child.parent.origin, _undeletable(key, child)
@@ -211,11 +223,7 @@ class _Enforcement:
                 yield list(children.values())
 
     def _handle(self, key: ForeignKey) -> CollectionHandle:
-        catalog = self._catalog
-        if catalog.foreign_keys is not self.keys or (collection := catalog.by_id.get(key.child)) is None:
-            raise Retry
-        context = self._transaction.context
-        return CollectionHandle(context, collection.prefix.text, Action.WRITE, collection, catalog.revision)
+        return _child_handle(self._catalog, self.keys, self._transaction, key)
 
     async def _write(self, key: ForeignKey, children: list[_Child], op: WriteOp, document: bytes) -> None:
         self._has_cascaded = True
@@ -239,7 +247,7 @@ class _Enforcement:
             else:
                 name, document = ("", None) if stored is None else (values.name_of(stored), values.document_of(stored))
             if document is None:
-                problem = "does not exist" if stored is None else "is deleted by the same transaction"
+                problem = "does not exist" if stored is None else violations.DELETED
                 transaction.reject(child.origin, _orphan(key, child, reference, problem))
             elif not key.matches(reference, name, document):
                 problem = f"is stored under the key {name or uuid_from_bytes(reference.parent[4:])!r}; spell it so"
@@ -268,22 +276,20 @@ class _Enforcement:
                 try:
                     reference = key.reference(after)
                 except InvalidReference as error:
-                    child_id = _id(key.child_name, child.name, child.uuid)
+                    child_id = violations.id_of(key.child_name, child.name, child.uuid)
                     transaction.reject(
-                        child.origin, _violation(key, f"{child_id} cannot be written: {error}", child_id)
+                        child.origin, violations.violation(key, f"{child_id} cannot be written: {error}", child_id)
                     )
                     continue
-                if reference is not None and not _is_same(reference, _valid_reference(key, child.before)):
+                if reference is not None and not _is_same(reference, key.valid_reference(child.before)):
                     references.append((child, key, reference))
         return references
 
 
-def _valid_reference(key: ForeignKey, document: bytes | None) -> Reference | None:
-    """Return what a document refers to; None also for one from before the foreign key that can refer to nothing."""
-    try:
-        return None if document is None else key.reference(orjson.loads(document))
-    except InvalidReference:
-        return None
+def _child_handle(catalog: Catalog, keys: ForeignKeys, transaction: Transaction, key: ForeignKey) -> CollectionHandle:
+    if catalog.foreign_keys is not keys or (collection := catalog.by_id.get(key.child)) is None:
+        raise Retry
+    return CollectionHandle(transaction.context, collection.prefix.text, Action.WRITE, collection, catalog.revision)
 
 
 def _is_same(reference: Reference, other: Reference | None) -> bool:
@@ -294,31 +300,10 @@ def _check(entity_key: bytes, expect: tuple[int, ...]) -> Write:
     return Write(WriteOp.CHECK, int.from_bytes(entity_key[:4]), entity_key[4:], b"", expect)
 
 
-def _removal_patch(fields: Iterable[str]) -> bytes:
-    patch: dict[str, Any] = {}
-    for path in fields:
-        *outer, last = path.split(".")
-        members = patch
-        for name in outer:
-            members = members.setdefault(name, {})
-        members[last] = None
-    return orjson.dumps(patch)
-
-
-def _id(collection: str, name: str, uuid: bytes) -> str:
-    return f"{collection}/{name or uuid_from_bytes(uuid)}"
-
-
-def _violation(key: ForeignKey, detail: str, child: str, **fields: str) -> ThemisServerError:
-    detail = f"{key} is violated: {detail}"
-    return ThemisServerError(ErrorCode.FOREIGN_KEY_VIOLATION, detail, constraint=key.name, child=child, **fields)
-
-
 def _orphan(key: ForeignKey, child: RowChange, reference: Reference, problem: str) -> ThemisServerError:
-    child_id = _id(key.child_name, child.name, child.uuid)
-    return _violation(key, f"{child_id} refers to {reference.id}, which {problem}", child_id, parent=reference.id)
+    return violations.orphan(key, violations.id_of(key.child_name, child.name, child.uuid), reference.id, problem)
 
 
-def _undeletable(key: ForeignKey, child: _Child, problem: str = "still refers to it") -> ThemisServerError:
-    parent = _id(child.parent.collection.name, child.parent.name, child.parent.uuid)
-    return _violation(key, f"{parent} cannot be deleted: {child.id} {problem}", child.id, parent=parent)
+def _undeletable(key: ForeignKey, child: _Child, cause: ThemisServerError | None = None) -> ThemisServerError:
+    parent = violations.id_of(child.parent.collection.name, child.parent.name, child.parent.uuid)
+    return violations.undeletable(key, child.id, parent, cause)

@@ -6,6 +6,7 @@ idempotency key only after it is recorded there. The protocol: docs/internals/tr
     coordinator    two-phase commit and the recovery of intents, as a state machine without I/O
     driver         sends the coordinator's commands to the shards
     transaction    one attempt: its reads, its buffered writes, and the interface of constraints
+    steps          an entity that a sequential transaction writes several times
     attempts       backoff, and what an attempt passes on to the next
     service        retries and idempotency; the entry point of the layers above
     operations     transactions that a client describes by URNs

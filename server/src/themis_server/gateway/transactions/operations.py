@@ -3,18 +3,20 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from typing import Final, NamedTuple
 
+from themis_server._generated.models import TransactionMode
 from themis_server._generated.urn import InvalidUrn, split_urn, uuid_from_bytes, uuid_to_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import SLICE, ItemResult, invalid_urn
 from themis_server.gateway.commands import WriteLimits, outcome_error
 from themis_server.gateway.context import RequestContext
+from themis_server.gateway.foreign_keys.constraint import ForeignKeyConstraint
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.resolve import Action, CollectionHandle, Resolver
 from themis_server.gateway.transactions.service import Options, TransactionService, is_conflict
-from themis_server.gateway.transactions.transaction import WRITES_MAX, Item, too_large
+from themis_server.gateway.transactions.transaction import WRITES_MAX, Item, Transaction, too_large
 from themis_server.gateway.write import Applied, EntityWrite
 from themis_server.statemachine.command import Status, WriteOp
 
@@ -31,16 +33,27 @@ class TransactionItem(NamedTuple):
     name: str = ""
 
 
+_Parsed = list[tuple[tuple[str, str], TransactionItem]]
+"""Operations with the prefix and the uuid of their URNs."""
+
+
 class Transactions:
     """Executes the transactions of clients."""
 
-    def __init__(self, resolver: Resolver, service: TransactionService, me: str) -> None:
+    def __init__(
+        self, resolver: Resolver, service: TransactionService, foreign_keys: ForeignKeyConstraint, me: str
+    ) -> None:
         self._resolver = resolver
         self._service = service
+        self._foreign_keys = foreign_keys
         self._me = me
 
     async def execute(
-        self, context: RequestContext, operations: Sequence[TransactionItem], key: str | None
+        self,
+        context: RequestContext,
+        operations: Sequence[TransactionItem],
+        key: str | None,
+        mode: TransactionMode = "simultaneous",
     ) -> tuple[list[ItemResult], bool, Provenance]:
         """Apply all operations or none; return their versions, whether they were replayed, and the shards' versions.
 
@@ -48,20 +61,22 @@ class Transactions:
             ThemisServerError: transaction_conflict, transaction_too_large, or the error of the operation that failed,
                 with its `urn`. Nothing was written, unless it is outcome_unknown.
         """
+        is_sequential = mode == "sequential"
         _check_limits(operations, self._service.limits)
-        parsed, provenance = await _parse(operations), Provenance(self._me)
+        parsed, provenance = await _parse(operations, may_repeat=is_sequential), Provenance(self._me)
         handles = await self._resolve(context, parsed)
         items = [
             Item(handles[prefix], EntityWrite(op, uuid_to_bytes(uuid), document, expect, name))
-            for (prefix, uuid), (op, _, document, expect, name) in parsed.items()
+            for (prefix, uuid), (op, _, document, expect, name) in parsed
             if prefix in handles
         ]
-        results = {prefix + uuid: ItemResult(prefix + uuid, 0, None) for prefix, uuid in parsed}
+        requested = [prefix + uuid for (prefix, uuid), _ in parsed]
         if not items:
-            return list(results.values()), False, provenance
+            return [ItemResult(urn, 0, None) for urn in requested], False, provenance
+        write_steps = {"sequential": self._foreign_keys.write_in_order, "collapsed": self._write_collapsed}.get(mode)
         # If items were left out, nothing is written, and a retry may have other items: it needs no record.
         report = await self._service.run(
-            context, items, Options(key if len(items) == len(parsed) else None), provenance
+            context, items, Options(key if len(items) == len(parsed) else None, write_steps=write_steps), provenance
         )
         urns = [handle.collection.prefix.text + uuid_from_bytes(write.uuid) for handle, write in items]
         failures = [
@@ -75,24 +90,36 @@ class Transactions:
             error.replayed = report.replayed
             raise error
         versions = [result.outcome.version for result in report.results if isinstance(result, Applied)]
-        results |= {urn: ItemResult(urn, version, None) for urn, version in zip(urns, versions, strict=True)}
-        return list(results.values()), report.replayed, provenance
+        by_urn = dict(zip(urns, versions, strict=True))
+        return [ItemResult(urn, by_urn.get(urn, 0), None) for urn in requested], report.replayed, provenance
 
-    async def _resolve(
-        self, context: RequestContext, parsed: Mapping[tuple[str, str], TransactionItem]
-    ) -> dict[str, CollectionHandle]:
+    async def _write_collapsed(self, transaction: Transaction, items: Sequence[Item]) -> None:
+        """Buffer the net writes of steps that were too many to send, unless the steps may have had another effect."""
+        for position, (handle, write) in enumerate(items):
+            collection, schema = handle.collection, handle.collection.schema
+            may_cascade = write.op in (WriteOp.PUT, WriteOp.DELETE) and self._foreign_keys.has_children(collection)
+            if may_cascade or (write.op in (WriteOp.PUT, WriteOp.PATCH) and schema is not None and schema.has_defaults):
+                what = (
+                    f"writes to {collection.name}, where foreign keys or defaults make the order matter, and its "
+                    f"steps exceed {self._service.limits.atomic_bytes_max} bytes or are too many"
+                )
+                transaction.reject(position, too_large(what, 2 * WRITES_MAX))
+                return
+        await transaction.write(items, range(len(items)))
+
+    async def _resolve(self, context: RequestContext, parsed: _Parsed) -> dict[str, CollectionHandle]:
         """Resolve the collections by URN prefix. Missing ones are left out if the transaction changes nothing.
 
         Otherwise they are created even for a check: only a lock keeps an entity absent until the commit.
         """
-        created = {prefix for (prefix, _), operation in parsed.items() if operation.op == WriteOp.PUT}
+        created = {prefix for (prefix, _), operation in parsed if operation.op == WriteOp.PUT}
         required = {
             prefix
-            for (prefix, _), operation in parsed.items()
+            for (prefix, _), operation in parsed
             if operation.op == WriteOp.PATCH or operation.expect not in (None, (0,))
         }
-        written = {prefix for (prefix, _), operation in parsed.items() if operation.op != WriteOp.CHECK}
-        prefixes = {prefix for prefix, _ in parsed}
+        written = {prefix for (prefix, _), operation in parsed if operation.op != WriteOp.CHECK}
+        prefixes = {prefix for (prefix, _), _ in parsed}
         handles: dict[str, CollectionHandle] = {}
         # Existing collections first, so that a transaction which needs a missing one creates none.
         for prefix in sorted(prefixes - created):
@@ -108,9 +135,9 @@ class Transactions:
         return handles
 
 
-async def _parse(operations: Sequence[TransactionItem]) -> dict[tuple[str, str], TransactionItem]:
-    """Return the operations by the prefix and the uuid of their URNs."""
-    parsed: dict[tuple[str, str], TransactionItem] = {}
+async def _parse(operations: Sequence[TransactionItem], *, may_repeat: bool) -> _Parsed:
+    parsed: _Parsed = []
+    entities = set[tuple[str, str]]()
     for position, operation in enumerate(operations):
         if position % SLICE == SLICE - 1:
             await asyncio.sleep(0)
@@ -120,13 +147,14 @@ async def _parse(operations: Sequence[TransactionItem]) -> dict[tuple[str, str],
             error = invalid_urn(invalid)
             error.fields["pointer"] = f"/operations/{position}/urn"
             raise error from None
-        if entity in parsed:
+        if entity in entities and not may_repeat:
             raise ThemisServerError(
                 ErrorCode.INVALID_BODY,
-                f"{''.join(entity)} occurs twice in the transaction; combine its operations into one",
+                f"{''.join(entity)} occurs twice; combine its operations, or set mode to sequential",
                 pointer=f"/operations/{position}/urn",
             )
-        parsed[entity] = operation
+        entities.add(entity)
+        parsed.append((entity, operation))
     return parsed
 
 
@@ -134,8 +162,8 @@ def _check_limits(operations: Sequence[TransactionItem], limits: WriteLimits) ->
     checks = sum([operation.op == WriteOp.CHECK for operation in operations])
     if checks > WRITES_MAX:
         raise too_large(f"has {checks} checks", WRITES_MAX)
-    if len(operations) - checks > WRITES_MAX:
-        raise too_large(f"has {len(operations) - checks} writes", WRITES_MAX)
+    if (writes := len({operation.urn for operation in operations if operation.op != WriteOp.CHECK})) > WRITES_MAX:
+        raise too_large(f"has {writes} writes", WRITES_MAX)
     if (size := sum([len(operation.document) for operation in operations])) > limits.atomic_bytes_max:
         raise too_large(f"writes {size} bytes", limits.atomic_bytes_max)
 

@@ -81,6 +81,8 @@ class Options(NamedTuple):
     """The entity keys of the puts that were derived from the stored document (see `Schema.prepare_document`)."""
     is_dry_run: bool = False
     """Check preconditions and constraints, and write nothing. If no item fails, the report has no results."""
+    write_steps: Callable[[Transaction, Sequence[Item]], Awaitable[None]] | None = None
+    """Buffers the items instead of `Transaction.write`. They may repeat an entity, and all get its final outcome."""
 
 
 class Report(NamedTuple):
@@ -257,7 +259,10 @@ class TransactionService:
             transaction.is_independent = options.independent
             transaction.updates = options.updates
             await transaction.lock(attempts.contended)
-            await transaction.write([items[at] for at in positions], positions)
+            if options.write_steps is None:
+                await transaction.write([items[at] for at in positions], positions)
+            else:
+                await options.write_steps(transaction, items)
             for constraint in self.constraints:
                 if transaction.changes and not transaction.failures:
                     await constraint.enforce(transaction)

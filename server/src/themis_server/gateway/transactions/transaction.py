@@ -146,11 +146,14 @@ class Transaction:
         transaction = environment.driver.new_id()
         self.coordinator = Coordinator(transaction, priority or transaction, environment.group_of(anchor), lease_ms)
         self.context = context
+        self.commands = environment.commands
         self.provenance = Provenance(environment.shards.routing.me)
         self.writes: dict[bytes, Write] = {}
         """What will be committed."""
         self.changes: dict[bytes, RowChange] = {}
         """The changes in collections with constraints."""
+        self.cascaded: set[bytes] = set()
+        """The deleted parents whose children have been dealt with."""
         self.failures: dict[int, ItemFailure] = {}
         """By the position of the requested item."""
         self.displaced: set[int] = set()
@@ -204,21 +207,28 @@ class Transaction:
 
     # Buffering
 
-    async def write(self, items: Sequence[Item], origins: Sequence[int]) -> None:
-        """Validate and buffer writes, on top of earlier ones. A failure is recorded under the write's origin."""
+    async def write(self, items: Sequence[Item], origins: Sequence[int], *, is_evaluated: bool = False) -> None:
+        """Validate and buffer writes, on top of earlier ones. A failure is recorded under the write's origin.
+
+        `is_evaluated`: the writes follow from what this attempt has read, conform, and have all their defaults.
+        """
         collections = {item.handle.collection.id: item.handle for item in items}
         covered = {number for number, handle in collections.items() if self._environment.covers(handle.collection)}
         revisions = [item.handle.catalog_revision for item in items]
         if self._catalog_revision is not None:
             revisions.append(self._catalog_revision)
         self._catalog_revision = min(revisions, default=None)
-        must_read = [item.handle.collection.id in covered or _is_validated_patch(item) for item in items]
+        must_read = [
+            is_evaluated or item.handle.collection.id in covered or _is_validated_patch(item) for item in items
+        ]
         await self.read([item.entity_key for item, needed in zip(items, must_read, strict=True) if needed])
         for count, (item, origin, needed) in enumerate(zip(items, origins, must_read, strict=True), 1):
             if count % _YIELD_EVERY == 0:
                 await asyncio.sleep(0)
             try:
-                self._buffer(item, origin, is_read=needed, is_covered=item.handle.collection.id in covered)
+                self._buffer(
+                    item, origin, is_read=needed, is_valid=is_evaluated, is_covered=item.handle.collection.id in covered
+                )
             except ThemisServerError as error:
                 self.reject(origin, error)
         if len(self._documents) > WRITES_MAX:
@@ -226,11 +236,12 @@ class Transaction:
         if (size := sum(self._documents.values())) > self._limits.atomic_bytes_max:
             raise too_large(f"writes {size} bytes", self._limits.atomic_bytes_max)
 
-    def _buffer(self, item: Item, origin: int, *, is_read: bool, is_covered: bool) -> None:
+    def _buffer(self, item: Item, origin: int, *, is_read: bool, is_valid: bool, is_covered: bool) -> None:
         collection, (op, uuid, document, expect, name), key = item.handle.collection, item.write, item.entity_key
         write = Write(op, collection.id, uuid, document, expect, collection.record.options.change_feed, name)
-        now_ms, bytes_max = self._environment.commands.now_ms(), self._limits.document_bytes_max
-        write = validate_put(collection, write, now_ms, bytes_max, is_update=key in self.updates)
+        now_ms, bytes_max = self.commands.now_ms(), self._limits.document_bytes_max
+        if not is_valid:
+            write = validate_put(collection, write, now_ms, bytes_max, is_update=key in self.updates)
         if is_read:
             conditional = self._conditional(collection, write)
             if isinstance(conditional, Outcome):

@@ -12,7 +12,6 @@ import dev.themisdb.client.WriteResult;
 import dev.themisdb.client.errors.ApiException;
 import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.errors.DuplicateKeyException;
-import dev.themisdb.client.errors.EntityNotFoundException;
 import dev.themisdb.client.errors.PreconditionFailedException;
 import dev.themisdb.client.errors.SchemaViolationException;
 import dev.themisdb.client.errors.ThemisException;
@@ -26,6 +25,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Operations on one entity, as flows. */
 public final class EntityFlows {
@@ -257,15 +257,18 @@ public final class EntityFlows {
         error.outcomeUnknown());
   }
 
-  /** An error that there is no entity, with {@code users/alice} for its URN. */
-  private static ThemisException withName(ThemisException error, Address address) {
-    if (!(error instanceof EntityNotFoundException absent) || address.name() == null) {
+  /** An error about an entity, with {@code users/alice} for its URN or UUID. */
+  static ThemisException withName(ThemisException error, @Nullable Address address) {
+    if (!(error instanceof ApiException api) || address == null || address.name() == null) {
       return error;
     }
     Urn urn = address.urn();
-    String detail =
-        absent.detail().replace(urn.toString(), urn.collection() + "/" + address.name());
-    return ApiException.of(reworded(absent, absent.problem().put("detail", detail)));
+    String label = urn.collection() + "/" + address.name();
+    String id = urn.collection() + "/" + urn.uuid();
+    String detail = api.detail().replace(urn.toString(), label).replace(id, label);
+    return detail.equals(api.detail())
+        ? error
+        : ApiException.of(reworded(api, api.problem().put("detail", detail)));
   }
 
   private static void noVersion(WriteOptions options) {

@@ -13,6 +13,7 @@ import dev.themisdb.client.generated.TransactionResponse;
 import dev.themisdb.client.placement.TokenTable;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -108,7 +109,7 @@ public final class TransactionAttempt {
           "a call of the transaction is still running, so nothing was written: wait for it");
     }
     return Step.observed(
-        () -> send(buffer.operations()),
+        this::sendWrites,
         error -> {
           commitError = error;
           forgetModels(error);
@@ -162,26 +163,59 @@ public final class TransactionAttempt {
     int end = Math.min(checks.size(), TransactionBuffer.CHECKS_MAX);
     return checks.isEmpty()
         ? Step.done(true)
-        : send(checks.subList(0, end)).then(sent -> validate(checks.subList(end, checks.size())));
+        : send(checks.subList(0, end), newKey(), null)
+            .then(sent -> validate(checks.subList(end, checks.size())));
   }
 
-  private Step<Boolean> send(List<TransactionBuffer.Entry> entries) {
+  private Map<String, String> newKey() {
+    Map<String, String> header = new HashMap<>();
+    Headers.addKey(core, header, CallOptions.DEFAULT);
+    return header;
+  }
+
+  private Step<Boolean> sendWrites() {
+    List<TransactionBuffer.Entry> operations = buffer.operations();
+    Map<String, String> key = newKey();
+    String mode = buffer.mode();
+    boolean isSequential = TransactionBuffer.SEQUENTIAL.equals(mode);
+    return Step.recovering(
+        () -> send(isSequential ? buffer.steps() : operations, key, mode),
+        error -> {
+          if (error instanceof ApiException api
+              && api.code().equals("invalid_body")
+              && api.detail().contains("member 'mode'")) {
+            // A cluster with nodes of release 0.4 takes only the net writes.
+            return send(operations, key, null);
+          }
+          throw error;
+        });
+  }
+
+  private Step<Boolean> send(
+      List<TransactionBuffer.Entry> entries, Map<String, String> key, @Nullable String mode) {
     if (entries.isEmpty()) {
       return Step.done(true);
     }
     Operation operation = Operation.COMMIT_TRANSACTION;
     Call call = new Call(operation, operation.path(), core.timeoutNanos(null));
     call.headers.put(Headers.CONTENT_TYPE, Headers.JSON);
-    Headers.addKey(core, call.headers, CallOptions.DEFAULT);
+    call.headers.putAll(key);
     call.repeatable = call.headers.containsKey(Headers.IDEMPOTENCY_KEY);
+    String head = mode == null ? "{" : "{\"mode\":\"" + mode + "\",";
     call.body =
         entries.stream()
             .map(TransactionBuffer.Entry::encoded)
-            .collect(Collectors.joining(",", "{\"operations\":[", "]}"))
+            .collect(Collectors.joining(",", head + "\"operations\":[", "]}"))
             .getBytes(StandardCharsets.UTF_8);
     // The shard of the first operation holds the commit record, so its leader saves a hop.
     call.keyHash = TokenTable.keyHash(entries.get(0).urn().uuid());
-    return RetryLoop.perform(core, call)
+    return Step.recovering(
+            () -> RetryLoop.perform(core, call),
+            error -> {
+              String urn =
+                  error instanceof ApiException api ? api.problem().path("urn").asText() : "";
+              throw EntityFlows.withName(error, buffer.address(urn));
+            })
         .map(
             answer -> {
               int count = answer.decoded(TransactionResponse.class).items().size();

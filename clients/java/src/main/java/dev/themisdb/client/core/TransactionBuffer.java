@@ -5,6 +5,7 @@ import dev.themisdb.client.Urn;
 import dev.themisdb.client.errors.ApiException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -12,13 +13,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a transaction has read and written so far, collapsed to one operation per entity. It does no
- * I/O, and a method that throws changes nothing.
+ * What a transaction has read and written so far: its steps, and the net write of each entity. It
+ * does no I/O, and a method that throws changes nothing.
  */
 final class TransactionBuffer {
 
+  static final String SEQUENTIAL = "sequential";
   static final int CHECKS_MAX = 10_000;
   private static final int WRITES_MAX = 10_000;
+  private static final int OPERATIONS_MAX = WRITES_MAX + CHECKS_MAX;
   private static final int BYTES_MAX = 8 * 1024 * 1024;
   private static final Json.Encoded NO_BODY = new Json.Encoded(new byte[0]);
 
@@ -40,6 +43,16 @@ final class TransactionBuffer {
   private final Map<Urn, Read> reads = new LinkedHashMap<>();
   private final Map<Urn, Write> writes = new LinkedHashMap<>();
   private long bytes;
+  private final Map<String, Address> named = new HashMap<>();
+
+  /** The writes as they were made, until they exceed the limits of a request. */
+  private final List<Map.Entry<Urn, Write>> steps = new ArrayList<>();
+
+  private long stepBytes;
+  private boolean hasDelete;
+
+  /** Whether cascades or defaults could give the steps another effect than the net writes. */
+  private boolean dependsOnOrder;
 
   TransactionBuffer(Json json) {
     this.json = json;
@@ -83,6 +96,7 @@ final class TransactionBuffer {
    * was patched but does not exist.
    */
   synchronized @Nullable ObjectNode document(Address address) {
+    remember(address);
     Write write = writes.get(address.urn());
     if (write != null && write.op != Op.PATCH) {
       return write.op == Op.PUT ? json.document(write.body) : null;
@@ -100,14 +114,12 @@ final class TransactionBuffer {
 
   /** Replaces any earlier write of the entity with a put. */
   synchronized void put(Address address, Json.Encoded document) {
-    Write earlier = writes.get(address.urn());
-    String name = address.name() == null && earlier != null ? earlier.name : address.name();
-    store(address.urn(), new Write(Op.PUT, document, name));
+    store(address, putOf(address, document), null);
   }
 
   /** Replaces any earlier write of the entity with a delete. */
   synchronized void delete(Address address) {
-    store(address.urn(), new Write(Op.DELETE, NO_BODY, null));
+    store(address, new Write(Op.DELETE, NO_BODY, null), null);
   }
 
   /** Adds a patch; false if the entity must be read first. Throws EntityNotFoundException. */
@@ -119,25 +131,26 @@ final class TransactionBuffer {
     }
     Write earlier = writes.get(urn);
     if (earlier == null) {
-      store(urn, new Write(Op.PATCH, changes, null));
+      store(address, new Write(Op.PATCH, changes, null), null);
       return true;
     }
     if (earlier.op == Op.PATCH) {
       ObjectNode composed = json.document(earlier.body);
       if (MergePatch.compose(composed, json.document(changes))) {
-        store(urn, new Write(Op.PATCH, encoded(composed), null));
+        store(address, new Write(Op.PATCH, encoded(composed), null), changes);
         return true;
       }
     }
     if (current != null) {
-      put(address, encoded(MergePatch.apply(current, json.document(changes))));
+      Json.Encoded merged = encoded(MergePatch.apply(current, json.document(changes)));
+      store(address, putOf(address, merged), changes);
     }
     return current != null;
   }
 
   /** The writes, then a check for each entity that was only read. Throws TooLargeException. */
   synchronized List<Entry> operations() {
-    List<Entry> checks = checks().stream().filter(each -> !writes.containsKey(each.urn)).toList();
+    List<Entry> checks = unwritten();
     if (checks.size() > CHECKS_MAX) {
       throw tooLarge(checks.size(), "entities read but not written", CHECKS_MAX);
     }
@@ -147,12 +160,52 @@ final class TransactionBuffer {
     return all;
   }
 
+  /** The mode of the commit: the steps are sent as sequential, the operations otherwise. */
+  synchronized @Nullable String mode() {
+    if (!dependsOnOrder) {
+      return null;
+    }
+    boolean fits = steps.size() + unwritten().size() <= OPERATIONS_MAX && stepBytes <= BYTES_MAX;
+    return fits ? SEQUENTIAL : "collapsed";
+  }
+
+  /** Every write in the order made, then a check for each entity that was only read. */
+  synchronized List<Entry> steps() {
+    List<Entry> all = new ArrayList<>();
+    steps.forEach(step -> all.add(entry(step.getKey(), step.getValue())));
+    all.addAll(unwritten());
+    return all;
+  }
+
+  /** The entity with the URN that an error gives, if the transaction knows it by a name. */
+  synchronized @Nullable Address address(String urn) {
+    return named.get(urn);
+  }
+
   /** A check for each entity that was read. */
   synchronized List<Entry> checks() {
     return reads.keySet().stream().map(urn -> entry(urn, null)).toList();
   }
 
-  private void store(Urn urn, Write write) {
+  private List<Entry> unwritten() {
+    return checks().stream().filter(each -> !writes.containsKey(each.urn)).toList();
+  }
+
+  private void remember(Address address) {
+    if (address.name() != null) {
+      named.put(address.urn().toString(), address);
+    }
+  }
+
+  private Write putOf(Address address, Json.Encoded document) {
+    Write earlier = writes.get(address.urn());
+    String name = address.name() == null && earlier != null ? earlier.name : address.name();
+    return new Write(Op.PUT, document, name);
+  }
+
+  /** Sets the net write of an entity; {@code merged} is a patch that was merged into it. */
+  private void store(Address address, Write write, Json.@Nullable Encoded merged) {
+    Urn urn = address.urn();
     Write earlier = writes.get(urn);
     if (earlier == null && writes.size() >= WRITES_MAX) {
       throw tooLarge(writes.size() + 1L, "writes", WRITES_MAX);
@@ -164,11 +217,20 @@ final class TransactionBuffer {
     }
     writes.put(urn, write);
     bytes = total;
+    remember(address);
+    Write step = merged == null ? write : new Write(Op.PATCH, merged, null);
+    if (steps.size() <= OPERATIONS_MAX && stepBytes <= BYTES_MAX) {
+      steps.add(Map.entry(urn, step));
+    }
+    stepBytes += step.body.json().length;
+    hasDelete |= step.op == Op.DELETE;
+    dependsOnOrder |= merged != null || (hasDelete && stepBytes > 0);
   }
 
   private Entry entry(Urn urn, @Nullable Write write) {
     StringBuilder text = new StringBuilder("{\"urn\":\"").append(urn).append("\",\"op\":\"");
-    if (write == null || (write.op == Op.DELETE && wasRead(urn) && version(urn) == 0)) {
+    boolean staysAbsent = wasRead(urn) && version(urn) == 0 && !dependsOnOrder;
+    if (write == null || (write.op == Op.DELETE && staysAbsent)) {
       text.append("check\"");
     } else {
       text.append(write.op.name().toLowerCase(Locale.ROOT)).append('"');

@@ -2,20 +2,37 @@
 
 package dev.themisdb.client.generated;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What to write, and what must not have changed.
  *
- * @param operations one operation per entity
+ * @param operations one operation per entity, or the steps of a sequential transaction
+ * @param mode how the operations relate to each other; by default {@code simultaneous}. All nodes
+ *     must run release 0.5; null if absent
  */
-public record TransactionRequest(List<TransactionOperation> operations) {
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record TransactionRequest(
+    List<TransactionOperation> operations, @Nullable TransactionMode mode) {
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param operations one operation per entity
+   * @param operations one operation per entity, or the steps of a sequential transaction
+   * @param mode how the operations relate to each other; by default {@code simultaneous}. All nodes
+   *     must run release 0.5; null if absent
    */
   public TransactionRequest {
     operations = List.copyOf(operations);
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param operations one operation per entity, or the steps of a sequential transaction
+   */
+  public TransactionRequest(List<TransactionOperation> operations) {
+    this(operations, null);
   }
 }

@@ -1,0 +1,57 @@
+// Generated from spec/ by `python -m tools.codegen`: do not edit.
+
+package dev.themisdb.client.generated;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
+
+/**
+ * With {@code simultaneous} the order is irrelevant, and deletes cascade after all operations. With
+ * {@code sequential} each operation takes effect in turn, with its defaults and cascades, and a URN
+ * may recur; {@code if_match} refers to the version before the transaction, and the results to that
+ * after it. {@code collapsed} is {@code simultaneous} for the net writes of steps that are too many
+ * to send, and fails with transaction_too_large where their order may matter.
+ */
+public enum TransactionMode {
+  /** {@code simultaneous}. */
+  SIMULTANEOUS("simultaneous"),
+
+  /** {@code sequential}. */
+  SEQUENTIAL("sequential"),
+
+  /** {@code collapsed}. */
+  COLLAPSED("collapsed");
+
+  private final String wire;
+
+  TransactionMode(String wire) {
+    this.wire = wire;
+  }
+
+  /**
+   * Returns the name that the API has for it.
+   *
+   * @return the name, in lower case
+   */
+  @JsonValue
+  public String wire() {
+    return wire;
+  }
+
+  /**
+   * Finds the constant of a name of the API.
+   *
+   * @param wire the name, in lower case
+   * @return the constant
+   * @throws IllegalArgumentException if there is none
+   */
+  @JsonCreator
+  public static TransactionMode of(String wire) {
+    for (TransactionMode each : values()) {
+      if (each.wire.equals(wire)) {
+        return each;
+      }
+    }
+    throw new IllegalArgumentException("there is no TransactionMode " + wire);
+  }
+}

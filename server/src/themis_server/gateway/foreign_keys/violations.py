@@ -1,0 +1,48 @@
+"""The errors of foreign keys. Children and parents are given by their `_id`."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from themis_server._generated.urn import uuid_from_bytes
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.transactions.transaction import too_large
+from themis_server.metadata.foreign_keys import ForeignKey
+
+CASCADE_DEPTH_MAX: Final = 100
+"""Each level takes several round trips, during which the locks are held."""
+DELETED: Final = "is deleted by the same transaction"
+
+
+def id_of(collection: str, name: str, uuid: bytes) -> str:
+    """Return the `_id` of an entity."""
+    return f"{collection}/{name or uuid_from_bytes(uuid)}"
+
+
+def violation(key: ForeignKey, detail: str, child: str, **fields: str) -> ThemisServerError:
+    """Return a foreign_key_violation with the members that programs read."""
+    detail = f"{key} is violated: {detail}"
+    return ThemisServerError(ErrorCode.FOREIGN_KEY_VIOLATION, detail, constraint=key.name, child=child, **fields)
+
+
+def orphan(key: ForeignKey, child: str, parent: str, problem: str) -> ThemisServerError:
+    """Return the error for a write of a child whose parent has a problem, such as "does not exist"."""
+    return violation(key, f"{child} refers to {parent}, which {problem}", child, parent=parent)
+
+
+def undeletable(key: ForeignKey, child: str, parent: str, cause: ThemisServerError | None = None) -> ThemisServerError:
+    """Return the error for a delete that a child prevents; `cause` is why set null would make that invalid."""
+    problem = "still refers to it" if cause is None else f"cannot lose its reference, because {cause.detail}"
+    return violation(key, f"{parent} cannot be deleted: {child} {problem}", child, parent=parent)
+
+
+def check_depth(depth: int) -> None:
+    """Raise transaction_too_large if a cascade may not delete rows so many levels below the requested one."""
+    if depth > CASCADE_DEPTH_MAX:
+        raise too_large(f"cascades through more than {CASCADE_DEPTH_MAX} levels", CASCADE_DEPTH_MAX)
+
+
+def with_cascades(error: ThemisServerError) -> ThemisServerError:
+    """Reword a transaction_too_large that is due to cascades."""
+    detail = f"with the cascades of its deletes, {error.detail}, or delete children first"
+    return ThemisServerError(error.code, detail, **error.fields)

@@ -1,0 +1,80 @@
+"""An entity as the steps of a sequential transaction change it, and the one write that results.
+
+Each step gets the defaults that it would get on its own. Only the last state must conform to the schema.
+"""
+
+from __future__ import annotations
+
+from themis_server._generated.urn import uuid_from_bytes
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.edge_endpoints import with_normalized_ends
+from themis_server.gateway.resolve import CollectionHandle
+from themis_server.gateway.transactions.transaction import Item, ItemFailure
+from themis_server.gateway.validation import validate_patch, validate_put
+from themis_server.gateway.write import EntityWrite
+from themis_server.statemachine import patch
+from themis_server.statemachine.command import Outcome, Status, Write, WriteOp
+from themis_server.storage import values
+
+
+class EntityState:
+    """One entity, from its committed state on."""
+
+    def __init__(self, handle: CollectionHandle, uuid: bytes, stored: bytes | None) -> None:
+        self.handle = handle
+        self.uuid = uuid
+        self.version = 0 if stored is None else values.version_of(stored)
+        self.name = "" if stored is None else values.name_of(stored)
+        self.document = None if stored is None else values.document_of(stored)
+        self.origin: int | None = None
+        """The position of the step that changed it last."""
+        self.violation: ThemisServerError | None = None
+        """Why the document does not conform to its schema."""
+
+    @property
+    def id(self) -> str:
+        """Its `_id`."""
+        return f"{self.handle.collection.name}/{self.name or uuid_from_bytes(self.uuid)}"
+
+    def apply(self, step: EntityWrite, origin: int, now_ms: int, bytes_max: int) -> ItemFailure | None:
+        """Apply a step, or return why that is impossible. Its precondition refers to the committed version."""
+        write = Write(step.op, self.handle.collection.id, self.uuid, step.document, step.expect, name=step.name)
+        if not write.accepts(self.version):
+            return Outcome(Status.PRECONDITION_FAILED, self.version)
+        if step.op == WriteOp.CHECK:
+            return None
+        if step.op == WriteOp.PATCH and self.document is None:
+            return Outcome(Status.NOT_FOUND, 0) if self.origin is None else self._patched_after_delete()
+        self.origin, self.violation = origin, None
+        if step.op == WriteOp.DELETE:
+            self.document = None
+            return None
+        try:
+            write = self._with_defaults(write, now_ms, bytes_max, enforce=True)
+        except ThemisServerError as error:
+            if error.code != ErrorCode.SCHEMA_VIOLATION:
+                return error
+            write, self.violation = self._with_defaults(write, now_ms, bytes_max, enforce=False), error
+        self.name, document = write.name or self.name, with_normalized_ends(write).document
+        self.document = document if step.op == WriteOp.PUT else patch.merge(self.document or b"", document)
+        return Outcome(Status.DOCUMENT_TOO_LARGE, self.version) if len(self.document) > bytes_max else None
+
+    def net_write(self) -> Item:
+        """Return the write that has the effect of all steps so far; a check if they have none."""
+        if self.origin is None or (self.document is None and not self.version):
+            return Item(self.handle, EntityWrite(WriteOp.CHECK, self.uuid))
+        if self.document is None:
+            return Item(self.handle, EntityWrite(WriteOp.DELETE, self.uuid))
+        return Item(self.handle, EntityWrite(WriteOp.PUT, self.uuid, self.document, None, self.name))
+
+    def _with_defaults(self, write: Write, now_ms: int, bytes_max: int, *, enforce: bool) -> Write:
+        if write.op == WriteOp.PUT:
+            return validate_put(self.handle.collection, write, now_ms, bytes_max, enforce=enforce)
+        stored = values.pack(self.version, self.document or b"", self.name)
+        return validate_patch(self.handle.collection, write, stored, bytes_max, enforce=enforce)[0]
+
+    def _patched_after_delete(self) -> ThemisServerError:
+        return ThemisServerError(
+            ErrorCode.ENTITY_NOT_FOUND,
+            f"{self.id} is patched after the transaction has deleted it, itself or by a cascade; patch it first",
+        )

@@ -1,0 +1,153 @@
+"""A sequential transaction has the effect of its steps in order, with their cascades and defaults."""
+
+import asyncio
+import random
+
+import orjson
+import pytest
+
+from server.tests.unit.gateway.references import (
+    CASCADE,
+    EDGES,
+    RESTRICT,
+    SET_NULL,
+    address,
+    foreign_key,
+    shop_on_one_node,
+    violation,
+)
+from server.tests.unit.inprocess import refused
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.foreign_keys import sequential, violations
+from themis_server.gateway.transactions.operations import TransactionItem
+from themis_server.statemachine.command import WriteOp
+
+PUT, PATCH, DELETE, _ = WriteOp
+RECREATE = (DELETE, "customers/ann"), (PUT, "customers/ann", {})
+TOO_LARGE = ErrorCode.TRANSACTION_TOO_LARGE
+
+
+@pytest.fixture
+async def shop():
+    async with shop_on_one_node() as opened:
+        yield opened
+
+
+def item(op, entity, document=None, expect=None):
+    prefix, uuid, name = address(entity)
+    body = b"" if document is None else orjson.dumps(document)
+    return TransactionItem(op, prefix + uuid, body, expect, name if op == PUT else "")
+
+
+async def commit(shop, *steps, key=None, mode="sequential"):
+    return (await shop.node.gateway.transactions.execute(BACKGROUND, [item(*step) for step in steps], key, mode))[0]
+
+
+async def order_of_ann(shop, on_delete, **schema):
+    await shop.define("orders", foreign_key("customer", "customers", on_delete), **schema)
+    await shop.transact({"customers/ann": {}, "customers/bob": {}, "orders/old": {"customer": "ann"}})
+
+
+async def test_steps_that_succeed_one_by_one_have_the_same_effect_together(shop):
+    defaults = {"properties": {"size": {"default": {"w": 1}}}}
+    for name in ("single", "together"):
+        keys = [foreign_key(action.value, name, action) for action in (CASCADE, SET_NULL, RESTRICT)]
+        await shop.define(name, *keys, schema=defaults)
+    chance, names = random.Random(1), "abcdefg"
+    for _ in range(50):
+        steps = []
+        while len(steps) < 8:
+            op, key = chance.choice((PUT, PUT, PATCH, DELETE)), chance.choice(names)
+            document = {one.value: chance.choice(names) for one in chance.choices((CASCADE, SET_NULL), k=2)}
+            document |= chance.choice(({}, {"size": None}, {"size": {"h": 2}}, {"restrict": chance.choice(names)}))
+            body = None if op == DELETE else chance.choice((document, document, {}))
+            try:
+                await shop.write(op, f"single/{key}", body)
+            except ThemisServerError:
+                continue
+            steps.append((op, f"together/{key}", body))
+        await commit(shop, *steps)
+        assert await shop.rows("together") == await shop.rows("single"), steps
+
+
+@pytest.mark.parametrize(("on_delete", "left"), [(CASCADE, {}), (SET_NULL, {"old": {}, "before": {}})])
+async def test_a_recreated_parent_has_only_its_later_children(shop, on_delete, left):
+    await order_of_ann(shop, on_delete, schema={"properties": {"customer": {"default": "ann"}}})
+    steps = (PUT, "orders/before", {}), *RECREATE, (PUT, "orders/after", {})
+    first = await commit(shop, *steps, key="once")
+    await shop.put("orders/later")
+    assert await commit(shop, *steps, key="once") == first
+    assert await shop.rows("orders") == {"after": {"customer": "ann"}, "later": {"customer": "ann"}, **left}
+
+
+async def test_a_recreated_vertex_loses_its_edges(shop):
+    await shop.graph(("customers",), ("customers",))
+    edge = {"_from": "customers/bob", "_to": "customers/ann"}
+    await shop.transact({"customers/ann": {}, "customers/bob": {}, f"{EDGES}/old": edge})
+    await commit(shop, *RECREATE, (PUT, f"{EDGES}/new", edge))
+    assert list(await shop.rows(EDGES)) == ["new"]
+
+
+async def test_a_child_restricts_a_delete_unless_it_is_replaced_moved_or_deleted_by_the_commit(shop):
+    await order_of_ann(shop, RESTRICT)
+    for steps in RECREATE, (*RECREATE, (PATCH, "orders/old", {"paid": True})):
+        assert await violation(commit(shop, *steps)) == ("customer", "orders/old", "customers/ann")
+    await commit(shop, *RECREATE, (PUT, "orders/old", {"customer": "ann"}))
+    await commit(shop, *RECREATE, (PATCH, "orders/old", {"customer": "bob"}))
+    await commit(shop, (DELETE, "customers/bob"), (DELETE, "orders/old"))
+    assert list(await shop.rows("customers")) == ["ann"]
+
+
+async def test_a_step_sees_the_cascade_of_an_earlier_one(shop):
+    await order_of_ann(shop, CASCADE)
+    await violation(commit(shop, RECREATE[0], (PUT, "orders/old", {"customer": "ann"})))
+    await refused(commit(shop, RECREATE[0], (PATCH, "orders/old", {"customer": "bob"})), ErrorCode.ENTITY_NOT_FOUND)
+    assert await shop.rows("orders") == {"old": {"customer": "ann"}}
+
+
+async def test_only_the_last_state_must_satisfy_the_constraints(shop):
+    await order_of_ann(shop, SET_NULL, checks={"owned": "NEW.customer != null"})
+    await violation(commit(shop, *RECREATE))
+    await refused(commit(shop, (PUT, "orders/new", {}), (PATCH, "orders/new", {"n": 1})), ErrorCode.SCHEMA_VIOLATION)
+    await commit(shop, *RECREATE, (PATCH, "orders/old", {"customer": "eve"}), (PUT, "customers/eve", {}))
+    assert await shop.rows("orders") == {"old": {"customer": "eve"}}
+
+
+async def test_preconditions_refer_to_the_version_before_the_transaction(shop):
+    read = ((await shop.put("notes/a")).version,)
+    steps = (DELETE, "notes/a", None, read), (PUT, "notes/a", {}, read), (PUT, "notes/b", {}), (DELETE, "notes/b")
+    deleted, put, *absent = [result.version for result in await commit(shop, *steps)]
+    assert (deleted, absent) == (put, [0, 0])
+    await refused(commit(shop, *steps), ErrorCode.TRANSACTION_CONFLICT)
+
+
+async def test_concurrent_steps_lose_no_update_and_leave_one_generation_of_children(shop):
+    await order_of_ann(shop, CASCADE)
+    await shop.put("notes/a")
+
+    async def replace(n):
+        notes = [(PATCH, "notes/a", {f"{name}{n}": 1}) for name in "xy"]
+        await commit(shop, *RECREATE, (PUT, f"orders/o{n}", {"customer": "ann"}), *notes)
+
+    await asyncio.gather(*map(replace, range(6)))
+    assert (len(await shop.rows("orders")), len((await shop.rows("notes"))["a"])) == (1, 12)
+
+
+@pytest.mark.parametrize(("module", "limit"), [(violations, "CASCADE_DEPTH_MAX"), (sequential, "WRITES_MAX")])
+async def test_cascades_work_up_to_their_limits(shop, monkeypatch, module, limit):
+    monkeypatch.setattr(module, limit, 3)
+    await shop.define("links", foreign_key("up", "links", CASCADE))
+    await shop.transact({f"links/{n}": {"up": n - 1 if n else None} for n in range(5)})
+    await refused(commit(shop, (DELETE, "links/0"), (PUT, "links/0", {})), TOO_LARGE)
+    await commit(shop, (DELETE, "links/1"), (PUT, "links/1", {}))
+    assert sorted(await shop.rows("links")) == ["0", "1"]
+
+
+async def test_collapsed_steps_are_refused_where_their_order_may_matter(shop):
+    await order_of_ann(shop, CASCADE)
+    await shop.define("sized", schema={"properties": {"size": {"default": 1}}})
+    for entity in ("customers/ann", "sized/a"):
+        await refused(commit(shop, (PUT, entity, {}), mode="collapsed"), TOO_LARGE)
+    await commit(shop, (PUT, "orders/new", {}), (DELETE, "orders/old"), mode="collapsed")
+    assert await shop.rows("orders") == {"new": {}}
