@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from server.tests.crash_images import crash_image
+from server.tests.encryption import contents
 from server.tests.process import Fleet, Node, StartFailed, wait_for
 from server.tests.rawhttp import exchange, request
 from themis_server.security.encrypted_files import HEADER_BYTES
@@ -62,8 +63,10 @@ def _truncate(file: Path, cut: int) -> None:
 
 def _refused(node: Node) -> str:
     """Start a node that must refuse to, and return what it says: a message for an operator, no traceback."""
+    before = contents(node.data)
     with pytest.raises(StartFailed) as refused:
         node.start()
+    assert contents(node.data) == before
     assert refused.value.code == 1, refused.value
     assert "Traceback" not in refused.value.output, refused.value
     return refused.value.output
@@ -88,9 +91,12 @@ def test_a_torn_last_record_of_the_log_is_cut(fleet: Fleet, cut: int) -> None:
     # A crash in the middle of a log write: the record is not whole, so it was not synced, so it was not applied either.
     node = fleet.start(settings=_QUIET)
     _write(node, 0, 50)
+    watermarks = {file: file.read_bytes() for file in node.data.glob("*.watermark.json")}
     crash_image(node.data / "data", fleet.directory / "before")
     _write(node, 50, 51)
     node.kill()
+    for file, content in watermarks.items():
+        file.write_bytes(content)
     shutil.rmtree(node.data / "data")
     (fleet.directory / "before").rename(node.data / "data")
     _truncate(_newest(node.data / "raft", ".log"), cut)
@@ -117,21 +123,11 @@ def test_a_log_that_lacks_what_was_acknowledged_is_refused(crashed: Node, cut: i
     assert "its log ends at" in _refused(crashed)
 
 
-def test_a_log_and_a_state_that_both_lack_it_are_an_older_copy_and_serve_nothing_wrong(crashed: Node) -> None:
+def test_a_log_and_a_state_that_both_lack_it_are_refused(crashed: Node) -> None:
     for name in ("raft", "data"):
         log = _newest(crashed.data / name, ".log")
         _truncate(log, log.stat().st_size // 2)
-    refused = crashed.start_or_refusal()
-    if refused is not None:
-        assert refused.code == 1
-        assert "Traceback" not in refused.output
-        return
-    missing = 0
-    for number in range(200):
-        reply = exchange(crashed.port, request("GET", f"/entity/{_PREFIX}{number:012x}"))
-        missing += reply.status == 404
-        assert reply.status == 404 or reply.body == _document(number)
-    assert missing, "the plant had no effect"
+    assert "has lost writes" in _refused(crashed)
 
 
 @pytest.mark.parametrize("part", sample([0.1, 0.5, 0.9]))
@@ -162,7 +158,7 @@ def test_a_state_that_is_gone_is_refused_once_the_log_was_compacted(fleet: Fleet
     node.kill()
     for file in (node.data / "data").iterdir():
         file.unlink()
-    assert "in neither the state nor the log" in _refused(node)
+    assert "data/CURRENT is missing" in _refused(node)
 
 
 def _log_entries(node: Node) -> int:

@@ -70,6 +70,11 @@ _user_decoder: Final = msgspec.json.Decoder(UserRecord)
 _token_decoder: Final = msgspec.json.Decoder(TokenRecord)
 
 
+def decode_mode(data: bytes | None) -> Mode:
+    """Return the mode that the value of `MODE`, or its absence, stands for."""
+    return "open" if data is None else _mode_decoder.decode(data)
+
+
 class _RightsCache(dict[Principal, Rights]):
     """Computes rights on a miss, so that a hit runs no Python code."""
 
@@ -110,7 +115,7 @@ class AccessRecords:
     def apply(self, key: str, data: bytes | None, revision: int) -> None:
         """Apply a change of a key; `data` is None for a deletion."""
         if key == MODE:
-            self.mode, self.revision = ("open", 0) if data is None else (_mode_decoder.decode(data), revision)
+            self.mode, self.revision = decode_mode(data), 0 if data is None else revision
         elif key.startswith(USERS):
             if data is None:
                 self.users.pop(key.removeprefix(USERS), None)

@@ -6,6 +6,7 @@ not depend on how they work.
     lifecycle            `Node`: startup and shutdown
     topology_entry       the node's own entry in the topology
     stores               the data directory, databases and caches
+    preflight            the checks that may refuse a start
     replication          the Raft driver thread, snapshots, and delivery of committed results
     replica_manager      adds and removes local replicas to match the topology
     leaders              the known leader of each group

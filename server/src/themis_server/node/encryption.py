@@ -17,16 +17,26 @@ from pathlib import Path
 from typing import Final
 
 from themis_server.config import Encryption
+from themis_server.ids import raft_id
+from themis_server.replication import offline
+from themis_server.replication.log import Log
+from themis_server.replication.snapshot.recover import recover
 from themis_server.security.data_keys import DataKeys
 from themis_server.security.encrypted_files import EncryptedWriter, data_key_number
 from themis_server.security.keyring import KEYRING, Keyring
 from themis_server.security.master_keys import EncryptionKeyError, load_master_keys
 from themis_server.security.private_files import sync_directory, write_private
+from themis_server.statemachine.command import UnreadableEntry
 from themis_server.storage.binding import PLAINTEXT, Binding, load_extension
-from themis_server.storage.directory import ENCRYPTED_FORMAT, DataDirectory, DataDirectoryError, check_owner
+from themis_server.storage.databases import dry_run, open_databases
+from themis_server.storage.directory import (
+    ENCRYPTED_FORMAT,
+    DamagedDirectoryError,
+    DataDirectory,
+    DataDirectoryError,
+    check_owner,
+)
 from themis_server.storage.engine import EngineError
-from themis_server.storage.rocks import RocksEngine
-from themis_server.storage.tuning import Role
 
 CHECKPOINT_PREFIX: Final = "before-"
 """Rollback checkpoints are complete data directories inside the node's own."""
@@ -49,6 +59,13 @@ def unlock(directory: DataDirectory, settings: Encryption, now_ms: int) -> tuple
             raise DataDirectoryError(f"{path} is encrypted: give its master key with {_HOW_TO_GIVE_A_KEY}")
         return None, PLAINTEXT
     if stored is not None and stored != ENCRYPTED_FORMAT:
+        current = path / "raft" / "CURRENT"
+        with _as_directory_error(path):
+            if current.exists() and data_key_number(current) is not None:
+                raise DamagedDirectoryError(
+                    f"{path / 'node.json'} is corrupt or an older copy: it has format {stored}, but the databases "
+                    f"are encrypted, which is format {ENCRYPTED_FORMAT}"
+                )
         raise DataDirectoryError(
             f"{path} is not encrypted, but a key is configured: convert it with `themis-server encrypt`, or start "
             "without the key"
@@ -68,27 +85,37 @@ def encrypt(path: Path, settings: Encryption, now_ms: int, output: Callable[[str
     with closing(DataDirectory(path)) as directory, _as_directory_error(path):
         is_plaintext = directory.existing().format != ENCRYPTED_FORMAT
         if is_plaintext:
+            with dry_run(path, PLAINTEXT) as databases:
+                recover(*databases)
+                for group in Log(databases.log).groups():
+                    offline.read(databases.log, databases.state, group, raft_id(directory.existing().node_id))
+        keyring = _keyring(path, settings, now_ms, is_new=is_plaintext)
+        update_recovery_key(keyring, settings)
+        if is_plaintext:
             # Replays the logs now: once encrypted, the pages that a power failure left unwritten could not be found.
-            for role in Role:
-                RocksEngine(path / role.value, role).close()
-        keys = _keyring(path, settings, now_ms, is_new=is_plaintext).keys
+            open_databases(path, PLAINTEXT).close()
         if not is_plaintext and not (path / _MARKER).exists():
             output(f"{path} is already encrypted.")
             return
-        count = _convert(directory, keys)
+        count = _convert(directory, keyring.keys)
     output(f"Encrypted {count} files in {path}. Start the node with the same key.")
 
 
 def _keyring(path: Path, settings: Encryption, now_ms: int, *, is_new: bool) -> Keyring:
     load_extension()
     master_keys = load_master_keys(settings)
-    recovery = bytes.fromhex(settings.recovery_public_key) or None
     if is_new:
+        recovery = bytes.fromhex(settings.recovery_public_key) or None
         return Keyring.create(path / KEYRING, master_keys[-1], recovery, now_ms)
-    keyring = Keyring.unlock(path / KEYRING, *master_keys)
-    if recovery is not None and recovery != keyring.recovery_public_key:
-        keyring.set_recovery_public_key(recovery)
-    return keyring
+    return Keyring.unlock(path / KEYRING, *master_keys)
+
+
+def update_recovery_key(keyring: Keyring, settings: Encryption) -> None:
+    """Wrap the data keys for the configured recovery key, if that is a new one; raises `DataDirectoryError`."""
+    recovery = bytes.fromhex(settings.recovery_public_key)
+    if recovery and recovery != keyring.recovery_public_key:
+        with _as_directory_error(keyring.path.parent):
+            keyring.set_recovery_public_key(recovery)
 
 
 def _convert(directory: DataDirectory, keys: DataKeys) -> int:
@@ -144,7 +171,7 @@ def _convert_file(file: Path, keys: DataKeys) -> int:
 def _as_directory_error(path: Path) -> Iterator[None]:
     try:
         yield
-    except (EncryptionKeyError, EngineError) as error:
+    except (EncryptionKeyError, EngineError, UnreadableEntry) as error:
         raise DataDirectoryError(str(error)) from error
     except OSError as error:
         raise DataDirectoryError(f"cannot encrypt {path}: {error}. Fix that, and run the command again") from error

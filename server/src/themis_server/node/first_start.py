@@ -67,9 +67,8 @@ class FirstStart:
         self._local = local
         if is_new and (config.http.requires_login or config.cluster.join):
             local.save(_STAGE, _PENDING)
-        _ensure_certificate(config, keys)
-        if default_tls.authority_file(config) is not None:  # the preflight saw only configured files
-            client_tls(config.http, keys)
+        prepare_certificate(config, keys)
+        if default_tls.authority_file(config) is not None:  # `check_tls_files` saw only configured files
             for warning in client_port_warnings(config.http, keys):
                 _log.warning("config.warning", warning=warning)
 
@@ -92,20 +91,29 @@ class FirstStart:
             raise StartRefusedError(f"access control cannot be set up: {error}") from error
         if http.requires_login and catalog.access.mode != "enforced":
             if stage != _SECURED:
-                raise StartRefusedError(self._refusal(catalog.access.mode))
+                raise StartRefusedError(_refusal(self._config, catalog.access.mode))
             _log.warning("access.open", why="whoever reaches this node has full access: themis-admin access enforce")
         if stage == _PENDING or (http.requires_login and stage != _SECURED):
             self._local.save(_STAGE, _SECURED if http.requires_login else _SERVED)
 
-    def _refusal(self, mode: str) -> str:
-        data = shlex.quote(str(self._config.node.data_path))
-        return (
-            f"http.host: {self._config.http.host} is not a loopback address, and this cluster's access mode is {mode}: "
-            "whoever reaches the port would have full access. Do one of these, and start the node again:\n"
-            f"  require a login from all clients:  themis-server reset-admin --enforce --data {data}\n"
-            "  require client certificates:       set http.tls_cert, http.tls_key and http.tls_client_ca\n"
-            "  serve it openly on purpose:        set http.allow_open = true"
-        )
+
+def check_exposure(config: Config, local: LocalCache, mode: str) -> None:
+    """Raise the `StartRefusedError` that `FirstStart.secure` would raise on a single node with this access mode."""
+    is_unprotected = config.http.requires_login and mode != "enforced"
+    will_enforce = AdminFiles(config.node.data_path).reset_and_enforce.exists()
+    if is_unprotected and not will_enforce and local.load(_STAGE) not in (_PENDING, _SECURED):
+        raise StartRefusedError(_refusal(config, mode))
+
+
+def _refusal(config: Config, mode: str) -> str:
+    data = shlex.quote(str(config.node.data_path))
+    return (
+        f"http.host: {config.http.host} is not a loopback address, and this cluster's access mode is {mode}: "
+        "whoever reaches the port would have full access. Do one of these, and start the node again:\n"
+        f"  require a login from all clients:  themis-server reset-admin --enforce --data {data}\n"
+        "  require client certificates:       set http.tls_cert, http.tls_key and http.tls_client_ca\n"
+        "  serve it openly on purpose:        set http.allow_open = true"
+    )
 
 
 async def _catch_up(catalog: Catalog) -> None:
@@ -118,6 +126,13 @@ async def _catch_up(catalog: Catalog) -> None:
             if loop.time() > deadline_s:
                 raise
         await asyncio.sleep(_RETRY_S)
+
+
+def prepare_certificate(config: Config, keys: DataKeys | None) -> None:
+    """Create or renew the generated certificate; raises `StartRefusedError` unless it and its CA can be served."""
+    _ensure_certificate(config, keys)
+    if default_tls.authority_file(config) is not None:
+        client_tls(config.http, keys)
 
 
 def _ensure_certificate(config: Config, keys: DataKeys | None) -> bool:

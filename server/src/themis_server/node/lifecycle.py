@@ -61,6 +61,7 @@ from themis_server.node.maintenance import ShardMaintenance
 from themis_server.node.membership import MembershipMonitor
 from themis_server.node.metadata_service import MetadataService, NodeCallbacks
 from themis_server.node.peer_port import PeerAuthorizer, PeerPort, addresses_of, bind
+from themis_server.node.preflight import check_start
 from themis_server.node.reload import reload_config
 from themis_server.node.replica_manager import GroupFactory, ReplicaManager
 from themis_server.node.replication import ReplicationService
@@ -77,7 +78,6 @@ from themis_server.observability.looplag import PeriodicTask
 from themis_server.observability.monitors import Monitors
 from themis_server.replication.group import Group
 from themis_server.replication.log import Log
-from themis_server.replication.snapshot.recover import recover
 from themis_server.security.default_tls import with_defaults
 from themis_server.shard import rules, service
 from themis_server.shard.index_build import IndexBuilder
@@ -211,15 +211,10 @@ class Node:
         config = self.config
         files = config.storage.max_open_files
         self._budget = descriptors.divide(descriptors.raise_limit(files), files)
-        self._stores = open_stores(config, self._clock, self._instruments, max_open_files=self._budget.files)
-        recovered = recover(self._stores.log, self._stores.state)
-        if recovered.installed or recovered.removed or recovered.discarded:
-            _log.info(
-                "snapshots.recovered",
-                installed=list(recovered.installed),
-                removed=list(recovered.removed),
-                discarded=len(recovered.discarded),
-            )
+        self._stores = open_stores(
+            config, self._clock, self._instruments, max_open_files=self._budget.files, check=check_start
+        )
+        self._stores.recover_snapshots()
         self._fence = Fence(DiskMetadataCache(self._stores.state))
         log = Log(self._stores.log)
         check_store_kind(config, self._fence.seen, log.groups())

@@ -1,6 +1,6 @@
 """Offline recovery from quorum loss: surveys a stopped node's data directory and applies a recovery plan to it.
 
-    survey   directory --> Survey                       (after the crash recovery that a start would do)
+    survey   directory --> Survey                       (on a dry run of the crash recovery)
     apply    1  raft/   write marker P with the plan id, synced: the node cannot start until the plan is applied
              2  data/   apply the logs to the state (`replication.offline`), destroy the discarded replicas
              3  data/   save the new topology and the plan id, synced
@@ -12,7 +12,7 @@ After a crash at any point the node is either unchanged or accepts only the same
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from functools import partial
 from pathlib import Path
 from typing import Final, NamedTuple
@@ -45,10 +45,11 @@ from themis_server.statemachine.command import (
     encode_entry,
 )
 from themis_server.storage import keys
+from themis_server.storage.binding import Binding
+from themis_server.storage.databases import Databases, dry_run, open_databases
 from themis_server.storage.directory import DataDirectory, DataDirectoryError, Identity, check_owner
 from themis_server.storage.engine import DiskFull, EngineError, Overlay, Reader
 from themis_server.storage.rocks import RocksEngine
-from themis_server.storage.tuning import Role
 
 _NO_KEY: Final = Encryption()
 _APPLIED: Final = "recovered"
@@ -74,7 +75,8 @@ def survey(path: Path, encryption: Encryption = _NO_KEY) -> Survey:
     Raises:
         RecoveryRefused: it is not a data directory, its node is running, a plan is partly applied, or it is damaged.
     """
-    with _open_directory(path, encryption) as opened:
+    with _lock_directory(path, encryption) as (identity, binding), dry_run(path, binding) as databases:
+        opened = _recovered(identity, databases)
         pending_plan = opened.log.get(keys.RECOVERY_KEY)
         if pending_plan is not None:
             raise RecoveryRefused(f"plan {pending_plan.decode()} is being applied to {path}: apply it again to resume")
@@ -94,40 +96,36 @@ def apply(path: Path, plan: Plan, output: Output, encryption: Encryption = _NO_K
         RecoveryRefused: as in `survey`, or the plan does not match the directory's current state. Nothing was changed.
     """
     plan.check()
-    with _open_directory(path, encryption) as opened:
-        node_id = opened.identity.node_id
-        if not _has_begun(opened, plan):
-            if DiskMetadataCache(opened.state).load(_APPLIED) == plan.plan_id.encode():
-                output(f"Plan {plan.plan_id} was applied to {node_id} before: there is nothing to do.")
-                return
-            _check(opened, plan)
+    with _lock_directory(path, encryption) as (identity, binding):
+        node_id = identity.node_id
+        with dry_run(path, binding) as databases:
+            opened = _recovered(identity, databases)
+            if not _has_begun(opened, plan):
+                if DiskMetadataCache(opened.state).load(_APPLIED) == plan.plan_id.encode():
+                    output(f"Plan {plan.plan_id} was applied to {node_id} before: there is nothing to do.")
+                    return
+                _check(opened, plan)
         local_groups = [group for group in plan.groups if node_id in (group.node, *group.discarded)]
-        _apply(opened, plan, local_groups)
+        with closing(open_databases(path, binding)) as databases:
+            _apply(_recovered(identity, databases), plan, local_groups)
         for group in local_groups:
             output(f"{group.name}: {_describe_result(group, node_id)}")
         output(f"Plan {plan.plan_id} is applied to {node_id}. Start it when it is applied to every survivor.")
 
 
+def _recovered(identity: Identity, databases: Databases) -> _OpenDirectory:
+    recover(*databases)
+    return _OpenDirectory(identity, *databases)
+
+
 @contextmanager
-def _open_directory(path: Path, encryption: Encryption) -> Iterator[_OpenDirectory]:
+def _lock_directory(path: Path, encryption: Encryption) -> Iterator[tuple[Identity, Binding]]:
     try:
         check_owner(path)
-        directory = DataDirectory(path)
-        try:
+        with closing(DataDirectory(path)) as directory:
             identity = directory.existing()
             _, binding = unlock(directory, encryption, SystemClock().unix_ms())
-            log = RocksEngine(path / "raft", Role.LOG, binding=binding)
-            try:
-                state = RocksEngine(path / "data", Role.STATE, binding=binding)
-                try:
-                    recover(log, state)
-                    yield _OpenDirectory(identity, log, state)
-                finally:
-                    state.close()
-            finally:
-                log.close()
-        finally:
-            directory.close()
+            yield identity, binding
     except DiskFull as full:
         raise RecoveryRefused(f"the disk is full: free some space and run the command again ({full})") from full
     except (DataDirectoryError, EngineError, UnreadableEntry) as error:

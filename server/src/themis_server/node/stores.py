@@ -2,22 +2,38 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from contextlib import ExitStack, closing
 from dataclasses import dataclass
+from typing import TypeAlias
+
+from msgspec.structs import replace
 
 from themis_server.cache.entities import CoherentEngine, EntityCache
 from themis_server.clock import Clock
 from themis_server.config import Config
-from themis_server.node.encryption import unlock
+from themis_server.node.encryption import unlock, update_recovery_key
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
+from themis_server.replication.snapshot.recover import recover
 from themis_server.security.data_keys import DataKeys
 from themis_server.security.keyring import Keyring
-from themis_server.storage import keys
-from themis_server.storage.directory import ENCRYPTED_FORMAT, FORMAT, DataDirectory, DataDirectoryError, Identity
-from themis_server.storage.engine import Engine, EngineError, Overlay
+from themis_server.storage import keys, watermark
+from themis_server.storage.databases import Databases, dry_run, open_databases
+from themis_server.storage.directory import (
+    ENCRYPTED_FORMAT,
+    FORMAT,
+    DamagedDirectoryError,
+    DataDirectory,
+    DataDirectoryError,
+    Identity,
+)
+from themis_server.storage.engine import CorruptionError, Engine, EngineError, Overlay
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.space import DiskSpace
 from themis_server.storage.tuning import Role
+
+StartCheck: TypeAlias = Callable[[Config, Identity, Databases, DataKeys | None], None]
 
 _log = get_logger(__name__)
 
@@ -42,6 +58,17 @@ class Stores:
         """The data keys of an encrypted node."""
         return None if self.keyring is None else self.keyring.keys
 
+    def recover_snapshots(self) -> None:
+        """Complete the installations and removals of replicas that a crash interrupted."""
+        recovered = recover(self.log, self.state)
+        if recovered.installed or recovered.removed or recovered.discarded:
+            _log.info(
+                "snapshots.recovered",
+                installed=list(recovered.installed),
+                removed=list(recovered.removed),
+                discarded=len(recovered.discarded),
+            )
+
     def close(self, instruments: Instruments) -> None:
         """Sync the state and close everything; errors, such as a full disk, are only logged.
 
@@ -57,7 +84,14 @@ class Stores:
         self.directory.close()
 
 
-def open_stores(config: Config, clock: Clock, instruments: Instruments, *, max_open_files: int | None = None) -> Stores:
+def open_stores(
+    config: Config,
+    clock: Clock,
+    instruments: Instruments,
+    *,
+    max_open_files: int | None = None,
+    check: StartCheck | None = None,
+) -> Stores:
     """Open a node's directory and databases; raises `DataDirectoryError` or `EngineError`.
 
     Args:
@@ -65,14 +99,36 @@ def open_stores(config: Config, clock: Clock, instruments: Instruments, *, max_o
         clock: The clock.
         instruments: Exports the databases' statistics.
         max_open_files: The open file limit of each database; None for the configured one.
+        check: Gets a dry run of existing databases. If it raises, no data file has changed.
     """
-    max_open_files = max_open_files or config.storage.max_open_files
-    directory = DataDirectory(config.node.data_path)
     try:
-        keyring, binding = unlock(directory, config.encryption, clock.unix_ms())
-    except DataDirectoryError:
-        directory.close()
-        raise
+        with ExitStack() as on_failure:
+            directory = on_failure.enter_context(closing(DataDirectory(config.node.data_path)))
+            stores = _open(directory, config, clock, max_open_files or config.storage.max_open_files, check)
+            on_failure.pop_all()
+    except (CorruptionError, DamagedDirectoryError) as error:
+        raise DamagedDirectoryError(f"{error}\n{_remedy(config)}") from error
+    instruments.rocksdb.watch("raft", stores.log.property)
+    instruments.rocksdb.watch("data", stores.state.property)
+    return stores
+
+
+def _remedy(config: Config) -> str:
+    put_back = "Put the original files back, if you have them."
+    restore = "start a node on an empty directory, and restore a backup with `themis-admin backup restore`."
+    if not config.peer.enabled:
+        return f"{put_back} Otherwise {restore}"
+    return (
+        f"{put_back} Otherwise rebuild the node from its peers: run `themis-admin remove-node {config.node.id} "
+        "--force` and `themis-admin add-node NEW_NAME`, and start it on an empty directory as that command says. "
+        f"If it is the only node, {restore}"
+    )
+
+
+def _open(
+    directory: DataDirectory, config: Config, clock: Clock, max_open_files: int, check: StartCheck | None
+) -> Stores:
+    keyring, binding = unlock(directory, config.encryption, clock.unix_ms())
     if keyring is not None and keyring.is_recovering:
         _log.warning("encryption.recovery_key.used", why="the configured key is the recovery key, not the master key")
     format_ = FORMAT if keyring is None else ENCRYPTED_FORMAT
@@ -88,36 +144,31 @@ def open_stores(config: Config, clock: Clock, instruments: Instruments, *, max_o
                 configured=getattr(configured, name),
                 fixed_at_first_start=getattr(identity, name),
             )
-    storage = config.storage
-    log = RocksEngine(
-        directory.path / "raft",
-        Role.LOG,
-        write_buffer_bytes=storage.write_buffer_bytes,
-        max_open_files=max_open_files,
-        binding=binding,
-    )
+    storage = replace(config.storage, max_open_files=max_open_files)
+    if not directory.is_new:
+        with dry_run(directory.path, binding, storage) as databases:
+            if databases.log.get(keys.RECOVERY_KEY) is not None:
+                raise DataDirectoryError(
+                    f"a recovery plan is only partly applied to {directory.path}: run `themis-server recover apply` "
+                    "with the same plan to resume"
+                )
+            if check is not None:
+                check(config, identity, databases, binding.keys)
+        for database in [directory.path / role.value for role in Role]:
+            if watermark.read(database) is None:
+                _log.warning(
+                    "storage.watermark.missing",
+                    path=str(watermark.path_of(database)),
+                    why="this start cannot tell whether the log was truncated; expected once after an upgrade to 0.5",
+                )
+    if keyring is not None:
+        update_recovery_key(keyring, config.encryption)
+    log, state = open_databases(directory.path, binding, storage)
     if log.truncated_bytes:
         _log.warning(
             "log.tail.cut", bytes=log.truncated_bytes, why="torn by a power failure; no write in it was acknowledged"
         )
-    if log.get(keys.RECOVERY_KEY) is not None:
-        log.close()
-        directory.close()
-        raise DataDirectoryError(
-            f"a recovery plan is only partly applied to {directory.path}: run `themis-server recover apply` "
-            "with the same plan to resume"
-        )
-    state = RocksEngine(
-        directory.path / "data",
-        Role.STATE,
-        block_cache_bytes=storage.block_cache_bytes,
-        write_buffer_bytes=storage.write_buffer_bytes,
-        max_open_files=max_open_files,
-        binding=binding,
-    )
     cache = EntityCache(state, storage.entity_cache_bytes, storage.index_filter_bytes)
-    instruments.rocksdb.watch("raft", log.property)
-    instruments.rocksdb.watch("data", state.property)
     space = DiskSpace(directory.path, storage.disk_reserve_bytes, clock.monotonic_s)
     return Stores(directory, identity, log, state, cache, CoherentEngine(state, cache), space, keyring)
 

@@ -32,10 +32,9 @@ from themis_server.node.encryption import unlock
 from themis_server.node.external_store import check_store_kind, configured_etcd
 from themis_server.node.peer_port import PeerAuthorizer, PeerPort
 from themis_server.node.stores import DiskMetadataCache
+from themis_server.storage.databases import dry_run
 from themis_server.storage.directory import FORMAT, DataDirectory, DataDirectoryError, Identity, check_owner
 from themis_server.storage.engine import EngineError
-from themis_server.storage.rocks import RocksEngine
-from themis_server.storage.tuning import Role
 
 _ACCEPT_S: Final = 30.0
 _POLL_S: Final = 0.2
@@ -100,16 +99,13 @@ def _read(config: Config) -> _Directory:
             Identity(FORMAT, config.node.id, config.node.cluster, shards.count, shards.virtual_nodes)
         )
         _, binding = unlock(directory, config.encryption, SystemClock().unix_ms())
-        engine = RocksEngine(path / "data", Role.STATE, binding=binding)
-        try:
-            cache = DiskMetadataCache(engine)
+        with dry_run(path, binding) as databases:
+            cache = DiskMetadataCache(databases.state)
             check_store_kind(config, Fence(cache).seen, ())
             etcd = configured_etcd(config)
             if etcd is None:
                 raise WriteBackRefused("metadata.store is embedded: there is no external store to write to")
             cached = writeback.load_cached(cache, etcd.high_water_mark(cache))
-        finally:
-            engine.close()
     except (DataDirectoryError, EngineError) as error:
         raise WriteBackRefused(str(error)) from error
     finally:

@@ -23,10 +23,11 @@ from themis_server.peer.counters import Counters
 from themis_server.peer.limits import PeerLimits
 from themis_server.peer.sockets import PREAMBLE_BYTES, kind_of, tune
 
-__all__ = ["AcceptedSocket", "PeerListener", "Route"]
+__all__ = ["AcceptedSocket", "PeerListener", "Route", "check_address"]
 
 _log = log.get_logger(__name__).limited()
 
+_RESOLVE_FLAGS: Final = socket.AI_PASSIVE | socket.AI_ADDRCONFIG
 _BACKLOG: Final = 512
 _ACCEPTS_PER_ITERATION: Final = 16
 _NO_DESCRIPTORS_WAIT_S: Final = 0.1
@@ -87,17 +88,11 @@ class PeerListener:
         """
         loop = self._loop = asyncio.get_running_loop()
         try:
-            found = await loop.getaddrinfo(
-                self._host, self.port, type=socket.SOCK_STREAM, flags=socket.AI_PASSIVE | socket.AI_ADDRCONFIG
-            )
+            found = await loop.getaddrinfo(self._host, self.port, type=socket.SOCK_STREAM, flags=_RESOLVE_FLAGS)
             family, _, _, _, sockaddr = found[0]
             self._sock = _listening(family, sockaddr)
         except OSError as error:
-            where = format_host_port(self._host, self.port)
-            reason = "the port is in use" if error.errno == errno.EADDRINUSE else error.strerror
-            raise StartRefusedError(
-                f"cannot listen for other nodes on {where} (peer.host, peer.port): {reason}"
-            ) from error
+            raise _refusal(self._host, self.port, error) from error
         self.port = self._sock.getsockname()[1]
         loop.add_reader(self._sock.fileno(), self._accept)
 
@@ -220,6 +215,21 @@ class _PendingConnection:
         self._loop.remove_reader(self._descriptor)
         if self._timer is not None:
             self._timer.cancel()
+
+
+def check_address(host: str, port: int) -> None:
+    """Raise `StartRefusedError` if a listener could not bind this address now. Blocks."""
+    try:
+        family, _, _, _, sockaddr = socket.getaddrinfo(host, port, type=socket.SOCK_STREAM, flags=_RESOLVE_FLAGS)[0]
+        _listening(family, sockaddr).close()
+    except OSError as error:
+        raise _refusal(host, port, error) from error
+
+
+def _refusal(host: str, port: int, error: OSError) -> StartRefusedError:
+    where = format_host_port(host, port)
+    reason = "the port is in use" if error.errno == errno.EADDRINUSE else error.strerror
+    return StartRefusedError(f"cannot listen for other nodes on {where} (peer.host, peer.port): {reason}")
 
 
 def _listening(family: int, sockaddr: object) -> socket.socket:

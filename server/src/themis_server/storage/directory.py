@@ -5,6 +5,8 @@ keyring.json  the data keys of an encrypted node
 lock          held (flock) while a process uses the directory
 raft/         the Raft log
 data/         the state
+*.watermark.json  how far each of the two is durable
+dry-run/      a copy of both while a start checks them; disposable
 snapshots/    incoming snapshots; disposable
 queries/      RocksDB's info log of each worker, by process id; disposable
 """
@@ -21,6 +23,7 @@ from typing import Final
 import msgspec
 
 from themis_server.security.private_files import sync_directory, write_private
+from themis_server.storage import watermark
 
 FORMAT: Final = 2
 ENCRYPTED_FORMAT: Final = 3
@@ -45,6 +48,10 @@ class DataDirectoryError(Exception):
     """The directory cannot be used; the message says why and what to do."""
 
 
+class DamagedDirectoryError(DataDirectoryError):
+    """A file of the directory is missing or corrupt."""
+
+
 class DataDirectory:
     """An opened data directory. Close it after the databases in it."""
 
@@ -63,6 +70,11 @@ class DataDirectory:
             os.close(self._lock)
             raise DataDirectoryError(f"another process has the data directory {path} open; stop it first") from error
 
+    @property
+    def is_new(self) -> bool:
+        """Whether the creation of its databases is yet to be confirmed."""
+        return not (self.path / _IDENTITY).exists()
+
     def identify(self, wanted: Identity) -> Identity:
         """Return the directory's identity.
 
@@ -74,13 +86,13 @@ class DataDirectory:
         if not file.exists():
             self.stored_format()  # raises if there are databases of unknown origin
             created = wanted if wanted.instance else msgspec.structs.replace(wanted, instance=secrets.token_hex(16))
+            for name in _DATABASES:  # those of a node that was deleted
+                watermark.path_of(self.path / name).unlink(missing_ok=True)
             self._write(self._partial, created)
             return created
         if len(databases) < len(_DATABASES):
             missing = " and ".join(name for name in _DATABASES if name not in databases)
-            raise DataDirectoryError(
-                f"{self.path} is missing its {missing} database: restore the whole directory, or use an empty one"
-            )
+            raise DamagedDirectoryError(f"{self.path} is missing its {missing} database")
         identity = _read(file)
         for name in ("node_id", "cluster"):
             stored, configured = getattr(identity, name), getattr(wanted, name)
@@ -95,7 +107,7 @@ class DataDirectory:
         if not any((self.path / name).exists() for name in _DATABASES):
             return None
         if not self._partial.exists():
-            raise DataDirectoryError(
+            raise DamagedDirectoryError(
                 f"{self.path} holds databases but no {_IDENTITY}: it is not a complete data directory"
             )
         with suppress(DataDirectoryError):
@@ -113,13 +125,13 @@ class DataDirectory:
         """
         try:
             known = msgspec.json.decode((self.path / _IDENTITY).read_bytes(), type=Identity)
-        except (OSError, msgspec.MsgspecError) as error:
+        except (OSError, UnicodeError, msgspec.MsgspecError) as error:
             raise DataDirectoryError(f"{self.path} is not the data directory of a node: {error}") from error
         return self.identify(known)
 
     def confirm(self) -> None:
         """Record that the databases have been created; from now on a missing one is an error."""
-        if not (self.path / _IDENTITY).exists():
+        if self.is_new:
             self._partial.rename(self.path / _IDENTITY)
             self._sync_directory()
 
@@ -185,8 +197,8 @@ def _read(file: Path) -> Identity:
                 "start the newer release that wrote it"
             )
         return msgspec.json.decode(raw, type=Identity)
-    except (OSError, msgspec.MsgspecError) as error:
-        raise DataDirectoryError(f"{file} cannot be read: {error}") from error
+    except (OSError, UnicodeError, msgspec.MsgspecError) as error:
+        raise DamagedDirectoryError(f"{file} cannot be read: {error}") from error
 
 
 def _encode(identity: Identity) -> bytes:

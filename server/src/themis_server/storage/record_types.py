@@ -16,6 +16,8 @@ from typing import Final
 BLOCK_BYTES: Final = 32 << 10
 HEADER_BYTES: Final = 7
 """The header of a record fragment: checksum (4), length (2), type (1)."""
+UNWRITTEN, FULL, FIRST, MIDDLE, LAST = range(5)
+"""The types of fragment."""
 _RECYCLABLE: Final = frozenset({5, 6, 7, 8, 11})
 _UNKNOWN: Final = b"\x7f"
 

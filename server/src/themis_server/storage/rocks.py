@@ -19,20 +19,16 @@ from functools import partial
 from itertools import count
 from pathlib import Path
 
-from themis_server.storage import bulk_loads, record_types, torn_writes
+from themis_server.storage import bulk_loads, opening
 from themis_server.storage.binding import PLAINTEXT, Binding, Options, RdictIter, ReadOptions, SstFileWriter
 from themis_server.storage.bulk_loads import LoadDirectory
 from themis_server.storage.cursor import RocksCursor, cursor_options
-from themis_server.storage.engine import (
-    CorruptionError,
-    DirectoryLocked,
-    DiskFull,
-    EngineError,
-    Overlay,
-    ViewLost,
-)
+from themis_server.storage.engine import DirectoryLocked, DiskFull, EngineError, Overlay, ViewLost
+from themis_server.storage.log_gaps import Gap
+from themis_server.storage.rocks_errors import translate_error
 from themis_server.storage.tuning import Role, options_for
 from themis_server.storage.watch import WriteWatch
+from themis_server.storage.watermark import Watermark
 
 _SCAN_READAHEAD_BYTES = 256 << 10
 _OPEN_BYTES = 4 << 20
@@ -64,6 +60,7 @@ class RocksEngine:
         max_open_files: int = 512,
         loads_path: Path | None = None,
         binding: Binding = PLAINTEXT,
+        has_watermark: bool = False,
     ) -> None:
         """Open or create a database.
 
@@ -75,6 +72,7 @@ class RocksEngine:
             max_open_files: SST files kept open.
             loads_path: where bulk loads are staged, on the same file system; defaults to `snapshots` beside `path`.
             binding: whether and how its files are encrypted.
+            has_watermark: whether a file beside `path` records how far it is durable; it then opens with no less.
         """
         path.mkdir(parents=True, exist_ok=True)
         self._path = path
@@ -92,22 +90,19 @@ class RocksEngine:
         self._short_reads = cursor_options(binding)
         self.truncated_bytes = 0
         """Bytes of torn write-ahead log that were truncated on open, after a power failure."""
-        self._open()
-
-    def _open(self) -> None:
+        self._watermark = Watermark(path) if has_watermark else None
         try:
-            if self.binding.keys is None:
-                record_types.sanitize(self._path)
-            self._db = self.binding.open(self._path, options_for(self.binding, *self._settings))
-        except Exception as error:
-            translated = _translate_error(error, f"cannot open {self._path}")
-            may_be_torn = self._settings[0] is Role.LOG and isinstance(translated, CorruptionError)
-            cut = torn_writes.truncate_torn_tail(self._path, self.binding) if may_be_torn else 0
-            if not cut:
-                raise translated from error
-            self.truncated_bytes += cut
-            self._open()
-            return
+            self._open(opening.prepare(path, role, binding, self._watermark))
+        except BaseException:
+            self._close_watermark()
+            raise
+
+    def _open(self, gap: Gap | None = None) -> None:
+        options = options_for(self.binding, *self._settings)
+        database, truncated_bytes = opening.open_database(self._path, self._settings[0], self.binding, options)
+        opening.verify(database, gap, self._watermark)
+        self.truncated_bytes += truncated_bytes
+        self._db = database
         self._get = self._db.get
         self._found_full = False
 
@@ -119,7 +114,7 @@ class RocksEngine:
             if self.binding.is_closed(error):
                 with self._reopening:  # wait for the other thread to finish reopening
                     return self._get(key)
-            raise _translate_error(error, "a read failed") from error
+            raise translate_error(error, "a read failed") from error
         return value
 
     def multi_get(self, keys: list[bytes]) -> list[bytes | None]:
@@ -130,7 +125,7 @@ class RocksEngine:
             if self.binding.is_closed(error):
                 with self._reopening:
                     return self._get(keys)  # type: ignore[return-value, arg-type]
-            raise _translate_error(error, "a read failed") from error
+            raise translate_error(error, "a read failed") from error
         return values
 
     def scan(self, start: bytes, end: bytes, limit: int | None = None) -> Iterator[tuple[bytes, bytes]]:
@@ -194,7 +189,7 @@ class RocksEngine:
         try:
             self._db.write(batch)
         except Exception as error:
-            translated = _translate_error(error, "a write failed")
+            translated = translate_error(error, "a write failed")
             self._found_full = isinstance(translated, DiskFull)
             raise translated from error
         finally:
@@ -218,9 +213,15 @@ class RocksEngine:
         """Sync the write-ahead log. Releases the GIL."""
         self._check_log()
         try:
-            self._db.flush_wal(True)
+            self._make_durable(self._db.flush_wal)
         except Exception as error:
-            raise _translate_error(error, "the write-ahead log could not be synced") from error
+            raise translate_error(error, "the write-ahead log could not be synced") from error
+
+    def _make_durable(self, flush: Callable[[bool], None]) -> None:
+        sequence = self._db.latest_sequence_number()  # first: other threads write meanwhile
+        flush(True)
+        if self._watermark is not None:
+            self._watermark.advance(sequence)
 
     def sync_in_slices(self) -> Iterator[None]:
         """Like `sync`, on a background thread."""
@@ -278,7 +279,7 @@ class RocksEngine:
         try:
             linked = directory.link(files)
         except OSError as error:
-            raise _translate_error(error, f"{directory.path} cannot be linked") from error
+            raise translate_error(error, f"{directory.path} cannot be linked") from error
         options = self._api.IngestExternalFileOptions()
         options.set_move_files(True)
         for file in linked:  # one at a time: each holds the GIL for 2 ms, with its sync
@@ -286,10 +287,11 @@ class RocksEngine:
             try:
                 self._db.ingest_external_file([str(file)], options)
             except Exception as error:
-                raise _translate_error(error, f"cannot ingest {file}") from error
-        # Read-only instances (the workers) see ingested files only after a later write.
+                raise translate_error(error, f"cannot ingest {file}") from error
+        # Read-only instances (the workers) see ingested files only after a later write. Once that is flushed, a
+        # manifest that has lost them also lacks a sequence number, which the next start notices.
         self._write_noop()
-        yield
+        yield from _run_in_background(self.flush)
 
     def _delete_ranges(self, ranges: Sequence[tuple[bytes, bytes]], *, compact: bool) -> Iterator[None]:
         """Delete `ranges` durably.
@@ -312,9 +314,9 @@ class RocksEngine:
     def flush(self) -> None:
         """Flush the memtables to an SST file. Slow; releases the GIL."""
         try:
-            self._db.flush(True)
+            self._make_durable(self._db.flush)
         except Exception as error:
-            raise _translate_error(error, "a flush failed") from error
+            raise translate_error(error, "a flush failed") from error
 
     def sequence_number(self) -> int:
         """Return the sequence number of the last write, ensuring that it is in the newest write-ahead log.
@@ -341,7 +343,7 @@ class RocksEngine:
         try:
             self._api.Checkpoint(self._db).create_checkpoint(str(path))
         except Exception as error:
-            raise _translate_error(error, f"cannot create a checkpoint at {path}") from error
+            raise translate_error(error, f"cannot create a checkpoint at {path}") from error
 
     def property(self, name: str) -> int | None:
         """Return one of RocksDB's integer properties; None for one that it does not have."""
@@ -358,14 +360,14 @@ class RocksEngine:
         try:
             self._db.compact_range(start, end, options)
         except Exception as error:
-            raise _translate_error(error, "a compaction failed") from error
+            raise translate_error(error, "a compaction failed") from error
 
     def rewrite_table(self, name: str) -> int:
         """Compact an encrypted SST file, unless it is obsolete or busy; return the bytes written. Releases the GIL."""
         try:
             return int(self._db.compact_file(name))  # type: ignore[attr-defined]
         except Exception as error:
-            raise _translate_error(error, f"{name} could not be compacted") from error
+            raise translate_error(error, f"{name} could not be compacted") from error
 
     def start_new_logs(self) -> None:
         """Reopen an encrypted database, unnoticed by other threads; do nothing if it stays in use for a second."""
@@ -380,7 +382,7 @@ class RocksEngine:
                         return
                 except Exception as error:
                     self._open_when_released()
-                    raise _translate_error(error, f"cannot reopen {self._path}") from error
+                    raise translate_error(error, f"cannot reopen {self._path}") from error
             time.sleep(1 / _IDLE_ATTEMPTS)
 
     def reopen(self) -> None:
@@ -420,9 +422,16 @@ class RocksEngine:
             self._closed = True
             self._release_views()
             try:
-                self._db.close()
+                self._make_durable(lambda _: self._db.close())
             except Exception as error:
-                raise _translate_error(error, f"{self._path} did not close cleanly") from error
+                raise translate_error(error, f"{self._path} did not close cleanly") from error
+            finally:
+                self._close_watermark()
+
+    def _close_watermark(self) -> None:
+        watermark, self._watermark = self._watermark, None
+        if watermark is not None:
+            watermark.close()
 
 
 class RocksView:
@@ -472,7 +481,7 @@ class RocksView:
             try:
                 cursor.status()
             except Exception as error:
-                raise _translate_error(error, "a view could not be read") from error
+                raise translate_error(error, "a view could not be read") from error
             return found
 
     def release(self) -> None:
@@ -500,7 +509,7 @@ class RocksLoad:
         try:
             directory.create()
         except OSError as error:
-            raise _translate_error(error, f"cannot create {directory.path}") from error
+            raise translate_error(error, f"cannot create {directory.path}") from error
 
     def add(self, pairs: Sequence[tuple[bytes, bytes]]) -> None:
         """Add pairs in key order."""
@@ -524,7 +533,7 @@ class RocksLoad:
         except EngineError:
             raise
         except Exception as error:
-            raise _translate_error(error, f"{self._directory.path} cannot be written") from error
+            raise translate_error(error, f"{self._directory.path} cannot be written") from error
 
     def _finish_file(self) -> None:
         writer, self._writer, self._file_bytes = self._writer, None, 0
@@ -548,7 +557,7 @@ class RocksLoad:
             self._finish_file()
             self._directory.seal()
         except Exception as error:
-            raise _translate_error(error, f"{self._directory.path} cannot be written") from error
+            raise translate_error(error, f"{self._directory.path} cannot be written") from error
 
     def discard(self) -> None:
         """Remove its files."""
@@ -566,24 +575,9 @@ def _run_in_background(*calls: Callable[[], None]) -> Iterator[None]:
             call.result()
 
 
-def _translate_error(error: Exception, what: str) -> EngineError:
-    """Classify a rocksdict error by its message; rocksdict raises only one class."""
-    text = str(error)
-    lowered = text.lower()
-    if "no space left" in lowered or "space limit reached" in lowered:
-        return DiskFull(f"{what}: {text}")
-    if "lock" in lowered and (
-        "resource temporarily unavailable" in lowered or "no locks available" in lowered or "lock hold" in lowered
-    ):
-        return DirectoryLocked(f"{what}: {text}")
-    if "corruption" in lowered:
-        return CorruptionError(f"{what}: {text}")
-    return EngineError(f"{what}: {text}")
-
-
 def _check(cursor: RdictIter) -> None:
     """Raise if an iterator stopped because of an error."""
     try:
         cursor.status()
     except Exception as error:
-        raise _translate_error(error, "a scan failed") from error
+        raise translate_error(error, "a scan failed") from error

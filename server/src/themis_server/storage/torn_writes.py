@@ -19,10 +19,9 @@ from pathlib import Path
 from typing import Final
 
 from themis_server.storage.binding import Binding
-from themis_server.storage.record_types import BLOCK_BYTES, HEADER_BYTES
+from themis_server.storage.record_types import BLOCK_BYTES, FIRST, FULL, HEADER_BYTES, LAST, MIDDLE, UNWRITTEN
 
 _PAGE_BYTES: Final = 4096
-_NONE, _FULL, _FIRST, _MIDDLE, _LAST = range(5)
 
 
 def truncate_torn_tail(directory: Path, binding: Binding) -> int:
@@ -88,9 +87,9 @@ def _torn_record(data: bytes, hole: int) -> int | None:
         if fragment is None:
             return None
         kind, end = fragment
-        if kind in (_FULL, _FIRST):
+        if kind in (FULL, FIRST):
             begins = at
-        continues = kind in (_FIRST, _MIDDLE)
+        continues = kind in (FIRST, MIDDLE)
         at = end
     if at <= hole and not continues:
         begins = at  # its very first bytes are missing
@@ -103,10 +102,10 @@ def _has_later_record(data: bytes, at: int) -> bool:
     """Whether a record starts at or after `at`; an invalid fragment counts as one."""
     while at + HEADER_BYTES <= len(data):
         fragment = _fragment(data, at)
-        if fragment is None or fragment[0] in (_FULL, _FIRST):
+        if fragment is None or fragment[0] in (FULL, FIRST):
             return True
         kind, end = fragment
-        at = (at // BLOCK_BYTES + 1) * BLOCK_BYTES if kind == _NONE else end
+        at = (at // BLOCK_BYTES + 1) * BLOCK_BYTES if kind == UNWRITTEN else end
     return False
 
 
@@ -115,6 +114,6 @@ def _fragment(data: bytes, at: int) -> tuple[int, int] | None:
     length, kind = int.from_bytes(data[at + 4 : at + 6], "little"), data[at + 6]
     end = at + HEADER_BYTES + length
     block_ends = (at // BLOCK_BYTES + 1) * BLOCK_BYTES
-    if kind > _LAST or end > block_ends or (kind == _NONE and length):
+    if kind > LAST or end > block_ends or (kind == UNWRITTEN and length):
         return None
     return kind, block_ends if block_ends - end < HEADER_BYTES else end

@@ -179,7 +179,12 @@ def test_conversion_encrypts_every_file_once(tmp_path: Path, key: Encryption) ->
 
     assert "Encrypted" in encrypt(path, recovery_key)
 
-    assert {file.name for file in files_below(path) if data_key_number(file) is None} == {"node.json", "keyring.json"}
+    assert {file.name for file in files_below(path) if data_key_number(file) is None} == {
+        "node.json",
+        "keyring.json",
+        "raft.watermark.json",
+        "data.watermark.json",
+    }
     before = contents(path)
     assert "already encrypted" in encrypt(path, key)
     assert contents(path) == before
@@ -246,7 +251,8 @@ def test_a_kill_at_any_step_of_a_conversion_loses_nothing(
     copies: list[Path] = []
 
     def copy_first(call: Callable[..., None], *arguments: object, **options: object) -> None:
-        copies.append(shutil.copytree(path, tmp_path / f"killed-{len(copies)}"))
+        if not (copies and (path / "dry-run").exists()):  # all steps of the dry run are alike
+            copies.append(shutil.copytree(path, tmp_path / f"killed-{len(copies)}"))
         call(*arguments, **options)
 
     for name in ("fsync", "replace", "unlink"):

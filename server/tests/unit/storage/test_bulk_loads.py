@@ -329,7 +329,8 @@ def test_a_replacement_of_many_files_ends_below_everything(tmp_path: Path, monke
     for _ in engine.replace(ranges, "load"):
         pass
 
-    assert [engine.property(f"rocksdb.num-files-at-level{level}") for level in range(7)] == [0] * 6 + [files]
+    # Level 0 has only the write that follows an ingestion.
+    assert [engine.property(f"rocksdb.num-files-at-level{level}") for level in range(7)] == [1] + [0] * 5 + [files]
     assert sum(1 for _ in engine.scan(*keys.entity_range(1, 1))) == 200
     engine.close()
 

@@ -12,7 +12,8 @@ import pytest
 
 from themis_server.storage.binding import Binding
 from themis_server.storage.engine import CorruptionError, DirectoryLocked, DiskFull, EngineError, Overlay
-from themis_server.storage.rocks import RocksEngine, _translate_error
+from themis_server.storage.rocks import RocksEngine
+from themis_server.storage.rocks_errors import translate_error
 from themis_server.storage.tuning import Role
 
 pytestmark = pytest.mark.usefixtures("binding")
@@ -326,4 +327,4 @@ def test_properties_are_numbers_or_absent(tmp_path: Path) -> None:
     ],
 )
 def test_errors_are_classified_by_their_remedy(text: str, kind: type[EngineError]) -> None:
-    assert type(_translate_error(Exception(text), "a write failed")) is kind
+    assert type(translate_error(Exception(text), "a write failed")) is kind
