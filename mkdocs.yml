@@ -132,6 +132,7 @@ nav:
       - operate/audit.md
       - operate/encryption.md
       - operate/backup.md
+      - operate/restore-tenants.md
       - operate/data-directory.md
       - operate/recovery.md
       - operate/disk-full.md

@@ -4299,12 +4299,13 @@ paths:
       summary: Begin, resume or finish a restore.
       description: |
         For `themis-admin backup restore`, which repeats it until the state is `done`. Creates a staging collection for each
-        collection of the plan. Once all have their chunks and their indexes are ready, gives them their names.
+        collection of the plan. Once all have their chunks and their indexes are ready, gives them their names, and adds the
+        plan's users and grants. No quota applies to a restore, and its bodies may have 8 MiB even if batches may not.
       x-themis-routing: all
       x-themis-idempotent: true
       x-themis-body-limit: batch
       x-themis-access: {role: admin, scope: cluster}
-      x-themis-errors: [$every, $restore, metadata_conflict, quota_exceeded]
+      x-themis-errors: [$every, $restore, metadata_conflict]
       parameters:
         - name: overwrite
           in: query
@@ -4352,7 +4353,7 @@ paths:
       x-themis-idempotent: true
       x-themis-body-limit: batch
       x-themis-access: {role: admin, scope: cluster}
-      x-themis-errors: [$every, $path, $restore, quota_exceeded]
+      x-themis-errors: [$every, $path, $restore]
       parameters:
         - name: position
           in: query

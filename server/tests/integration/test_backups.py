@@ -25,7 +25,7 @@ from themis_server.backup.definitions import Definitions
 from themis_server.backup.manifest import File
 from themis_server.backup.stream import Begin, Content, End
 from themis_server.cli.admin import main
-from themis_server.metadata.catalog_records import IndexesRecord, IndexRecord
+from themis_server.metadata.catalog_records import IndexesRecord, IndexRecord, Uniqueness
 from themis_server.security.master_keys import create_key_file
 from tools.tree import ROOT
 
@@ -172,7 +172,7 @@ def test_expired_documents_are_deleted_after_a_restore_unless_expiry_is_left_out
         send(client, "POST", f"{SHOP}/collections", {"name": "visits", "model": "document"})
         put(client, "visits", "old", {"at": 1})
         admin.json(node, "create", tmp_path / "backups")
-        _add_ttl_index(tmp_path / "backups")
+        _add_index(tmp_path / "backups", IndexRecord(1, "at", "ttl", ("at",), True, 0))
         for name, flags in (("kept", ["--without-expiry"]), ("expiring", [])):
             admin.json(node, "restore", tmp_path / "backups", "--collection", "shop/visits", "--as", name, *flags)
         wait_for(lambda: client.get(f"{SHOP}/collections/expiring/entities/old").status_code == 404, "the expiry")
@@ -180,12 +180,32 @@ def test_expired_documents_are_deleted_after_a_restore_unless_expiry_is_left_out
         assert send(client, "GET", f"{SHOP}/collections/kept/indexes")["items"] == []
 
 
-def _add_ttl_index(folder: Path) -> None:
-    """Make it a backup whose document has expired since it was taken."""
+def test_rows_that_violate_their_own_constraints_are_restored(fleet: Fleet, admin: Admin, tmp_path: Path) -> None:
+    node, visits = fleet.start(), f"{SHOP}/collections/visits"
+    with _client(node) as client:
+        send(client, "POST", f"{SHOP}/collections", {"name": "visits", "model": "document"})
+        for key in ("a", "b"):
+            put(client, "visits", key, {"at": 1, "after": "missing"})
+        keys = [{"fields": ["after"], "references": "visits"}]
+        send(client, "PUT", f"{visits}/schema", {"schema": {"required": ["page"]}, "foreign_keys": keys})
+        admin.json(node, "create", tmp_path / "backups")
+        _add_index(
+            tmp_path / "backups", IndexRecord(2, "at", "persistent", ("at",), False, 0, uniqueness=Uniqueness.HOLDS)
+        )
+        send(client, "DELETE", f"{SHOP}?force=true")
+        (note,) = admin.json(node, "restore", tmp_path / "backups", "--namespace", "shop")["notes"]
+        assert re.search("unique index at .* documents [ab], [ab] ", note)
+        assert client.put(f"{visits}/entities/c", json={"at": 1, "page": 1}).json()["code"] == "unique_violation"
+        assert [send(client, "GET", f"{visits}/entities/{key}")["at"] for key in "ab"] == [1, 1]
+        assert client.put(f"{visits}/entities/c", json={}).json()["code"] == "schema_violation"
+
+
+def _add_index(folder: Path, index: IndexRecord) -> None:
+    """Give the collection of a backup an index that a running node would not have left so."""
     repository = repository_at(folder)
     manifest = repository.manifest(repository.finished()[0])
     definitions = decode_json(repository.read(manifest.id, manifest.definitions), Definitions)
-    indexes = IndexesRecord(2, (IndexRecord(1, "at", "ttl", ("at",), True, 0),))
+    indexes = IndexesRecord(index.number + 1, (*definitions.collections[0].indexes.indexes, index))
     data = encode_json(replace(definitions, collections=[replace(definitions.collections[0], indexes=indexes)]))
     manifest.definitions = File.of(0, data)
     chunks = [Content(file, repository.read(manifest.id, file)) for file in manifest.files[1:]]

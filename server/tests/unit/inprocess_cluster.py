@@ -43,7 +43,9 @@ class Wire:
         self.calls: list[tuple[str, str]] = []
         """(node, method) of each call that was made."""
 
-    async def call(self, to: PeerAddress, method: str, payload: bytes, *, timeout_s: float) -> bytes:
+    async def call(
+        self, to: PeerAddress, method: str, payload: bytes, *, timeout_s: float, lane: str = "calls"
+    ) -> bytes:
         cluster, me = self._cluster, self._me
         self.calls.append((to.node_id, method))
         if not cluster.connected(me, to.node_id):

@@ -15,7 +15,17 @@ from themis_server.errors import ErrorCode, ThemisServerError, forbidden
 from themis_server.gateway.access import AccessEvent
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
-from themis_server.metadata.access import CHANGED, MODE, USERS, AccessRecords, Mode, UserRecord
+from themis_server.metadata.access import (
+    CHANGED,
+    GRANTS_MAX,
+    MODE,
+    REMOVED,
+    USERS,
+    USERS_MAX,
+    AccessRecords,
+    Mode,
+    UserRecord,
+)
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.store import Delete, Put
 from themis_server.observability.redaction import redact_text
@@ -25,9 +35,6 @@ from themis_server.security.rights import ALL, CLUSTER_ADMIN, UNSCOPED, Grant, P
 
 RESET_ADMIN: Final = "resetAdmin"
 """The operation in the audit log for `reset_admin`, which is none of the API."""
-USERS_MAX: Final = 1000
-GRANTS_MAX: Final = 256
-"""Per user."""
 _ID_BYTES: Final = 8
 _ATTEMPTS_MAX: Final = 8
 
@@ -81,7 +88,7 @@ class Users:
             self._access.check(caller, "admin", ALL)
             if CLUSTER_ADMIN in self.get(name).grants and self._access.is_enforced:
                 self._require_admin(besides=name)
-            return [Delete(USERS + name)]
+            return [Delete(USERS + name), Put(REMOVED + name, b"{}")]
 
         await self._change(plan)
 
@@ -167,7 +174,12 @@ class Users:
         await self._change(plan)
 
     def _with_grants(self, name: str, grants: set[Grant]) -> Put:
-        return Put(USERS + name, _encode(msgspec.structs.replace(self.get(name), grants=tuple(sorted(grants)))))
+        user = self.get(name)
+        revoked = dict(user.revoked)
+        for grant in set(user.grants) - grants:
+            revoked[grant] = max(self._clock.unix_ms(), revoked.get(grant, 0) + 1)
+        user = msgspec.structs.replace(user, grants=tuple(sorted(grants)), revoked=tuple(revoked.items()))
+        return Put(USERS + name, _encode(user))
 
     async def set_mode(self, caller: Principal, mode: Mode) -> None:
         """Set the access mode of the cluster."""

@@ -343,6 +343,10 @@ class Call:
             self._budget.release(size)
         return b"".join(chunks)
 
+    def use_limits(self, limits: Limits, budget: BodyBudget) -> None:
+        """Read the body under other limits than those for clients."""
+        self._limits, self._budget = limits, budget
+
     def body_limit(self) -> int:
         """Return how many bytes a body may have."""
         kind, limits = self.operation.body_limit, self._limits

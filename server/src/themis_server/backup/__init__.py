@@ -13,5 +13,8 @@ and a node does so only at the destination in its own configuration.
     lineage_store, history          which backup descends from which
     verification, retention         which can be restored, and which may be deleted
     plan, restore, publication      in a node: loads a backup into staging collections, then renames them
+    selection                       the part of a backup that is to be restored
+    namespaces, access              in a node: restores namespaces, users and grants
+    drops, drop_retention           in a node: keeps dropped collections until a scheduled backup has them
     schedule                        in a node: takes and expires backups
 """

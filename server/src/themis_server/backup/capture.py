@@ -13,17 +13,20 @@ from collections.abc import AsyncGenerator, AsyncIterator, Iterator
 from contextlib import asynccontextmanager
 from typing import Final
 
+from msgspec.structs import replace
+
 from themis_server import __version__
-from themis_server.backup import increments
+from themis_server.backup import drops, increments
 from themis_server.backup.chunks import Chunk, encode_chunk, encode_json
-from themis_server.backup.definitions import CollectionDefinition, Definitions, describe
+from themis_server.backup.definitions import CollectionDefinition, Definitions, describe, describe_access
 from themis_server.backup.errors import BackupError
 from themis_server.backup.lineage_store import load_lineage, record_backup
-from themis_server.backup.manifest import BackupId, Basis, CollectionContents, File, Manifest
+from themis_server.backup.manifest import BackupId, Basis, CollectionContents, DropMark, File, Manifest
 from themis_server.backup.stream import Begin, Content, End, Frame, Heartbeat
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
 from themis_server.gateway.snapshots.snapshot import Snapshot
 from themis_server.metadata.store import MetadataStore
@@ -89,7 +92,7 @@ async def capture(
         BackupError: the basis is invalid.
     """
     last = await load_lineage(store)  # before the snapshot, so that its positions cannot be the newer ones
-    async with _open(gateway) as (snapshot, definitions):
+    async with _open(gateway, store, clock) as (snapshot, definitions):
         now_ms = clock.unix_ms()
         loss = await increments.lost_writes(snapshot, last.shards)
         if (
@@ -107,7 +110,7 @@ async def capture(
         data = encode_json(definitions)
         manifest.definitions = File.of(0, data)
         yield Content(manifest.definitions, data)
-        pairs = list(zip(definitions.collections, manifest.collections, strict=True))
+        pairs = list(zip(definitions.all_collections, manifest.collections, strict=True))
         contents = {definition.record.id: one for definition, one in pairs}
         packer, number, loop = _Packer(chunk_bytes), 0, asyncio.get_running_loop()
         encoding: deque[tuple[int, asyncio.Future[Content]]] = deque()
@@ -141,16 +144,24 @@ def _encode(number: int, chunk: Chunk) -> Content:
 
 
 @asynccontextmanager
-async def _open(gateway: Gateway) -> AsyncIterator[tuple[Snapshot, Definitions]]:
+async def _open(gateway: Gateway, store: MetadataStore, clock: Clock) -> AsyncIterator[tuple[Snapshot, Definitions]]:
     """Open a snapshot, with the catalog of its moment."""
     catalog_sync = gateway.catalog_sync
+    fenced: set[int] = set()
     for _ in range(_ATTEMPTS):
+        retained = await drops.retained(store)
+        await drops.fence(gateway, [one for one in retained if one.revision not in fenced])
+        fenced |= {one.revision for one in retained}
         await catalog_sync.confirm_all()
         revision = catalog_sync.catalog.revision
         async with gateway.snapshots.open() as snapshot:
+            # Read again: a drop released meanwhile may have lost its data. A new one waits for the next backup.
+            whole = [one.drop for one in await drops.retained(store) if one.revision in fenced]
             await catalog_sync.confirm_all()
             if catalog_sync.catalog.revision == revision:
-                yield snapshot, describe(catalog_sync.catalog)
+                has_access = is_enabled(Feature.COMPLETE_BACKUPS, snapshot.topology)
+                access = describe_access(catalog_sync.catalog.access, clock.unix_ms()) if has_access else None
+                yield snapshot, replace(describe(catalog_sync.catalog), access=access, drops=whole)
                 return
     detail = f"the catalog changed during each of {_ATTEMPTS} attempts to take a snapshot; retry when it is calmer"
     raise ThemisServerError(ErrorCode.METADATA_CONFLICT, detail, retry_after_s=1)
@@ -159,9 +170,16 @@ async def _open(gateway: Gateway) -> AsyncIterator[tuple[Snapshot, Definitions]]
 async def _outline(snapshot: Snapshot, definitions: Definitions, basis: Basis | None, now_ms: int) -> Manifest:
     """Return the manifest without its files."""
     continued = frozenset() if basis is None else basis.identities
+    marks = {
+        one.record.id: DropMark(drop.id, drop.label, drop.dropped_ms)
+        for drop in definitions.drops
+        for one in drop.definitions.collections
+    }
     collections = [
-        CollectionContents(one.label, _identity(one), await snapshot.count(one.record.id), is_whole=True)
-        for one in definitions.collections
+        CollectionContents(
+            one.label, _identity(one), await snapshot.count(one.record.id), is_whole=True, drop=marks.get(one.record.id)
+        )
+        for one in definitions.all_collections
     ]
     for contents in collections:
         contents.is_whole = contents.identity not in continued

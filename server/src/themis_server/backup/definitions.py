@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Annotated, Generic, TypeAlias, TypeVar
 
 import msgspec
 from msgspec import Meta
+from msgspec.structs import replace
 
-from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.access import AccessRecords, Mode, TokenRecord, UserRecord
+from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.metadata.catalog_records import CollectionRecord, IndexesRecord, NamespaceRecord
 from themis_server.metadata.graphs import GraphRecord
 from themis_server.metadata.registry import Registry
@@ -42,6 +45,40 @@ class NamedRecord(msgspec.Struct, Generic[R], frozen=True):
     record: R
 
 
+class Access(msgspec.Struct, frozen=True):
+    """Users and API tokens, with the hashes of their secrets. Sessions are left out."""
+
+    users: dict[str, UserRecord]
+    tokens: dict[str, TokenRecord] = {}
+    removed: list[str] = []
+    """The names of removed users."""
+    mode: Mode = "open"
+
+    def in_namespace(self, namespace: str) -> Access:
+        """Return the users with grants in a namespace, without their other grants."""
+        users = {
+            name: replace(user, grants=grants)
+            for name, user in self.users.items()
+            if (grants := tuple([grant for grant in user.grants if grant.namespace == namespace]))
+        }
+        tokens = {token_id: token for token_id, token in self.tokens.items() if token.user in users}
+        return replace(self, users=users, tokens=tokens)
+
+
+class Drop(msgspec.Struct, frozen=True):
+    """A collection or a namespace as it was when it was dropped."""
+
+    label: str
+    """NAMESPACE/NAME, or NAMESPACE."""
+    dropped_ms: int
+    definitions: Definitions
+
+    @property
+    def id(self) -> int:
+        """That of its first collection."""
+        return self.definitions.collections[0].record.id
+
+
 class Definitions(msgspec.Struct, frozen=True):
     """Everything in the catalog."""
 
@@ -49,30 +86,64 @@ class Definitions(msgspec.Struct, frozen=True):
     collections: list[CollectionDefinition]
     graphs: list[NamedRecord[GraphRecord]] = []
     queries: list[NamedRecord[QueryRecord]] = []
+    access: Access | None = None
+    """None unless all nodes had release 0.5, since older ones keep no record of revocations."""
+    drops: list[Drop] = []
+    """Those that no earlier scheduled backup has, oldest first."""
+
+    @property
+    def all_collections(self) -> list[CollectionDefinition]:
+        """The live collections and then the dropped ones, as the manifest lists them."""
+        return [*self.collections, *[one for drop in self.drops for one in drop.definitions.collections]]
 
 
 def describe(catalog: Catalog) -> Definitions:
-    """Return the definitions in a catalog, except quotas and the staging collections of unfinished restores."""
-    collections = [
-        CollectionDefinition(
-            collection.namespace,
-            collection.name,
-            collection.record,
-            catalog.indexes[number].record if number in catalog.indexes else IndexesRecord(),
-            collection.schema.record if collection.schema is not None and collection.schema.is_enforced else None,
-        )
-        for number, collection in sorted(catalog.by_id.items())
-        if not collection.record.staged_for
-    ]
-    namespaces = {
-        name: msgspec.structs.replace(one.record, quota=None) for name, one in sorted(catalog.namespaces.items())
+    """Return the definitions of all namespaces, except the staging collections of unfinished restores."""
+    return _describe(catalog, sorted(catalog.namespaces), catalog.by_id.values())
+
+
+def describe_access(records: AccessRecords, now_ms: int) -> Access:
+    """Return the users, their valid API tokens and the access mode."""
+    tokens = {
+        token_id: token
+        for token_id, token in records.tokens.items()
+        if not token.is_session and now_ms < token.expires_ms and records.holder(token) is not None
     }
-    return Definitions(namespaces, collections, _records(catalog, catalog.graphs), _records(catalog, catalog.queries))
+    return Access(dict(records.users), tokens, sorted(records.removed - records.users.keys()), records.mode)
 
 
-def _records(catalog: Catalog, registry: Registry[R]) -> list[NamedRecord[R]]:
+def describe_drop(catalog: Catalog, namespace: str, name: str | None, now_ms: int) -> Drop | None:
+    """Return what dropping a collection, or without a name a namespace, takes away; None if that has no data."""
+    if name is None:
+        definitions = _describe(catalog, [namespace], catalog.collections.get(namespace, {}).values())
+        # Only the grants: credentials come from the backup, which has seen later revocations.
+        users = {user: replace(record, password=None) for user, record in catalog.access.users.items()}
+        drop = Drop(namespace, now_ms, replace(definitions, access=Access(users).in_namespace(namespace)))
+    else:
+        definitions = _describe(catalog, [namespace], [catalog.collection(namespace, name)])
+        drop = Drop(f"{namespace}/{name}", now_ms, replace(definitions, graphs=[], queries=[]))
+    return drop if definitions.collections else None
+
+
+def _describe(catalog: Catalog, namespaces: list[str], collections: Iterable[Collection]) -> Definitions:
+    described = [
+        CollectionDefinition(
+            one.namespace,
+            one.name,
+            one.record,
+            catalog.indexes[one.id].record if one.id in catalog.indexes else IndexesRecord(),
+            one.schema.record if one.schema is not None and one.schema.is_enforced else None,
+        )
+        for one in sorted(collections, key=lambda one: one.id)
+        if not one.record.staged_for
+    ]
+    records = {name: catalog.namespace(name).record for name in namespaces}
+    return Definitions(records, described, _records(namespaces, catalog.graphs), _records(namespaces, catalog.queries))
+
+
+def _records(namespaces: list[str], registry: Registry[R]) -> list[NamedRecord[R]]:
     return [
         NamedRecord(namespace, name, entry.record)
-        for namespace in sorted(catalog.namespaces)
+        for namespace in namespaces
         for name, entry in sorted(registry.in_namespace(namespace).items())
     ]

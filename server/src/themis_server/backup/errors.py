@@ -2,6 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from typing import Final
+
+_LISTED_MAX: Final = 10
+
+
+def listed(names: Sequence[str]) -> str:
+    """Return the first few of some names, for a message."""
+    more = f" and {len(names) - _LISTED_MAX} more" if len(names) > _LISTED_MAX else ""
+    return ", ".join(names[:_LISTED_MAX]) + more
+
 
 class BackupError(Exception):
     """A backup cannot be read or written. The message is for the operator, and has no secrets."""

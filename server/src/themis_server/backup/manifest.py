@@ -101,6 +101,14 @@ class File(msgspec.Struct, array_like=True, frozen=True, gc=False):
         return cls(number, len(data), hashlib.sha256(data).hexdigest())
 
 
+class DropMark(msgspec.Struct, frozen=True):
+    """Names one of the drops in a backup's definitions."""
+
+    id: int
+    label: str
+    dropped_ms: int
+
+
 class CollectionContents(msgspec.Struct):
     """What a backup has of one collection."""
 
@@ -113,6 +121,8 @@ class CollectionContents(msgspec.Struct):
     is_whole: bool
     """Otherwise the chunks are the changes since the parent backup."""
     chunks: list[File] = []
+    drop: DropMark | None = None
+    """Set if the collection had been dropped, and this is its last state."""
 
 
 class ShardPosition(msgspec.Struct, frozen=True):
@@ -167,6 +177,16 @@ class Manifest(msgspec.Struct, kw_only=True):
         backup = BackupId.parse(self.id)
         assert backup is not None, "ids are checked when a manifest is read or written"
         return backup
+
+    @property
+    def live_collections(self) -> list[CollectionContents]:
+        """Those that had not been dropped."""
+        return [collection for collection in self.collections if collection.drop is None]
+
+    @property
+    def drop_ids(self) -> set[int]:
+        """The drops whose collections it has."""
+        return {collection.drop.id for collection in self.collections if collection.drop is not None}
 
     @property
     def files(self) -> list[File]:

@@ -12,10 +12,11 @@ from msgspec.structs import replace
 from themis_server import __version__
 from themis_server._generated.urn import InvalidUrn, UrnPrefix, parse_prefix
 from themis_server.backup.chunks import decode_json
-from themis_server.backup.definitions import CollectionDefinition, Definitions, Name
+from themis_server.backup.definitions import CollectionDefinition, Definitions
 from themis_server.backup.errors import BackupError, DamagedBackupError
 from themis_server.backup.manifest import BackupId, File
 from themis_server.backup.repository import Repository
+from themis_server.backup.selection import Selection, select
 from themis_server.indexes.fulltext.analyzers import ANALYZERS
 from themis_server.indexes.secondary.entries import InvalidField, parse_field
 from themis_server.indexes.vector.vector_segment import DIMENSIONS_MAX
@@ -44,20 +45,12 @@ class Plan(msgspec.Struct, frozen=True):
     expectations: list[Expectation]
     is_partial: bool
     """Whether it is of one collection; the options of its namespace then stay as they are."""
+    is_of_namespace: bool = False
 
     @property
     def id(self) -> str:
         """The same for the same plan, so that repeating a restore resumes it."""
         return hashlib.sha256(msgspec.json.encode(self)).digest()[:_ID_BYTES].hex()
-
-
-class Selection(NamedTuple):
-    """Which part of a backup to restore, and how."""
-
-    collection: str | None = None
-    """NAMESPACE/NAME; None for everything."""
-    new_name: str | None = None
-    without_expiry: bool = False
 
 
 class PlannedRestore(NamedTuple):
@@ -80,24 +73,11 @@ def plan_restore(repository: Repository, backup: BackupId, selection: Selection)
     manifest = next(chain)
     check_release(manifest.release, __version__)
     definitions = decode_json(repository.read(manifest.id, manifest.definitions), Definitions)
-    pairs = list(zip(definitions.collections, manifest.collections, strict=True))
+    by_id = dict(zip([one.record.id for one in definitions.all_collections], manifest.collections, strict=True))
     notes: list[str] = []
-    if selection.collection is not None:
-        pairs = [pair for pair in pairs if pair[0].label == selection.collection]
-        if not pairs:
-            raise BackupError(
-                f"backup {backup} has no collection {selection.collection}; give it as NAMESPACE/NAME, "
-                "or choose an earlier backup with --backup ID"
-            )
-        ((definition, contents),) = pairs
-        pairs = [
-            (
-                _detached(definition, definition.name if selection.new_name is None else selection.new_name, notes),
-                contents,
-            )
-        ]
-        definitions = Definitions({definition.namespace: definitions.namespaces[definition.namespace]}, [])
-    collections = [definition for definition, _ in pairs]
+    definitions = select(definitions, selection, backup, notes)
+    collections = definitions.collections
+    pairs = [(one, by_id[one.record.id]) for one in collections]
     notes += [note for one in collections for note in _expiry_notes(one, is_left_out=selection.without_expiry)]
     if selection.without_expiry:
         collections = [_without_expiry(one) for one in collections]
@@ -116,22 +96,9 @@ def plan_restore(repository: Repository, backup: BackupId, selection: Selection)
     chunks = [files[::-1] for files in newest_first.values()]
     expectations = [Expectation(len(files), one.entities) for files, (_, one) in zip(chunks, pairs, strict=True)]
     definitions = replace(definitions, collections=collections)
-    plan = Plan(manifest.id, manifest.release, definitions, expectations, selection.collection is not None)
+    is_partial, is_of_namespace = selection.collection is not None, selection.namespace is not None
+    plan = Plan(manifest.id, manifest.release, definitions, expectations, is_partial, is_of_namespace)
     return PlannedRestore(plan, chunks, notes)
-
-
-def _detached(definition: CollectionDefinition, name: str, notes: list[str]) -> CollectionDefinition:
-    """Return a collection as it is restored alone."""
-    try:
-        msgspec.convert(name, Name)
-    except msgspec.ValidationError:
-        raise BackupError(f"{name!r} is not a collection name: up to 63 letters, digits, _, . and -") from None
-    schema = definition.schema
-    if schema is not None and schema.foreign_keys:
-        names = ", ".join([key.name for key in schema.foreign_keys])
-        notes.append(f"a collection restored alone has no foreign keys; set its schema again to get back: {names}")
-        schema = replace(schema, foreign_keys=())
-    return replace(definition, name=name, schema=schema)
 
 
 def _expiry_notes(definition: CollectionDefinition, *, is_left_out: bool) -> Iterator[str]:

@@ -12,6 +12,7 @@ import msgspec
 from msgspec.structs import replace
 
 from themis_server.backup.definitions import CollectionDefinition, Definitions, NamedRecord
+from themis_server.backup.errors import listed
 from themis_server.backup.plan import Plan
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges
@@ -24,7 +25,6 @@ from themis_server.metadata.store import Delete, Put
 OPERATIONS_MAX: Final = 120
 """Per transaction; etcd allows 128 by default."""
 _BYTES_MAX: Final = 512 << 10
-_LISTED_MAX: Final = 10
 
 
 class _Change(NamedTuple):
@@ -53,8 +53,8 @@ def check_free(catalog: Catalog, definitions: Definitions, own: Container[int], 
                 taken.append(f"the {kind} {one.namespace}/{one.name}")
     if taken:
         raise conflict(
-            f"the cluster already has {_listed(taken)}; pass --overwrite to replace them, or restore one collection "
-            "beside the live one with --collection and --as"
+            f"the cluster already has {listed(taken)}; pass --overwrite to replace them, or restore one "
+            "--collection or --namespace beside the live one with --as"
         )
 
 
@@ -69,14 +69,9 @@ def _check_unreferenced(catalog: Catalog, definitions: Definitions, replaced: Se
     }
     if staying:
         raise conflict(
-            f"the restore would replace collections that are needed by {_listed(sorted(staying))}; remove the foreign "
+            f"the restore would replace collections that are needed by {listed(sorted(staying))}; remove the foreign "
             "key or graph first, or restore with --as"
         )
-
-
-def _listed(names: Sequence[str]) -> str:
-    more = f" and {len(names) - _LISTED_MAX} more" if len(names) > _LISTED_MAX else ""
-    return ", ".join(names[:_LISTED_MAX]) + more
 
 
 def _registries(
@@ -110,6 +105,11 @@ async def publish(
                 record = replace(record, options=definitions.namespaces[name].options)
             else:
                 notes.append(f"the namespace {name} existed with other options, and keeps them")
+        if not plan.is_partial and (quota := definitions.namespaces[name].quota) not in (None, record.quota):
+            if record.quota is None:
+                record = replace(record, quota=quota)
+            else:
+                notes.append(f"the namespace {name} existed with another quota, and keeps it")
         # Changes of foreign keys compare this record, so none can commit on a check that this restore outdates.
         pending.append(_Change({namespace_key(name): namespace.revision}, [_put(namespace_key(name), record)]))
     for change in _merged(pending):

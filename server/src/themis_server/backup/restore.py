@@ -4,6 +4,7 @@ Each collection is loaded into a staging collection, its entities are counted, a
 are ready do they get their names (see `publication`). The progress is in the metadata store:
 
     /restores/{restore id}/{position in the plan}       the id of the staging collection, and how many chunks it has
+    /restores/{restore id}/new                          exists if the cluster was new when the restore began
 """
 
 from __future__ import annotations
@@ -16,7 +17,8 @@ import msgspec
 from msgspec.structs import replace
 
 from themis_server._generated.urn import UrnPrefix
-from themis_server.backup import publication
+from themis_server.backup import drops, namespaces, publication
+from themis_server.backup.access import AccessRestore
 from themis_server.backup.chunks import decode_chunk
 from themis_server.backup.definitions import CollectionDefinition
 from themis_server.backup.errors import BackupError
@@ -35,6 +37,7 @@ from themis_server.metadata.store import Delete, MetadataStore, Put, Value
 from themis_server.security.rights import SYSTEM
 
 _ROOT: Final = "/restores/"
+_NEW: Final = "new"
 _NAME_MAX: Final = 63
 
 
@@ -87,12 +90,15 @@ class Restorer:
         known = [stored.get(f"{prefix}{position}") for position in range(len(definitions.collections))]
         own = {_decode(value.data).collection for value in known if value is not None}
         own &= self._catalog.by_id.keys()
+        was_begun = bool(own)
         if is_first and overwrite:  # what is published may have been written to since, so it is replaced again
             own = {number for number in own if self._collection(number).record.staged_for}
+        namespaces.check_tenant(self._catalog, plan)
         publication.check_free(self._catalog, definitions, own, overwrite=overwrite)
-        for name, namespace in definitions.namespaces.items():
-            if name not in self._catalog.namespaces:
-                await self._catalog.create_namespace(name, namespace.options, namespace.created_ms)
+        if not was_begun:
+            mark = Put(prefix + _NEW, b"{}") if self._is_new_cluster(plan) else Delete(prefix + _NEW)
+            await self._store.transaction({}, [mark])
+        await namespaces.create_missing(self._catalog, plan, self._clock.unix_ms())
         progress = [await self._stage(plan, prefix, position, value, own) for position, value in enumerate(known)]
         chunks, ids = [one.chunks for one in progress], [one.collection for one in progress]
         if chunks != [expectation.chunks for expectation in plan.expectations]:
@@ -109,7 +115,10 @@ class Restorer:
 
         staged = [self._collection(number) for number in ids]
         notes += await publication.publish(self._gateway, self._changes, plan, staged, overwrite=overwrite)
-        keys = [f"{prefix}{position}" for position in range(len(ids))]
+        notes += await namespaces.quota_notes(self._gateway, definitions.namespaces)
+        notes += await self._drop_notes(plan)
+        notes += await self._restore_access(plan, prefix)  # last: the mode may lock the caller out
+        keys = [f"{prefix}{position}" for position in (_NEW, *range(len(ids)))]
         for start in range(0, len(keys), publication.OPERATIONS_MAX):
             await self._store.transaction({}, list(map(Delete, keys[start : start + publication.OPERATIONS_MAX])))
         return RestoreStatus("done", chunks, 1.0, notes)
@@ -138,6 +147,35 @@ class Restorer:
         # A conflict means that another request has loaded the same chunk.
         loaded = Put(key, msgspec.json.encode(replace(progress, chunks=number + 1)))
         await self._store.transaction({key: value.revision}, [loaded])
+
+    def _is_new_cluster(self, plan: Plan) -> bool:
+        """Whether the cluster has no collection and none of the backup's users, so that no client depends on it."""
+        users = {} if plan.definitions.access is None else plan.definitions.access.users
+        shared = {user.id for user in users.values()} & {user.id for user in self._catalog.access.users.values()}
+        return not shared and all([one.record.staged_for for one in self._catalog.by_id.values()])
+
+    async def _restore_access(self, plan: Plan, prefix: str) -> list[str]:
+        definitions, catalog = plan.definitions, self._catalog
+        if definitions.access is None:
+            return []
+        is_new = await self._store.get(prefix + _NEW) is not None
+        await self._gateway.catalog_sync.confirm_all()
+        owned = {
+            name for name in definitions.namespaces if is_new or not namespaces.other_tenant(catalog, definitions, name)
+        }
+        access = AccessRestore(catalog, definitions.access, owned)
+        notes = await access.restore_users()
+        # The users of one namespace include no admin of the cluster.
+        return notes + await access.restore_mode(may_change=is_new and not plan.is_of_namespace)
+
+    async def _drop_notes(self, plan: Plan) -> list[str]:
+        restored = {(one.record.id, one.record.created_ms) for one in plan.definitions.collections}
+        return [
+            f"{drop.label} was dropped, and no scheduled backup has its last writes yet; "
+            "once the next one is taken, --dropped restores them"
+            for drop, _ in await drops.retained(self._store)
+            if any([(one.record.id, one.record.created_ms) in restored for one in drop.definitions.collections])
+        ]
 
     async def _stage(self, plan: Plan, prefix: str, position: int, known: Value | None, own: set[int]) -> _Progress:
         """Return the progress of a collection; create its staging collection unless one of `own` is that."""
@@ -181,14 +219,12 @@ class Restorer:
                 )
             if index.is_search:  # each node builds it in the background
                 continue
+            if (failure := index.failure or index.violation) is not None:
+                effect = "still rejects new duplicates" if index.failure is None else "enforces nothing"
+                notes.append(f"{definition.label} is restored whole, but {failure.detail}; until then it {effect}")
             if index.failure is None:
                 is_claiming = index.uniqueness not in (None, Uniqueness.HOLDS)
                 fractions.append(built.get(index.number, 0.0) / (2 if is_claiming else 1))
-                continue
-            problem = f"the unique index {index.name} of {definition.label} has failed: {index.failure.detail}"
-            if original.uniqueness == Uniqueness.HOLDS:
-                raise conflict(f"{problem}; nothing was replaced, and the rows are in {handle.collection.name}")
-            notes.append(f"{problem}; it was not ready in the backup either")
         return fractions
 
     def _collection(self, number: int) -> Collection:

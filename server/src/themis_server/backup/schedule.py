@@ -15,6 +15,7 @@ from typing import Final
 import msgspec
 from msgspec.structs import replace
 
+from themis_server.backup import drops
 from themis_server.backup.capture import capture
 from themis_server.backup.definitions import describe
 from themis_server.backup.encryption import MASTER_KEY_WARNING, configured_keys, master_key_id
@@ -116,6 +117,7 @@ class BackupSchedule:
         self._retention = Retention(config.retention_s, config.interval_s)
         self._has_written = False
         self._storage: Storage | None = None
+        self._woken = asyncio.Event()
         self._last_success = metrics.backup_last_success
         self._failures = metrics.backup_failures
         metrics.backup_interval.set(config.interval_s)
@@ -128,7 +130,14 @@ class BackupSchedule:
             except ThemisServerError as error:
                 _log.warning("backup.delayed", why=str(error))
                 wait_s = _POLL_S
-            await asyncio.sleep(min(wait_s, _POLL_S))
+            with suppress(TimeoutError):
+                async with asyncio.timeout(min(wait_s, _POLL_S)):
+                    await self._woken.wait()
+            self._woken.clear()
+
+    def wake(self) -> None:
+        """Check at once whether a backup is due."""
+        self._woken.set()
 
     async def run_once(self) -> float:
         """Take a backup if one is due and no other node is at it; return how many seconds to wait."""
@@ -177,7 +186,7 @@ class BackupSchedule:
             _log.warning("backup.key.reused", why=MASTER_KEY_WARNING)
         await self._gateway.catalog_sync.confirm_all()
         definitions = describe(self._gateway.catalog_sync.catalog)
-        if not definitions.collections and not definitions.queries:
+        if not definitions.collections and not definitions.queries and not await drops.retained(self._store):
             # A new cluster may be waiting for its restore: an empty backup must not become the newest one.
             return succeeded
         if self._storage is None:
@@ -191,6 +200,7 @@ class BackupSchedule:
         else:
             manifest = await self._write(repository, basis)
         _log.info("backup.taken", backup=manifest.id, parent=manifest.parent, key_id=keys[0].id if keys else None)
+        await drops.release(self._store, manifest.drop_ids)
         taken = TakenBackup(manifest.id, began_ms, manifest.parent is None, manifest.size_bytes)
         succeeded = replace(succeeded, recent=(taken, *state.recent)[:_RECENT])
         if not self._config.retention_s:

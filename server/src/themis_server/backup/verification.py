@@ -116,6 +116,12 @@ class _Replay:
         expectations = [Expectation(len(one.chunks), one.entities) for one in manifest.collections]
         try:
             definitions = decode_json(data, Definitions)
+            for drop in reversed(definitions.drops):  # their collections come last
+                start = len(expectations) - len(drop.definitions.collections)
+                check_definitions(
+                    Plan(manifest.id, manifest.release, drop.definitions, expectations[start:], is_partial=False)
+                )
+                del expectations[start:]
             check_definitions(Plan(manifest.id, manifest.release, definitions, expectations, is_partial=False))
         except BackupError as error:
             self._fail(DamagedBackupError(f"{self._location}/{file_path(manifest.id, manifest.definitions)}: {error}"))

@@ -12,7 +12,7 @@ import msgspec
 import orjson
 
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.errors import ThemisServerError
+from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.commands import outcome_error
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolve import CollectionHandle
@@ -29,6 +29,8 @@ _WRITE_BYTES: Final = 64
 _NUMBER_BYTES: Final = 9
 _DIGEST_BYTES: Final = 16
 _YIELD_EVERY: Final = 500
+_PEER_MARGIN_BYTES: Final = (1 << 20) - 512
+"""A peer takes commands of 1 MiB more than a batch; the rest is for the fields of the command."""
 _APPLIED: Final = SUCCEEDED | {Status.NOT_FOUND, Status.APPENDED}
 
 
@@ -49,13 +51,23 @@ class _Partition:
     def __init__(self, gateway: Gateway) -> None:
         self.shard_map = gateway.routing.topology.shard_map
         self._shard_of = self.shard_map.table.shard_for_uuid
-        self.bytes_max = gateway.writes.commands.limits.command_bytes_max
+        limits = gateway.writes.commands.limits
+        self._has_peers = len(gateway.routing.topology.current.nodes) > 1
+        self._row_bytes_max = limits.atomic_bytes_max + _PEER_MARGIN_BYTES
+        self.bytes_max = min(limits.command_bytes_max, self._row_bytes_max // 2)
         self.parts: dict[str, list[_Part]] = {}
 
     def owner(self, uuid: bytes) -> str:
         return self._shard_of(uuid_from_bytes(uuid))
 
     def room(self, shard_id: str, size_bytes: int, *, for_block: bool = False) -> _Part:
+        if size_bytes > self._row_bytes_max and self._has_peers:
+            raise ThemisServerError(
+                ErrorCode.BODY_TOO_LARGE,
+                f"a row of the backup has {size_bytes} bytes (limit {self._row_bytes_max}); raise "
+                "limits.batch_bytes_max to that on every node, and run the restore again",
+                limit=self._row_bytes_max,
+            )
         parts = self.parts.setdefault(shard_id, [])
         if not parts or parts[-1].size_bytes + size_bytes > self.bytes_max or (for_block and parts[-1].rows):
             parts.append(_Part())
@@ -148,7 +160,14 @@ class BulkLoader:
 
     async def _propose(self, handle: CollectionHandle, commands: Sequence[tuple[str, Mutate]]) -> None:
         writes = self._gateway.writes
-        for proposed in await writes.propose(commands):
+        for command, proposed in zip(commands, await writes.propose_without_quota(commands), strict=True):
+            if (
+                isinstance(proposed, ThemisServerError)
+                and proposed.code == ErrorCode.TOO_MANY_REQUESTS
+                and len(commands) > 1
+            ):
+                await self._propose(handle, [command])  # a small queue of proposals never takes all of them at once
+                continue
             if isinstance(proposed, ThemisServerError):
                 raise proposed
             for outcome in proposed[0].outcomes:

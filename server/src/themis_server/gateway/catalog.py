@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import contextlib
 from collections.abc import Awaitable, Callable, Sequence
-from typing import NamedTuple
+from typing import NamedTuple, Protocol
 
 import msgspec
 
@@ -57,6 +57,20 @@ ResponseRecorder = Callable[[tuple[int, bytes]], TransactionExtras]
 _decoder = msgspec.json.Decoder(_Record)
 
 
+class DropRetention(Protocol):
+    """Keeps the data of dropped collections until a backup has it (see `backup.drop_retention`)."""
+
+    async def drop(
+        self, namespace: str, name: str | None, begin: Callable[[TransactionExtras], Awaitable[list[int]]]
+    ) -> list[int]:
+        """Drop a collection, or without a name a namespace, by calling `begin`; return the ids to remove now."""
+        ...
+
+    async def retained_ids(self) -> set[int]:
+        """Return the ids of the dropped collections whose data must stay."""
+        ...
+
+
 class CatalogChanges:
     """Applies catalog changes."""
 
@@ -68,6 +82,7 @@ class CatalogChanges:
         clock: Clock,
         *,
         retention_ms: int,
+        drops: DropRetention | None = None,
     ) -> None:
         self._catalog: Catalog = freshness.catalog
         self._freshness = freshness
@@ -75,6 +90,7 @@ class CatalogChanges:
         self._shards = shards
         self._clock = clock
         self._retention_ms = retention_ms
+        self._drops = drops
 
     async def once(
         self, key: str | None, request: bytes, change: Callable[[ResponseRecorder], Awaitable[tuple[int, bytes]]]
@@ -134,16 +150,33 @@ class CatalogChanges:
 
     async def drop_collection(self, namespace: str, name: str, extras: TransactionExtras) -> None:
         """Drop a collection and remove its data from every shard."""
-        extras = extras.joined(check_collection_drop(self._catalog, self._catalog.collection(namespace, name)))
-        await self.remove_dropped(await self._catalog.begin_drop_collection(namespace, name, extras))
+
+        async def begin(retention: TransactionExtras) -> list[int]:
+            checked = extras.joined(check_collection_drop(self._catalog, self._catalog.collection(namespace, name)))
+            return await self._catalog.begin_drop_collection(namespace, name, checked.joined(retention))
+
+        await self._drop(namespace, name, begin)
 
     async def drop_namespace(self, name: str, *, force: bool, extras: TransactionExtras) -> None:
         """Drop a namespace; with `force`, its collections and their data too."""
-        await self.remove_dropped(await self._catalog.begin_drop_namespace(name, force=force, extras=extras))
+
+        async def begin(retention: TransactionExtras) -> list[int]:
+            return await self._catalog.begin_drop_namespace(name, force=force, extras=extras.joined(retention))
+
+        await self._drop(name, None, begin)
+
+    async def _drop(
+        self, namespace: str, name: str | None, begin: Callable[[TransactionExtras], Awaitable[list[int]]]
+    ) -> None:
+        ids = await (begin(NO_EXTRAS) if self._drops is None else self._drops.drop(namespace, name, begin))
+        await self.remove_dropped(ids)
 
     async def finish_drops(self) -> None:
-        """Finish drops that a crash or an unavailable shard interrupted."""
-        await self._remove(await self._catalog.unfinished_drops())
+        """Finish drops that a crash or an unavailable shard interrupted, or that have waited for a backup."""
+        ids = await self._catalog.unfinished_drops()
+        # Read second: a drop between the two reads must not look as if nothing retained it.
+        retained = await self._drops.retained_ids() if ids and self._drops is not None else set()
+        await self._remove([number for number in ids if number not in retained])
 
     async def remove_dropped(self, ids: Sequence[int]) -> None:
         """Remove the data of collection ids that the catalog has dropped, now or in `finish_drops`."""

@@ -206,11 +206,12 @@ class WritePath:
         """
         try:
             sizes = sizes_of([command for _, command in commands])
-            return await self._quotas.admit(sizes, partial(self._propose, commands))
+            return await self._quotas.admit(sizes, partial(self.propose_without_quota, commands))
         except ThemisServerError as error:
             return [error] * len(commands)
 
-    async def _propose(self, commands: Sequence[tuple[str, Mutate]]) -> list[Proposed]:
+    async def propose_without_quota(self, commands: Sequence[tuple[str, Mutate]]) -> list[Proposed]:
+        """Like `propose`, for a restore, which no quota refuses."""
         is_local = [self._shards.leads(shard_id) for shard_id, _ in commands]
         pairs = list(zip(commands, is_local, strict=True))
         local, remote = await asyncio.gather(

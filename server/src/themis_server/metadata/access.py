@@ -3,9 +3,10 @@
     /catalog/access/mode           the mode; rewritten with every change of a user, so that those are serialized
     /catalog/access/users/{name}   UserRecord
     /catalog/access/tokens/{id}    TokenRecord of a session or an API token
+    /catalog/access/removed/{name} tombstone of a removed user, which no restore brings back
     /catalog/access/changed        written with every change, so that one read tells whether a copy is current
 
-They are part of the catalog to share its watch, its copy on disk and its write-back to etcd. Backups leave them out.
+They are part of the catalog to share its watch, its copy on disk and its write-back to etcd.
 """
 
 from __future__ import annotations
@@ -27,10 +28,15 @@ ROOT: Final = "/catalog/access/"
 MODE: Final = ROOT + "mode"
 USERS: Final = ROOT + "users/"
 TOKENS: Final = ROOT + "tokens/"
+REMOVED: Final = ROOT + "removed/"
 CHANGED: Final = ROOT + "changed"
 
 TOKEN_WRITES_MAX: Final = 32
 """Per transaction; etcd takes 128 operations."""
+USERS_MAX: Final = 1000
+GRANTS_MAX: Final = 256
+"""Per user."""
+
 _CACHED_MAX: Final = 16_384
 _SYSTEM_RIGHTS: Final = Rights([CLUSTER_ADMIN])
 
@@ -44,6 +50,8 @@ class UserRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     grants: tuple[Grant, ...] = ()
     must_change_password: bool = False
     """Whether it is a one-time password, which opens no session."""
+    revoked: tuple[tuple[Grant, int], ...] = ()
+    """When each grant was last revoked, in Unix ms. A restore skips a grant whose revocation its backup lacks."""
 
 
 class TokenRecord(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -101,6 +109,7 @@ class AccessRecords:
         self.users: dict[str, UserRecord] = {}
         self.tokens: dict[str, TokenRecord] = {}
         self._token_revisions: dict[str, int] = {}
+        self.removed: set[str] = set()
         self._rights = _RightsCache(self._compute_rights)
         self.rights: Callable[[Principal], Rights] = self._rights.__getitem__
         """Returns the current rights of a principal, whatever the mode. Every request calls it twice."""
@@ -110,6 +119,7 @@ class AccessRecords:
         """Forget everything, before the catalog is loaded again."""
         self.mode, self.revision, self.users, self.tokens = "open", 0, {}, {}
         self._token_revisions = {}
+        self.removed = set()
         self.invalidate()
 
     def apply(self, key: str, data: bytes | None, revision: int) -> None:
@@ -128,6 +138,8 @@ class AccessRecords:
             else:
                 self.tokens[key.removeprefix(TOKENS)] = _token_decoder.decode(data)
                 self._token_revisions[key] = revision
+        elif key.startswith(REMOVED):
+            self.removed.add(key.removeprefix(REMOVED))
         self.invalidate()
 
     def invalidate(self) -> None:

@@ -433,11 +433,10 @@ class Catalog:
             ops.append(
                 Put(_NAMESPACES + prefix.namespace, msgspec.json.encode(NamespaceRecord(NamespaceOptions(), now_ms)))
             )
-        elif namespace.record.quota is not None:  # the comparisons fail if a collection or the quota comes between
+        elif namespace.record.quota is not None and not staged_for:
+            # The comparisons fail if a collection or the quota comes between.
             siblings = f"{_COLLECTIONS}{namespace.name}/"
-            await check_collections(
-                self._store, _NAMESPACES + namespace.name, siblings, staged_for or prefix.collection
-            )
+            await check_collections(self._store, _NAMESPACES + namespace.name, siblings, prefix.collection)
         await self.commit(compares, ops, extras(record), lambda: self._check_collection_absent(prefix))
         return self.collection(prefix.namespace, prefix.collection)
 

@@ -47,7 +47,6 @@ class NamespaceRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     created_ms: int
     """Part of its identity, so it never changes."""
     quota: Quota | None = None
-    """Backups leave it out."""
 
 
 class NamespaceId(NamedTuple):

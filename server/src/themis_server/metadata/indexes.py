@@ -23,6 +23,8 @@ from themis_server.metadata.store import Put
 
 INDEXES_MAX: Final = 64
 """Per collection; each index adds to the cost of a write."""
+_RESTORE: Final = "restore"
+"""In place of a recovery's id: a restored index also stays in force if its rows have duplicates."""
 
 
 def get_index(catalog: Catalog, collection: Collection, name: str) -> IndexRecord:
@@ -109,7 +111,8 @@ async def recreate(catalog: Catalog, collection: Collection, record: IndexesReco
         if index.uniqueness is None or index.failure is not None:
             created.append(msgspec.structs.replace(index, claims=0))
         else:
-            created.append(_unbuilt(index, claims))
+            was_enforced = index.uniqueness == Uniqueness.HOLDS or index.is_rebuilding
+            created.append(_unbuilt(index, claims, _RESTORE if was_enforced else ""))
             claims += 1
     compares = {indexes_key(collection): 0, collection_key(collection): collection.revision, NEXT_ID: counter_revision}
     puts = [_put(collection, IndexesRecord(record.next_number, tuple(created))), Put(NEXT_ID, b"%d" % claims)]

@@ -36,6 +36,7 @@ from themis_server.api.handlers.system import SystemHandlers
 from themis_server.api.handlers.timeseries import TimeSeriesHandlers
 from themis_server.api.handlers.transactions import TransactionHandlers
 from themis_server.api.handlers.vector import VectorHandlers
+from themis_server.backup.drop_retention import ScheduledDropRetention
 from themis_server.backup.restore import Restorer
 from themis_server.backup.schedule import BackupSchedule
 from themis_server.cache.entities import EntityCache
@@ -193,12 +194,19 @@ def build_services(components: Components) -> Services:
     moves = move_service(
         components.shards, components.topology_manager, components.take_view, components.instruments, clock
     )
+    schedule = None
+    if config.backup.destination:
+        schedule = BackupSchedule(
+            me, config.backup, gateway, components.store, clock, components.instruments, components.keyring
+        )
+    retention = ScheduledDropRetention(gateway, components.store, components.node_calls, schedule, clock)
     changes = CatalogChanges(
         components.freshness,
         components.store,
         components.shards,
         clock,
         retention_ms=config.idempotency.retention_s * 1000,
+        drops=retention,
     )
     unique = UniqueIndexBuilder(
         components.catalog, gateway.transaction_service, gateway.scanner, changes.remove_dropped
@@ -322,6 +330,7 @@ def build_services(components: Components) -> Services:
         **search_status.handlers(),
         **admin.methods(),
         **imports.handlers(),
+        **retention.handlers(),
         **resharding.methods,
         **access.refusals.handlers(),
         **governance.methods,
@@ -336,6 +345,7 @@ def build_services(components: Components) -> Services:
         **governance.jobs,
         "revoked-queries": queries.stop_revoked,
         "token-sweep": partial(access.credentials.sweep, lambda: components.coordinator() == me),
+        "drop-retention": partial(retention.run, changes.finish_drops),
         "import-sweep": imports.sweep,
         "import-namespaces": imports.follow_namespaces,
         "unique-indexes": partial(unique.run, lambda: components.coordinator() == me),
@@ -343,10 +353,8 @@ def build_services(components: Components) -> Services:
         "intent-recovery": gateway.transaction_recovery.resolve_intents,
         "transaction-expiry": gateway.transaction_recovery.expire_records,
     }
-    if config.backup.destination:
-        jobs["backups"] = BackupSchedule(
-            me, config.backup, gateway, components.store, clock, components.instruments, components.keyring
-        ).run
+    if schedule is not None:
+        jobs["backups"] = schedule.run
     columns = DerivedFileRecovery(
         data.columns, components.state, _local_shards(components, data.local_state).generations
     )

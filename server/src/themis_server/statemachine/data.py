@@ -284,7 +284,10 @@ class DataMachine:
         """Apply the writes of a command, or return why it is rejected."""
         if command.table_epoch < self._owned.trusted_from and (misrouted := self._misrouted(command)):
             return misrouted
-        if self._schemas.fences and (fence := self._schemas.required_fence(command.writes)) > command.catalog_revision:
+        if (
+            self._schemas.fences
+            and (fence := self._schemas.required_fence(command.writes, command.points)) > command.catalog_revision
+        ):
             return StaleSchema(fence)
         if self._transactions.is_blocked(command):
             return Locked()

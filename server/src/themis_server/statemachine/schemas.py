@@ -7,7 +7,7 @@ constraints, which also concern deletes.
 
 from __future__ import annotations
 
-from themis_server.statemachine.command import VIOLATED, Mutate, SetSchema, SetWriteFence, Write, WriteOp
+from themis_server.statemachine.command import VIOLATED, Mutate, PointRow, SetSchema, SetWriteFence, Write, WriteOp
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay, Reader
 
@@ -41,9 +41,13 @@ class SchemaRevisions:
             self.fences[command.collection] = command.revision
             overlay.put(keys.write_fence(self._shard, command.collection), command.revision.to_bytes(8))
 
-    def required_fence(self, writes: tuple[Write, ...]) -> int:
+    def required_fence(self, writes: tuple[Write, ...], points: tuple[PointRow, ...] = ()) -> int:
         """Return the highest write fence of the collections that are written."""
-        return max([self.fences.get(write.collection, 0) for write in writes if write.op != _CHECK], default=0)
+        fences = [self.fences.get(write.collection, 0) for write in writes if write.op != _CHECK]
+        # Only a drop fences a time series, and only once all nodes run 0.5, so older entries apply as they did.
+        if points:
+            fences += [self.fences.get(row.collection, 0) for row in points]
+        return max(fences, default=0)
 
     def required_catalog(self, writes: tuple[Write, ...]) -> int:
         """Return the catalog revision that has the schemas and the constraints of all collections that are written."""

@@ -23,8 +23,7 @@ from server.tests.process import Node
 from server.tests.uploads import ended, sent
 from themis import DiskFull, ThemisClient
 from themis_server.backup.chunks import decode_json, encode_json
-from themis_server.backup.plan import Plan, Selection, plan_restore
-from themis_server.backup.repository import open_repository
+from themis_server.backup.plan import Plan
 from themis_server.cli.admin import main
 
 SHOP = "/access/quotas/shop"
@@ -141,10 +140,10 @@ def test_no_spelling_and_no_cache_escapes_the_rate(tenants: Tenants, root: Calle
 
 # Stored bytes and collections
 
-WRITES = sorted({*_declaring("quota_exceeded"), "batchPut"} - {"createCollection", "createGraph", "adminRestore"})
+WRITES = sorted({*_declaring("quota_exceeded"), "batchPut"} - {"createCollection", "createGraph"})
 
 
-@pytest.mark.parametrize("operation_id", [name for name in WRITES if name != "adminRestoreChunk"])
+@pytest.mark.parametrize("operation_id", WRITES)
 def test_a_full_namespace_takes_no_write(tenants: Tenants, root: Caller, operation_id: str) -> None:
     with ExitStack() as cleanup:
         request = Stage(tenants, root, cleanup).request(operation_id)
@@ -244,31 +243,17 @@ def test_an_import_counts_once_and_stops_when_the_namespace_is_full(
             assert state == "done" or "quota of 10 stored_bytes" in str(status.error)
 
 
-@pytest.mark.usefixtures("backup_key")
-def test_a_backup_has_no_quota(node: Node, root: Caller, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setenv("THEMIS_TOKEN", root.token)
-    root.ok("PUT", SHOP, {"stored_bytes": 1, "requests_per_s": 1})
-    assert main(["backup", "create", str(tmp_path), "--endpoint", node.endpoint]) == 0
-    repository = open_repository(str(tmp_path))
-    definitions = plan_restore(repository, repository.finished()[-1], Selection()).plan.definitions
-    assert definitions.namespaces["shop"].quota is None
-
-
-def test_a_restore_needs_room_and_keeps_the_quota(root: Caller) -> None:
+def test_a_restore_may_exceed_the_quota_and_keeps_it(root: Caller) -> None:
     def restore() -> Any:
         whole = encode_json(msgspec.structs.replace(decode_json(plan("restored"), Plan), is_partial=False))
         return root("POST", "/api/admin/restores?overwrite=true", whole, **BYTES)
 
     root.ok("POST", "/namespaces", {"name": "spec", "options": {"auto_create_collections": False}})
-    root.ok("PUT", "/access/quotas/spec", {"collections": 0})
-    assert outcome(restore()) == "quota_exceeded"
-    root.ok("PUT", "/access/quotas/spec", {"collections": 1, "stored_bytes": 1})
-    root.ok("POST", "/namespaces/spec/collections", {"name": "restored", "model": "document"})
-    chunks = f"/api/admin/restores/{restore().json()['restore_id']}/chunks"
-    assert outcome(root("POST", chunks, CHUNK, **BYTES)) == "quota_exceeded"
-    limits = root.ok("PUT", "/access/quotas/spec", {"collections": 1, "stored_bytes": 100})["limits"]
-    root.ok("POST", chunks, CHUNK, **BYTES)
-    assert restore().json()["state"] == "done"
+    limits = root.ok("PUT", "/access/quotas/spec", {"collections": 0, "stored_bytes": 1})["limits"]
+    root.ok("POST", f"/api/admin/restores/{restore().json()['restore_id']}/chunks", CHUNK, **BYTES)
+    collections, stored_bytes = restore().json()["notes"]
+    assert "uses 1 of its quota of 0 collections" in collections
+    assert "of its quota of 1 stored_bytes" in stored_bytes
     assert root.ok("GET", "/namespaces/spec")["options"] == {"auto_create_collections": True}
     assert root.ok("GET", "/access/quotas/spec")["limits"] == limits
     root.ok("DELETE", "/namespaces/spec?force=true")

@@ -16,9 +16,10 @@ from server.tests.unit.inprocess import InProcess, urn
 from themis_server.backup.encryption import BackupKey
 from themis_server.backup.errors import BackupError
 from themis_server.backup.manifest import Manifest, add_header, encode_manifest, split_header
-from themis_server.backup.plan import Selection, plan_restore
+from themis_server.backup.plan import plan_restore
 from themis_server.backup.repository import Repository, open_repository
 from themis_server.backup.retention import Retention
+from themis_server.backup.selection import Selection
 from themis_server.backup.stream import Content, Failure
 from themis_server.backup.verification import verify_backups
 from themis_server.backup.writer import BackupWriter

@@ -22,9 +22,10 @@ from themis_server.backup.capture import capture
 from themis_server.backup.chunks import Chunk, decode_chunk, encode_chunk
 from themis_server.backup.definitions import Definitions
 from themis_server.backup.errors import BackupError
-from themis_server.backup.plan import Selection, plan_restore
+from themis_server.backup.plan import plan_restore
 from themis_server.backup.repository import Repository, open_repository
 from themis_server.backup.restore import Restorer
+from themis_server.backup.selection import Selection
 from themis_server.backup.stream import Content
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import WriteItem
@@ -279,17 +280,24 @@ async def test_a_wrong_chunk_is_never_published(chunk: Chunk, repository: Reposi
 
 
 _COVERED = {
-    "Definitions": "namespaces collections graphs queries",
+    "Definitions": "namespaces collections graphs queries access drops",
+    "Drop": "label dropped_ms definitions",
+    "Access": "users tokens removed mode",
+    "UserRecord": "id created_ms password grants must_change_password revoked",
+    "PasswordHash": "salt digest cost",
+    "Grant": "namespace role",
+    "TokenRecord": "sha256 user user_id created_ms expires_ms scope description password_salt",
+    "Scope": "namespaces read_only",
     "CollectionDefinition": "namespace name record indexes schema",
     "NamedRecord": "namespace name record",
     "NamespaceRecord": "options created_ms quota",
-    "Quota": "stored_bytes collections requests_per_s concurrent_queries",  # left out; see access/test_quotas.py
+    "Quota": "stored_bytes collections requests_per_s concurrent_queries",
     "NamespaceOptions": "auto_create_collections",
     "CollectionRecord": "id model options created_ms points_expired_ms staged_for",
     "CollectionOptions": "description cache_max_age_s change_feed points_retention_days",
     "IndexesRecord": "next_number indexes",
     "IndexRecord": "number name type fields sparse created_ms expire_after_s stored uniqueness claims failure "
-    "dimensions analyzer",
+    "dimensions analyzer recovery violation",
     "BuildFailure": "code detail fields duplicates",
     "Duplicate": "values keys",
     "SchemaRecord": "schema primary_key checks generated created_ms asserts_formats foreign_keys is_fenced",
@@ -303,7 +311,7 @@ _COVERED = {
 def _structs(kind: Any) -> Iterator[tuple[str, str]]:
     if isinstance(kind, msgspec.inspect.StructType):
         yield kind.cls.__name__, " ".join([field.name for field in kind.fields])
-        parts = [field.type for field in kind.fields]
+        parts = [field.type for field in kind.fields if field.name != "definitions"]  # a drop has them again
     else:
         parts = [*getattr(kind, "types", ()), getattr(kind, "item_type", None), getattr(kind, "value_type", None)]
     for part in filter(None, parts):
@@ -317,5 +325,5 @@ def test_every_record_and_field_of_the_catalog_has_been_considered() -> None:
     """
     assert dict(_structs(msgspec.inspect.type_info(Definitions))) == _COVERED
     sources = "".join([path.read_text() for path in Path(themis_server.__file__).parent.rglob("*.py")])
-    restored = {"namespaces", "collections", "indexes", "schemas", "graphs", "queries"}
-    assert set(re.findall(r"/catalog/(\w+)", sources)) == restored | {"access", "dropping", "next_id"}
+    restored = {"namespaces", "collections", "indexes", "schemas", "graphs", "queries", "access", "retained"}
+    assert set(re.findall(r"/catalog/(\w+)", sources)) == restored | {"dropping", "next_id"}

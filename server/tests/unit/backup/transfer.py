@@ -8,11 +8,13 @@ from contextlib import closing
 from server.tests.unit.inprocess import InProcess
 from themis_server.backup.capture import capture
 from themis_server.backup.manifest import BackupId, Manifest
-from themis_server.backup.plan import Selection, plan_restore
+from themis_server.backup.plan import plan_restore
 from themis_server.backup.repository import Repository
 from themis_server.backup.restore import Restorer
+from themis_server.backup.selection import Selection
 from themis_server.backup.stream import Begin, End, Frame
 from themis_server.backup.writer import BackupWriter
+from themis_server.storage import values
 
 CHUNK_BYTES = 600
 EVERYTHING = Selection()
@@ -63,6 +65,7 @@ async def restore(
     *,
     overwrite: bool = False,
     before_chunk: Callable[[], None] = lambda: None,
+    notes: list[str] | None = None,
 ) -> int:
     """Restore a backup without indexes, or resume that; return how many chunks were sent."""
     plan, chunks, _ = plan_restore(repository, id_of(manifest), selection)
@@ -75,4 +78,12 @@ async def restore(
                 await restorer.load(plan.id, position, number, repository.read(*files[number]))
                 sent += 1
         status = await restorer.advance(plan, overwrite=overwrite)
+    if notes is not None:
+        notes += status.notes
     return sent
+
+
+async def documents(node: InProcess, namespace: str = "app") -> dict[int, bytes]:
+    """Return the documents of the collection users, by the numbers that `urn` was given."""
+    page = await node.scanner.page(node.handle(node.catalog.collection(namespace, "users")), None, 10_000)
+    return {int.from_bytes(uuid[:4]): values.document_of(stored) for uuid, stored in page.entities}

@@ -12,7 +12,7 @@ from aiohttp.http import HttpVersion11
 from msgspec.structs import replace
 
 from themis_server._generated import models
-from themis_server.api.call import Call
+from themis_server.api.call import BodyBudget, Call
 from themis_server.api.catalog import time_of
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
@@ -27,7 +27,7 @@ from themis_server.backup.restore import Restorer
 from themis_server.backup.schedule import request_backup, schedule_state
 from themis_server.backup.stream import Begin, Failure, encode_frame
 from themis_server.clock import Clock
-from themis_server.config import Config
+from themis_server.config import Config, Limits
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
@@ -54,6 +54,10 @@ class BackupHandlers:
         self._restorer = restorer
         self._clock = clock
         self._keyring = keyring
+        # The size of a chunk was fixed by the node that took the backup, so lowered limits must not apply to it.
+        bytes_max = max(config.limits.batch_bytes_max, Limits().batch_bytes_max)
+        self._restore_limits = replace(config.limits, batch_bytes_max=bytes_max)
+        self._restore_budget = BodyBudget(2 * bytes_max, "restores")
 
     def handlers(self) -> Mapping[str, Handler]:
         """Return operationId -> handler."""
@@ -132,7 +136,7 @@ class BackupHandlers:
         """Begin, resume or finish a restore."""
         query = call.query()
         overwrite, is_first = query["overwrite"] is True, query["first"] is True
-        raw = await call.body()
+        raw = await self._restore_body(call)
         with _checking_body():
             plan = await asyncio.to_thread(decode_json, raw, Plan)
             call.namespaces = list(plan.definitions.namespaces)
@@ -147,10 +151,23 @@ class BackupHandlers:
         """Load a chunk of a restore."""
         query = call.query()
         (restore_id,) = call.path_values()
-        raw = await call.body()
+        raw = await self._restore_body(call)
         with _checking_body():
             await self._restorer.load(restore_id, int(query["position"]), int(query["number"]), raw)
         return Response(204)
+
+    async def _restore_body(self, call: Call) -> bytes:
+        call.use_limits(self._restore_limits, self._restore_budget)
+        try:
+            return await call.body()
+        except ThemisServerError as error:
+            if error.code != ErrorCode.BODY_TOO_LARGE:
+                raise
+            detail = (
+                f"a part of the backup has {call.headers.get('Content-Length', 'too many')} bytes "
+                f"(limit {call.body_limit()}); raise limits.batch_bytes_max on every node, and run the restore again"
+            )
+            raise ThemisServerError(error.code, detail, **error.fields) from None
 
 
 @contextmanager

@@ -53,6 +53,7 @@ _COLUMNS: Final = (
     Column("BYTES", lambda row: row.get("size_bytes")),
     Column("KEY", lambda row: row.get("key_id")),
     Column("CLUSTER", lambda row: row.get("cluster"), wide=True),
+    Column("DROPPED", lambda row: ",".join(row.get("dropped", ())) or None, wide=True),
     Column("PARENT", lambda row: row.get("parent"), wide=True),
     Column("RELEASE", lambda row: row.get("release"), wide=True),
 )
@@ -199,20 +200,22 @@ def _explain(fault: BaseException) -> str:
 
 def restore(client: Client, options: argparse.Namespace) -> int:
     """Restore a backup, or resume its restore; return when its indexes are ready."""
-    from themis_server.backup.plan import Selection, plan_restore  # slow to import, and only needed here
+    from themis_server.backup.plan import plan_restore  # slow to import, and only needed here
+    from themis_server.cli.admin.backup_selection import find_selection, selection_of
 
-    if options.new_name is not None and options.collection is None:
-        raise AdminError("--as needs --collection")
+    selection = selection_of(options)
     repository = open_repository(options.destination, load_keys(options))
-    backup = _choose(client, repository, options)
-    selection = Selection(options.collection, options.new_name, options.without_expiry)
+    chosen, history = _choose(client, repository, options)
     try:
+        backup = find_selection(repository, history, chosen, selection)
         plan, chunks, notes = plan_restore(repository, backup, selection)
     except DamagedBackupError as error:
         raise AdminError(f"{error}; {_CHOOSE_ANOTHER}") from None
-    if options.backup is None and not plan.definitions.collections and not plan.definitions.queries:
+    is_empty = selection.is_everything and not plan.definitions.collections and not plan.definitions.queries
+    if options.backup is None and is_empty:
         raise AdminError(
-            f"backup {backup} is of an empty cluster; choose one from `themis-admin backup list` with --backup"
+            f"backup {backup} is of an empty cluster; choose one from `themis-admin backup list` with --backup, "
+            "or name a dropped --collection or --namespace"
         )
     if options.overwrite:
         confirm(options, f"Replace existing data with that of backup {backup}?", scripts_need_yes=False)
@@ -285,14 +288,16 @@ def _candidates(repository: Repository, wanted: str | None) -> list[BackupId]:
     return found
 
 
-def _choose(client: Client, repository: Repository, options: argparse.Namespace) -> BackupId:
+def _choose(client: Client, repository: Repository, options: argparse.Namespace) -> tuple[BackupId, list[BackupId]]:
+    """Return the backup that the flags name, and those in which to look for a dropped collection."""
     if options.backup is not None and options.history is not None:
         raise AdminError("--backup names one backup, so leave out --history")
     finished = _candidates(repository, options.backup)
     if options.backup is not None:
-        return finished[0]
+        return finished[0], finished
     histories = find_histories(repository, finished)
-    return choose_backup(histories, options, partial(_lineage_ends, client), SystemClock().unix_ms())
+    chosen = choose_backup(histories, options, partial(_lineage_ends, client), SystemClock().unix_ms())
+    return chosen, next(history.backups for history in histories if chosen in history.backups)
 
 
 def _lineage_ends(client: Client) -> list[BackupId]:
@@ -335,8 +340,9 @@ def _describe(repository: Repository, manifest: Manifest) -> dict[str, Any]:
         "parent": manifest.parent,
         "cluster": manifest.cluster,
         "release": manifest.release,
-        "collections": len(manifest.collections),
-        "entities": sum([collection.entities for collection in manifest.collections]),
+        "collections": len(manifest.live_collections),
+        "entities": sum([collection.entities for collection in manifest.live_collections]),
+        "dropped": sorted({one.drop.label for one in manifest.collections if one.drop is not None}),
         "size_bytes": manifest.size_bytes,
         "key_id": repository.key_id(manifest.id),
     }

@@ -22,7 +22,7 @@ def choose_backup(
 ) -> BackupId:
     """Return the last backup, or the last before --to. `own` returns the `Lineage.ends` of the target cluster."""
     histories = _unlocked(histories, now_ms) if options.history is None else [named_history(histories, options.history)]
-    wanted: datetime | None = options.to
+    wanted: datetime | None = None if options.dropped else options.to  # then it bounds the time of the drop
     candidates: dict[BackupId, History] = {}
     for history in histories:
         if earlier := [backup for backup in history.backups if wanted is None or backup.time <= wanted]:
@@ -91,8 +91,8 @@ def _describe(backup: BackupId, history: History) -> str:
     manifest = history.manifest
     if isinstance(manifest, BackupError):
         return f"\n  {history.name}: backup {backup}; {manifest}"
-    entities = sum([collection.entities for collection in manifest.collections])
-    last = f"has {entities:,} entities" if manifest.collections else "is of an empty cluster"
+    entities = sum([collection.entities for collection in manifest.live_collections])
+    last = f"has {entities:,} entities" if manifest.live_collections else "is of an empty cluster"
     return f"\n  {history.name}: backup {backup} of cluster {manifest.cluster or '-'}; its last backup {last}"
 
 

@@ -318,8 +318,16 @@ def _add_backups(commands: _Actions) -> None:
     restore.add_argument(
         "--accept-gap", action="store_true", help=f"accept a backup more than {GAP_MAX_S} s older than --to"
     )
-    restore.add_argument("--collection", metavar="NAMESPACE/NAME", help="restore only this collection")
-    restore.add_argument("--as", dest="new_name", metavar="NAME", help="give that collection another name")
+    part = restore.add_mutually_exclusive_group()
+    part.add_argument("--collection", metavar="NAMESPACE/NAME", help="restore only this collection")
+    part.add_argument("--namespace", metavar="NAME", help="restore only this namespace, with its quota and grants")
+    restore.add_argument("--as", dest="new_name", metavar="NAME", help="give that collection or namespace another name")
+    restore.add_argument(
+        "--dropped", action="store_true", help="take the one that was dropped last, though its name is in use again"
+    )
+    restore.add_argument(
+        "--without-access", action="store_true", help="leave out users, grants, tokens and the access mode"
+    )
     restore.add_argument(
         "--overwrite", action="store_true", help="replace collections, graphs and saved queries of the same names"
     )

@@ -267,7 +267,7 @@ class PointWriter:
         failure: ThemisServerError | None = None
         for shard_id, result in zip(wave, await self._writes.propose(commands), strict=True):
             if isinstance(result, ThemisServerError):
-                if result.code == ErrorCode.STALE_EPOCH:
+                if result.code in (ErrorCode.STALE_EPOCH, ErrorCode.SCHEMA_CHANGED):  # a move, or the fence of a drop
                     rejection = rejection or result
                 else:
                     failure = failure or result

@@ -1,0 +1,137 @@
+"""Restores users, grants, API tokens and the access mode. It only adds, and never what the cluster has revoked.
+
+A user comes back, with its password and tokens, only if the cluster never had that name. So a live user's credentials
+stay as they are. Such a user gets back only grants that nobody revoked, which are those lost with a dropped namespace.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Sequence, Set
+from typing import Final, get_args
+
+import msgspec
+from msgspec.structs import replace
+
+from themis_server.backup.definitions import Access
+from themis_server.backup.errors import listed
+from themis_server.backup.publication import OPERATIONS_MAX
+from themis_server.metadata.access import (
+    CHANGED,
+    GRANTS_MAX,
+    MODE,
+    REMOVED,
+    TOKENS,
+    USERS,
+    USERS_MAX,
+    Mode,
+    TokenRecord,
+    UserRecord,
+)
+from themis_server.metadata.catalog import NO_EXTRAS, Catalog
+from themis_server.metadata.store import Put
+from themis_server.security.rights import ALL, Grant
+
+_STRICTNESS: Final = get_args(Mode)
+
+_ADDED: Final = "users restored with their passwords and API tokens; revoke again what was revoked after the backup"
+_WAS_REMOVED: Final = "users that stay removed"
+_NAMESAKES: Final = "users not restored, since the cluster has others of their names"
+_TOO_MANY: Final = f"users not restored, since the cluster has {USERS_MAX:,} (the limit); remove some"
+_WAS_REVOKED: Final = "grants that stay revoked"
+_FOREIGN: Final = (
+    "grants not restored, since their namespace may be another tenant's; give them with `themis-admin grant`"
+)
+_TOO_MANY_GRANTS: Final = f"grants not restored, since their user has {GRANTS_MAX} (the limit); revoke some"
+_LOST_TOKENS: Final = "users with API tokens that stay revoked or narrowed; `themis-admin token create` issues new ones"
+
+
+class AccessRestore:
+    """One attempt to restore the access records of a backup. It can be repeated. Event loop only."""
+
+    def __init__(self, catalog: Catalog, access: Access, namespaces: Set[str]) -> None:
+        """`namespaces`: those in the cluster that belong to the tenants of the backup."""
+        self._catalog = catalog
+        self._live = catalog.access
+        self._access = access
+        self._namespaces = {ALL, *namespaces}
+        self._notes: defaultdict[str, list[str]] = defaultdict(list)
+
+    async def restore_users(self) -> list[str]:
+        """Add the missing users and grants; return notes for the operator."""
+        # These keep an older backup from bringing back users that this one knows as removed.
+        tombstones = [Put(REMOVED + name, b"{}") for name in self._access.removed if name not in self._live.removed]
+        for start in range(0, len(tombstones), OPERATIONS_MAX):
+            await self._commit(tombstones[start : start + OPERATIONS_MAX])
+        tokens: defaultdict[str, dict[str, TokenRecord]] = defaultdict(dict)
+        for token_id, token in self._access.tokens.items():
+            tokens[token.user][token_id] = token
+        for name, user in self._access.users.items():
+            plan = self._update if name in self._live.users else self._add
+            if puts := plan(name, user, tokens[name]):
+                await self._commit(puts)
+        return [f"{note}: {listed(names)}" for note, names in self._notes.items()]
+
+    async def restore_mode(self, *, may_change: bool) -> list[str]:
+        """Set the mode of the backup if that is stricter; return notes for the operator."""
+        mode = self._access.mode
+        if _STRICTNESS.index(mode) <= _STRICTNESS.index(self._live.mode):
+            return []
+        if not may_change:
+            return [
+                f"the access mode was {mode}, but this cluster stays {self._live.mode}: "
+                "anybody can read the restored data until you run `themis-admin access enforce`"
+            ]
+        await self._commit([], mode)
+        return [f"the access mode is {mode} again; log in as a restored user, or run `themis-server reset-admin`"]
+
+    def _add(self, name: str, user: UserRecord, tokens: dict[str, TokenRecord]) -> list[Put]:
+        if name in self._live.removed or len(self._live.users) >= USERS_MAX:
+            self._notes[_WAS_REMOVED if name in self._live.removed else _TOO_MANY].append(name)
+            return []
+        self._notes[_ADDED].append(name)
+        grants = tuple([grant for grant in user.grants if not self._is_foreign(grant.namespace)])
+        for grant in sorted(set(user.grants) - set(grants)):
+            self._note_grant(_FOREIGN, name, grant)
+        kept = {}
+        for token_id, token in tokens.items():
+            scope = tuple([namespace for namespace in token.scope.namespaces if not self._is_foreign(namespace)])
+            if scope or not token.scope.namespaces:  # an empty scope would mean all namespaces
+                kept[token_id] = replace(token, scope=replace(token.scope, namespaces=scope))
+        if kept != tokens:
+            self._notes[_LOST_TOKENS].append(name)
+        puts = [Put(TOKENS + token_id, msgspec.json.encode(token)) for token_id, token in kept.items()]
+        return [Put(USERS + name, msgspec.json.encode(replace(user, grants=grants))), *puts]
+
+    def _update(self, name: str, user: UserRecord, tokens: dict[str, TokenRecord]) -> list[Put]:
+        live = self._live.users[name]
+        if live.id != user.id:
+            self._notes[_NAMESAKES].append(name)
+            return []
+        if any([self._live.tokens.get(token_id) != token for token_id, token in tokens.items()]):
+            self._notes[_LOST_TOKENS].append(name)
+        revoked_since = {grant for grant, _ in set(live.revoked) - set(user.revoked)}
+        grants = set(live.grants)
+        for grant in sorted(set(user.grants) - grants):
+            if grant in revoked_since:
+                self._note_grant(_WAS_REVOKED, name, grant)
+            elif grant.namespace not in self._namespaces:
+                self._note_grant(_FOREIGN, name, grant)
+            elif len(grants) >= GRANTS_MAX:
+                self._note_grant(_TOO_MANY_GRANTS, name, grant)
+            else:
+                grants.add(grant)
+        if grants == set(live.grants):
+            return []
+        return [Put(USERS + name, msgspec.json.encode(replace(live, grants=tuple(sorted(grants)))))]
+
+    def _is_foreign(self, namespace: str) -> bool:
+        return namespace in self._catalog.namespaces and namespace not in self._namespaces
+
+    def _note_grant(self, note: str, name: str, grant: Grant) -> None:
+        self._notes[note].append(f"{name} as {grant.role} in {grant.namespace}")
+
+    async def _commit(self, puts: Sequence[Put], mode: Mode | None = None) -> None:
+        """Commit unless a user or a grant has changed since the cached state from which `puts` were planned."""
+        marks = [Put(MODE, msgspec.json.encode(mode or self._live.mode)), Put(CHANGED, b"{}")]
+        await self._catalog.commit({MODE: self._live.revision}, [*puts, *marks], NO_EXTRAS)

@@ -1,0 +1,72 @@
+"""The namespaces of a restore: creating them, telling them from other tenants' of their names, and their quotas."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+import msgspec
+from msgspec.structs import replace
+
+from themis_server.backup.definitions import Definitions
+from themis_server.backup.errors import listed
+from themis_server.backup.plan import Plan
+from themis_server.backup.publication import conflict
+from themis_server.gateway.facade import Gateway
+from themis_server.metadata.catalog import NO_EXTRAS, Catalog, namespace_key
+from themis_server.metadata.store import Put
+
+
+async def create_missing(catalog: Catalog, plan: Plan, now_ms: int) -> None:
+    """Create the namespaces that the cluster lacks, with their quotas. All but a copy get back their identity."""
+    for name, record in plan.definitions.namespaces.items():
+        if name not in catalog.namespaces:
+            data = msgspec.json.encode(replace(record, created_ms=record.created_ms or now_ms))
+            await catalog.commit({namespace_key(name): 0}, [Put(namespace_key(name), data)], NO_EXTRAS)
+
+
+def other_tenant(catalog: Catalog, definitions: Definitions, name: str) -> list[str]:
+    """Return the signs that a live namespace belongs to another tenant than the backup's of that name."""
+    live = catalog.namespaces.get(name)
+    if live is None or live.record.created_ms == definitions.namespaces[name].created_ms:
+        return []
+    restored = {one.name for one in definitions.collections if one.namespace == name}
+    signs = [
+        f"the collection {one.name}"
+        for one in catalog.collections.get(name, {}).values()
+        if not one.record.staged_for and one.name not in restored
+    ]
+    if definitions.namespaces[name].created_ms:  # the grants in a copy are the operator's own
+        known = {} if definitions.access is None else definitions.access.in_namespace(name).users
+        signs += [
+            f"a grant to {user}"
+            for user, record in catalog.access.users.items()
+            if user not in known and any([grant.namespace == name for grant in record.grants])
+        ]
+    return signs
+
+
+def check_tenant(catalog: Catalog, plan: Plan) -> None:
+    """Raise restore_conflict if the restore of one namespace would mix two tenants."""
+    for name in plan.definitions.namespaces if plan.is_of_namespace else ():
+        if signs := other_tenant(catalog, plan.definitions, name):
+            raise conflict(
+                f"the cluster has another namespace named {name}, with {listed(signs)}; drop it, or restore beside "
+                "it with --as"
+            )
+
+
+async def quota_notes(gateway: Gateway, names: Iterable[str]) -> list[str]:
+    """Return a note for each quota that restored namespaces exceed."""
+    catalog, measure, notes = gateway.catalog_sync.catalog, gateway.storage_quotas.measure, []
+    for name in names:
+        if (quota := catalog.quotas.get(name)) is None:
+            continue
+        usage = [("collections", len(catalog.collections.get(name, {})), quota.collections)]
+        if quota.stored_bytes is not None and measure is not None:
+            usage.append(("stored_bytes", sum(filter(None, (await measure(name)).values())), quota.stored_bytes))
+        notes += [
+            f"the namespace {name} uses {used:,} of its quota of {limit:,} {kind}; raise the quota to let it grow"
+            for kind, used, limit in usage
+            if limit is not None and used > limit
+        ]
+    return notes
