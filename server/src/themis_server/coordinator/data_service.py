@@ -11,6 +11,7 @@ from typing import Any, Final
 import msgspec
 
 from themis_server.cache.entities import EntityCache
+from themis_server.coordinator.constraint_inspector import ConstraintInspector
 from themis_server.coordinator.fragments import FragmentRunner, Fragments, shards_by_node
 from themis_server.coordinator.locks import HeldLocks, LockManager
 from themis_server.coordinator.query_transaction import QueryTransaction
@@ -66,6 +67,10 @@ from themis_server.worker.messages import (
 from themis_server.worker.write_messages import (
     ApplySchema,
     Commit,
+    ExtendTimeLimit,
+    FindChildren,
+    FindConstraints,
+    FindRequirements,
     Lock,
     LockDocuments,
     Refresh,
@@ -81,7 +86,7 @@ _FRAGMENTS_SINCE: Final = "0.3"
 """The release from which nodes run fragments safely and serve index lookups."""
 _INDEX_ENTRIES_MAX: Final = 2000
 """This many index entries of a shard take the event loop about a millisecond."""
-_WRITES: Final = frozenset({WriteChanges, Commit, ApplySchema, Lock, LockDocuments})
+_WRITES: Final = frozenset({WriteChanges, Commit, ApplySchema, Lock, LockDocuments, ExtendTimeLimit, FindChildren})
 """Requests that write or lock, which only a writer's query may make."""
 _ABSENT: Final = (ErrorCode.COLLECTION_NOT_FOUND, ErrorCode.NAMESPACE_NOT_FOUND)
 _log = get_logger(__name__).limited()
@@ -152,10 +157,13 @@ class QueryDataService:
         """How many documents the query has written."""
         self.is_in_doubt = False
         """Whether it may have written more: the outcome of a write is unknown."""
+        self.earned_s = 0.0
+        """What its writes have added to its time limit."""
         self._writing = asyncio.Lock()
         self.transaction = QueryTransaction(services.gateway, services.writer, reads.context, request.idempotency_key)
         self._held: HeldLocks | None = None
         self._is_closed = False
+        inspector = ConstraintInspector(services.gateway, services.writer, reads.context)
         self._handlers: Mapping[type[Request], Callable[[Any], Awaitable[object]]] = {
             FindCollection: self._find,
             ListCollections: self._list,
@@ -182,6 +190,10 @@ class QueryDataService:
             Commit: self._commit,
             ApplySchema: self.transaction.apply_schema,
             LockDocuments: self.transaction.lock,
+            ExtendTimeLimit: self._extend_time_limit,
+            FindConstraints: inspector.constraints,
+            FindRequirements: inspector.requirements,
+            FindChildren: inspector.children,
             Gather: self._gather,
             ReserveSpill: self._reserve_spill,
         }
@@ -422,9 +434,16 @@ class QueryDataService:
                 self.is_in_doubt |= error.code == ErrorCode.OUTCOME_UNKNOWN
                 raise
 
+    async def _extend_time_limit(self, request: ExtendTimeLimit) -> None:
+        self._earn_time(request.writes)
+
+    def _earn_time(self, writes: int) -> None:
+        self.earned_s += writes * self._runtime_per_write_s
+        self.transaction.extend_time_limit(writes * self._runtime_per_write_s)
+
     def _record_written(self, count: int) -> None:
         self.written += count
-        self.transaction.extend_time_limit(count * self._runtime_per_write_s)
+        self._earn_time(count)
         self.reads.advance(self.reads.provenance)
 
     async def _commit(self, request: Commit) -> CommitResult:

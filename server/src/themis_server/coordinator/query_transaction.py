@@ -122,7 +122,8 @@ class QueryTransaction:
         """
         try:
             await self._validate(request)
-            creates = any([request.collections[one.collection].id <= 0 for one in request.operations])
+            used = [request.collections[number] for number in {one.collection for one in request.operations}]
+            creates = any([not self._writer.exists(self._context, collection) for collection in used])
             if creates or request.is_dry_run:  # a commit that fails must leave no new collection behind
                 result = await self._dry_run(request, provenance)
                 if request.is_dry_run or result.status is not CommitStatus.COMMITTED:

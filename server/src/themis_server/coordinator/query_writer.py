@@ -114,6 +114,11 @@ class QueryWriter:
             failure = outcome_unknown("an earlier request with this idempotency key split its writes differently")
         return WriteSummary(outcomes if failure is None else [], written, failure)
 
+    def exists(self, context: RequestContext, collection: Collection) -> bool:
+        """Whether a query's collection is known to exist by now."""
+        name = QualifiedName(collection.namespace, collection.name)
+        return collection.id > 0 or self._resolver.resolve_cached(context, name, Action.READ) is not None
+
     async def require_room(self, namespace: str, writes: Sequence[EntityWrite]) -> None:
         """Raise quota_exceeded if writes do not fit, before a collection is created for them."""
         await self._quotas.require_room(

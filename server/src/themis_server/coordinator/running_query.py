@@ -278,7 +278,7 @@ class RunningQuery:
         self._executing_since_s = self._services.clock.monotonic_s()
         transaction = self.data.transaction
         # The rows of a committed query are computed already, and a timeout would only hide its success.
-        runtime_s = self.request.runtime_s + self.data.written * self.request.runtime_per_write_s
+        runtime_s = self.request.runtime_s + self.data.earned_s
         left_s = None if transaction.is_committed else max(runtime_s - self.execution_s, 0)
         try:
             async with asyncio.timeout(left_s) as transaction.time_limit:

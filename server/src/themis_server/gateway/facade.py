@@ -49,7 +49,7 @@ class Gateway:
         response_bytes_max: int,
         request_timeout_s: float,
     ) -> None:
-        self._shards = shards
+        self.shards = shards
         self._now_s = clock.monotonic_s
         self._request_timeout_s = request_timeout_s
         self.catalog_sync = catalog_sync
@@ -108,7 +108,7 @@ class Gateway:
             raise not_ready(f"this node does not have the token table of epoch {table_epoch}")
         consistency = session.for_table(consistency, shard_map.epoch)
         context = RequestContext(consistency, principal=principal)
-        return ReadSession(context, self.resolver, self.router, self._shards, self.scanner, shard_map)
+        return ReadSession(context, self.resolver, self.router, self.shards, self.scanner, shard_map)
 
     def require(self, feature: Feature) -> None:
         """Raise not_ready unless every node's release has a feature."""

@@ -17,6 +17,8 @@ the unoptimized one.
     codegen/            plan -> Python function
     execution/          the operators that generated code calls
     write_executor      write queries: conflict retries and idempotency
+    parts/              write queries that exceed one transaction
+    constraints         what they can find out about unique indexes and foreign keys
     spill               temporary files for the operators, and their memory budget
     explain             EXPLAIN output and row estimates
     store               the data access protocol

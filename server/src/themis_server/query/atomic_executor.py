@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
-from random import Random
 from typing import Any, Final, NamedTuple
 
 import msgspec
@@ -36,9 +35,14 @@ from themis_server.query.store import Collection, CommitStatus, Operation, Refus
 _LOCK_WRITES_AFTER: Final = 2
 """Conflicts, after which the written and the contended documents are locked. A large query locks after the first."""
 _LOCK_READS_AFTER: Final = 3
-_KEY_SEED_BITS: Final = 128
 encode_rows: Final = msgspec.json.Encoder(decimal_format="number").encode
 decode_rows: Final = msgspec.json.Decoder(list[msgspec.Raw]).decode
+
+
+def row_too_large(size: int, limit: int) -> QueryError:
+    """Return the error for a result row that cannot be sent."""
+    detail = f"a result row is too large: {size} bytes (limit {limit}, limits.batch_response_bytes_max)"
+    return QueryError(Number.RESOURCE_LIMIT, detail)
 
 
 class StagedCommit(NamedTuple):
@@ -54,22 +58,29 @@ class AtomicExecutor:
     """Evaluates a query until one evaluation commits."""
 
     def __init__(
-        self, run: Run, store: WritingStore, writes: WriteSummary, limits: TransactionLimits, journal: Journal | None
+        self,
+        run: Run,
+        store: WritingStore,
+        writes: WriteSummary,
+        limits: TransactionLimits,
+        journal: Journal | None,
+        findings: Findings,
     ) -> None:
         self._run = run
         self._store = store
         self._writes = writes
         self._limits = limits
         self._journal = journal
-        self._key_seed = run.key_random.getrandbits(_KEY_SEED_BITS)
         self._prefix = run.key_random.choice(PREFIXES)
-        self._findings = Findings()
+        self._findings = findings
         self._suspected: dict[WriteId, Refusal] = {}
         self._conflicts = 0
         self._holds_locks = False
 
-    def execute(self, evaluate: Callable[[], list[Any]]) -> list[msgspec.Raw]:
+    def execute(self, evaluate: Callable[[], list[Any]], find_offenders: Callable[[], bool]) -> list[msgspec.Raw]:
         """Commit the query and return its rows. `evaluate` runs it from the start, on `run.store`.
+
+        `find_offenders` adds the rows that `ignoreErrors` must skip to the findings, and returns whether any are new.
 
         Raises:
             QueryError: nothing was written.
@@ -82,7 +93,7 @@ class AtomicExecutor:
             while True:
                 began_s, buffer = time.monotonic(), self._begin()
                 try:
-                    rows = self._attempt(evaluate, buffer)
+                    rows = self._attempt(evaluate, buffer, find_offenders)
                     if rows is not None:
                         return rows
                 except Conflict:
@@ -96,8 +107,16 @@ class AtomicExecutor:
         run, store, writes = self._run, self._store, self._writes
         buffer = WriteBuffer(store, self._limits, self._prefix, self._findings, is_observed=writes.is_observed)
         log = WriteLog(store, None, retains=False, independent=None)
-        run.store = TrackingStore(store, writes.collections, log, None, buffer)
-        run.key_random, run.on_key_reads = Random(self._key_seed), buffer.record_reads
+        run.store = TrackingStore(
+            store,
+            writes.collections,
+            log,
+            None,
+            buffer,
+            violations=self._findings.violations,
+            key_seed=self._findings.key_seed,
+        )
+        run.on_key_reads = buffer.record_reads
         return buffer
 
     def stage(self, evaluate: Callable[[], list[Any]]) -> StagedCommit:
@@ -127,7 +146,9 @@ class AtomicExecutor:
         self._check_row_sizes(json)
         return json
 
-    def _attempt(self, evaluate: Callable[[], list[Any]], buffer: WriteBuffer) -> list[msgspec.Raw] | None:
+    def _attempt(
+        self, evaluate: Callable[[], list[Any]], buffer: WriteBuffer, find_offenders: Callable[[], bool]
+    ) -> list[msgspec.Raw] | None:
         """Evaluate and commit once; None if that has to be repeated, but not because of a conflict."""
         json = self._evaluate(evaluate, buffer)
         written = buffer.written
@@ -139,17 +160,18 @@ class AtomicExecutor:
                 f"the query read more than {self._limits.writes_max:,} other documents by key, so the commit did not "
                 "check that they are unchanged",
             )
-        versions = self._commit(buffer, [*written, *buffer.checked] if written else [], json)
+        versions = self._commit(buffer, [*written, *buffer.checked] if written else [], json, find_offenders)
         return None if versions is None else decode_rows(with_revisions(json, buffer.prefix, versions))
 
     def _check_row_sizes(self, json: bytes) -> None:
         """Fail before the commit if a row cannot be sent."""
         limit = self._limits.row_bytes_max
         if len(json) > limit and (size := max(map(len, decode_rows(json)))) > limit:
-            detail = f"a result row is too large: {size} bytes (limit {limit}, limits.batch_response_bytes_max)"
-            raise QueryError(Number.RESOURCE_LIMIT, detail)
+            raise row_too_large(size, limit)
 
-    def _commit(self, buffer: WriteBuffer, documents: list[DocumentId], json: bytes) -> list[int] | None:
+    def _commit(
+        self, buffer: WriteBuffer, documents: list[DocumentId], json: bytes, find_offenders: Callable[[], bool]
+    ) -> list[int] | None:
         run, journal, receipt = self._run, self._journal, None
         if journal is not None:
             warnings = [(int(number), detail) for number, detail in run.warnings]
@@ -174,18 +196,22 @@ class AtomicExecutor:
             case CommitStatus.SCHEMA_CHANGED:
                 self._findings.has_new_schema, self._findings.completed = True, {}
             case CommitStatus.REFUSED:
-                self._record_refusals({buffer.last_write(documents[at]): one for at, one in result.refusals.items()})
+                if not (self._writes.ignores_errors and find_offenders()):
+                    self._record_refusals(
+                        buffer, {buffer.last_write(documents[at]): one for at, one in result.refusals.items()}
+                    )
                 self._findings.completed = buffer.completed
         return None
 
-    def _record_refusals(self, refusals: dict[WriteId, Refusal]) -> None:
+    def _record_refusals(self, buffer: WriteBuffer, refusals: dict[WriteId, Refusal]) -> None:
         """An UPSERT may have missed a concurrent insert, so its violation counts only if it recurs on newer data."""
         if self._writes.has_upsert:
             suspected, self._suspected = self._suspected, refusals
             refusals = {write: refusal for write, refusal in refusals.items() if suspected.get(write) == refusal}
         if refusals and not self._writes.ignores_errors:
             raise RefusedWriteError(next(iter(refusals.values())))
-        self._findings.refusals |= refusals
+        for write, refusal in refusals.items():
+            self._findings.refuse(write, buffer.operations([write[0]])[0].document, refusal)
 
     def _prepare_retry(self, buffer: WriteBuffer, took_s: float) -> None:
         self._unlock()

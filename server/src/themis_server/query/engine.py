@@ -13,6 +13,8 @@ from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.journal import Journal
 from themis_server.query.execution.profiling import Profiler
 from themis_server.query.explain import ExplainedStep, explain_steps, format_plan, number_steps
+from themis_server.query.parts.executor import Compiler
+from themis_server.query.planner.steps import Block
 from themis_server.query.planning import Plan, Statement, plan_query
 from themis_server.query.run import Run, Stats
 from themis_server.query.spill.space import SpillSpace
@@ -77,15 +79,18 @@ def execute_query(
         return QueryExecution(replay_result(journal, run), run, run.stats, changes_data=True)
     plan = plan_query(statement, run)
     profiler = Profiler(number_steps(plan.block)) if statement.profile else None
-    program = partial(plan.program if profiler is None else plan.profiled_program(profiler, run), run, statement.params)
+
+    def compiler(block: Block) -> Callable[[], Iterator[Any]]:
+        return partial(plan.compile_variant(block, profiler, run), run, statement.params)
+
     changes_data = bool(plan.writes.collections)
     if changes_data:
         check_searches(run, plan.vector_searches, statement.params)
-        rows = _run_writes(plan, run, program, journal, atomic=statement.atomic)
+        rows = _run_writes(plan, run, compiler, journal, atomic=statement.atomic)
     elif plan.vector_searches:
-        rows = checked_rows(program, run, plan.vector_searches, statement.params)
+        rows = checked_rows(compiler(plan.block), run, plan.vector_searches, statement.params)
     else:
-        rows = program()
+        rows = compiler(plan.block)()
     if profiler is not None:
         explain_profile = partial(_explanation, plan, run, profiler)
         return QueryExecution(rows, run, run.stats, changes_data=changes_data, explain=explain_profile)
@@ -109,11 +114,9 @@ def _open_journal(statement: Statement, run: Run) -> Journal | None:
     return Journal(run.store, statement.idempotency_key, request, seed=seed, now_ms=run.now_ms)
 
 
-def _run_writes(
-    plan: Plan, run: Run, program: Callable[[], Iterator[Any]], journal: Journal | None, *, atomic: bool
-) -> Iterator[Any]:
+def _run_writes(plan: Plan, run: Run, compiler: Compiler, journal: Journal | None, *, atomic: bool) -> Iterator[Any]:
     assert isinstance(run.store, WritingStore)
-    yield from WriteExecutor(run, run.store, plan.writes, program, journal, must_be_atomic=atomic).rows()
+    yield from WriteExecutor(run, run.store, plan, compiler, journal, must_be_atomic=atomic).rows()
 
 
 def explain(
@@ -131,7 +134,7 @@ def explain(
     if plan.writes.collections:
         raise QueryError(Number.BAD_PARAMETER, "cannot profile a query that writes; explain it without profile")
     profiler = None if statement.warm_up else Profiler(number_steps(plan.block))
-    program = plan.program if profiler is None else plan.profiled_program(profiler, run)
+    program = plan.compile_variant(plan.block, profiler, run)
     for _ in program(run, statement.params):
         pass
     return _explanation(plan, run, profiler)

@@ -9,6 +9,7 @@ import msgspec
 
 from themis_server.query.atomic_executor import AtomicExecutor, StagedCommit, encode_rows
 from themis_server.query.execution.size_checks import NeedsWorker
+from themis_server.query.execution.write_buffer import Findings
 from themis_server.query.planning import Plan
 from themis_server.query.run import Run
 from themis_server.query.store import WritingStore
@@ -43,7 +44,8 @@ def evaluate(plan: Plan, run: Run, params: Mapping[str, Any], *, rows_max: int, 
         encoded.extend(_encode(plan.program(run, params), rows_max, bytes_max))
         return list(map(msgspec.Raw, encoded))
 
-    commit = AtomicExecutor(run, store, plan.writes, store.transaction_limits, None).stage(evaluate_rows)
+    findings = Findings(run.key_random)
+    commit = AtomicExecutor(run, store, plan.writes, store.transaction_limits, None, findings).stage(evaluate_rows)
     return Evaluation(b",".join(encoded), len(encoded), commit if commit.operations else None)
 
 

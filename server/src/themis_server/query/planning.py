@@ -8,6 +8,7 @@ plan for each combination of those values.
 from __future__ import annotations
 
 from collections.abc import Mapping
+from copy import copy
 from typing import Any, Final, NamedTuple
 
 import msgspec
@@ -35,6 +36,7 @@ from themis_server.query.planner.vector_searches import VectorSearch, vector_sea
 from themis_server.query.planner.write_analysis import WriteSummary, summarize_writes, with_volatile_scans
 from themis_server.query.run import WARNINGS_MAX, Run
 from themis_server.query.store import Collection, Graph
+from themis_server.query.walk import nodes
 
 PLAN_CACHE_SIZE: Final = 512
 CACHED_CHARACTERS_MAX: Final = 4096
@@ -86,10 +88,17 @@ class Plan(NamedTuple):
     vector_searches: tuple[VectorSearch, ...]
     """The searches to validate (see `vector_check`). Empty for a fragment, which sees too few documents."""
 
-    def profiled_program(self, profiler: Profiler, run: Run) -> Program:
-        """Compile a variant of the program that reports each step's rows and time."""
+    def compile_variant(self, block: Block, profiler: Profiler | None, run: Run) -> Program:
+        """Compile the plan, or a copy with more steps. With a `profiler` it reports each step's rows and time."""
+        if block is self.block and profiler is None:
+            return self.program
+        if block is not self.block and profiler is not None:
+            known, profiler = profiler.numbers, copy(profiler)
+            numbers = {(type(one), one.at): known[id(one)] for one in nodes(self.block) if id(one) in known}
+            found = {id(one): known.get(id(one)) or numbers.get((type(one), one.at)) for one in nodes(block)}
+            profiler.numbers = {step: number for step, number in found.items() if number is not None}
         return compile_plan(
-            self.block, reads_used_attributes=self.reads_used_attributes, profiler=profiler, count=run.store.count
+            block, reads_used_attributes=self.reads_used_attributes, profiler=profiler, count=run.store.count
         )
 
 

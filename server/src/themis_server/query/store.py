@@ -15,6 +15,7 @@ import numpy.typing as npt
 
 from themis_server.indexes.columnar.packed_references import PackedReferences
 from themis_server.indexes.secondary.entries import Index, IndexRanges, ScanOrder, Span
+from themis_server.query.constraints import Child, Constraints, Requirements
 from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.timeseries.fills import Fill
 from themis_server.timeseries.times import Unit
@@ -467,6 +468,34 @@ class WritingStore(Store, Protocol):
         """Apply all operations, which are on distinct entities, or none; then release the locks of documents.
 
         With `is_observed` the documents must have come from `apply_schema`, if their collection has a schema.
+        """
+        ...
+
+    def commit_part(
+        self, collections: Sequence[Collection], operations: Sequence[Operation], *, is_dry_run: bool = False
+    ) -> CommitResult:
+        """Like an observed `commit`, after which the query goes on. A dry run only tells how it would end."""
+        ...
+
+    def extend_time_limit(self, writes: int) -> None:
+        """Give the query the time that it has earned by staging more writes."""
+        ...
+
+    def constraints(self, collections: Sequence[Collection]) -> Sequence[Constraints]:
+        """Return the constraints of each collection."""
+        ...
+
+    def requirements(
+        self, collection: Collection, changes: Sequence[tuple[bytes | None, bytes | None]]
+    ) -> Sequence[Requirements]:
+        """Return what constraints require of changes, each given as the JSON before and after."""
+        ...
+
+    def children(self, parents: Sequence[bytes], written: Sequence[int]) -> Iterator[Child]:
+        """Yield the children of documents, which are given by their entity keys.
+
+        Of children that restrict and that neither a cascade nor a write to the `written` collections could remove,
+        some may be left out.
         """
         ...
 

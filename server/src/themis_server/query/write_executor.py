@@ -1,10 +1,12 @@
 """Executes write queries with optimistic concurrency control.
 
 Each write is conditional on the document version that the query read (`execution.tracking_store`). A query is one
-transaction if it can be (`atomic_executor`). Otherwise it starts again and writes in parts. After a conflict it is then
-re-evaluated: for the unwritten documents only (`execution.remainder`), or else entirely, without repeating committed
-writes (`execution.write_log`). With an idempotency key, a retry resumes the earlier request in the same way
-(`execution.journal`).
+transaction if it can be (`atomic_executor`). Otherwise it starts again and writes in parts: staged (`parts`), or
+streamed if its writes do not depend on each other or if it needs their revisions.
+
+After a conflict a streamed query is re-evaluated: for the unwritten documents only (`execution.remainder`), or else
+entirely, without repeating committed writes (`execution.write_log`). With an idempotency key, a retry resumes the
+earlier request in the same way (`execution.journal`).
 """
 
 from __future__ import annotations
@@ -12,6 +14,7 @@ from __future__ import annotations
 import zlib
 from collections.abc import Callable, Iterable, Iterator
 from copy import copy
+from functools import partial
 from random import Random
 from typing import Any, Final, NamedTuple
 
@@ -23,10 +26,13 @@ from themis_server.query.execution.journal import RECORD_BYTES_MAX, Journal, Res
 from themis_server.query.execution.remainder import Remainder
 from themis_server.query.execution.row_buffer import RowBuffer
 from themis_server.query.execution.tracking_store import ContentionError, TrackingStore
-from themis_server.query.execution.write_buffer import NotAtomic, with_revisions
+from themis_server.query.execution.write_buffer import Findings, NotAtomic, with_revisions
 from themis_server.query.execution.write_log import WriteLog
 from themis_server.query.execution.writer import Conflict
-from themis_server.query.planner.write_analysis import WriteSummary
+from themis_server.query.parts.executor import Compiler, PartsExecutor
+from themis_server.query.planner.steps import Block
+from themis_server.query.planner.write_inputs import overwritten_inputs
+from themis_server.query.planning import Plan
 from themis_server.query.run import Run, Stats
 from themis_server.query.store import WritingStore
 
@@ -71,20 +77,24 @@ class WriteExecutor:
         self,
         run: Run,
         store: WritingStore,
-        writes: WriteSummary,
-        program: Callable[[], Iterator[Any]],
+        plan: Plan,
+        compiler: Compiler,
         journal: Journal | None,
         *,
         must_be_atomic: bool,
     ) -> None:
-        """`program` evaluates the query once, in `run`."""
+        """The programs of the `compiler` evaluate the query in `run`."""
         self._must_be_atomic = must_be_atomic
         self._not_atomic: NotAtomic | None = None
         """Why the query writes in parts, once that is known."""
         self._run = run
         self._store = store
-        self._writes = writes
-        self._program = program
+        self._block = plan.block
+        self._writes = writes = plan.writes
+        self._compiler = compiler
+        self._program = compiler(plan.block)
+        self._findings = Findings(run.key_random)
+        self._parts: PartsExecutor | None = None
         self._journal = journal
         independent = None if writes.independent is None else writes.independent.collection
         retains = writes.collections != {independent} or journal is not None
@@ -138,7 +148,8 @@ class WriteExecutor:
             if not isinstance(error, ContentionError):  # a retry may succeed
                 failure = int(error.number), error.detail, error.at
                 refusal = error.refusal if isinstance(error, RefusedWriteError) else None
-                journal.finish(Result(Stats(writes_executed=self._log.written), [], error=failure, refusal=refusal))
+                written = self._log.written + (0 if self._parts is None else self._parts.written)
+                journal.finish(Result(Stats(writes_executed=written), [], error=failure, refusal=refusal))
             raise
         if run.stats.writes_in_parts:  # otherwise the commit has recorded it
             warnings = [(int(number), detail) for number, detail in run.warnings]
@@ -158,7 +169,7 @@ class WriteExecutor:
                 if self._must_be_atomic:
                     raise
                 self._not_atomic = why.with_traceback(None)  # which would retain the evaluation's rows
-        rows = self._write_in_parts()
+        rows = self._write_in_parts(self._not_atomic)
         run.stats.writes_in_parts = True
         run.notify(self._not_atomic.number, f"the query wrote in parts, not atomically: it {self._not_atomic.reason}")
         return rows
@@ -167,23 +178,55 @@ class WriteExecutor:
         run, limits = self._run, self._store.transaction_limits
         if limits is None:
             raise NotAtomic(Number.NOT_IMPLEMENTED, "ran before all nodes had release 0.4", "finish the upgrade")
-
-        def evaluate() -> list[Any]:
-            self._restart()
-            run.clear_shared()
-            return list(self._program())
-
+        executor = AtomicExecutor(run, self._store, self._writes, limits, self._journal, self._findings)
         try:
-            return AtomicExecutor(run, self._store, self._writes, limits, self._journal).execute(evaluate)
+            return executor.execute(
+                lambda: list(self._evaluate(self._program)), lambda: self._staging().find_offenders()
+            )
         finally:
             run.store, run.on_key_reads = self._store, None
 
-    def _write_in_parts(self) -> Iterable[Any]:
+    def _evaluate(self, program: Callable[[], Iterator[Any]]) -> Iterator[Any]:
+        self._restart()
+        self._run.clear_shared()
+        return program()
+
+    def _staging(self) -> PartsExecutor:
+        def compiler(block: Block) -> Callable[[], Iterator[Any]]:
+            return partial(self._evaluate, self._compiler(block))
+
+        self._parts = self._parts or PartsExecutor(self._run, self._store, self._block, compiler, self._findings)
+        return self._parts
+
+    def _write_in_parts(self, why: NotAtomic) -> Iterable[Any]:
+        journal = self._journal
+        is_resumed = journal is not None and journal.is_begun
+        if self._store.transaction_limits is None or is_resumed or not (parts := self._staging()).is_needed():
+            return self._stream()
+        if why.number is Number.RESOURCE_LIMIT:
+            try:
+                rows = parts.execute((lambda: None) if journal is None else journal.take_ownership)
+            except NotAtomic as other:
+                why = self._not_atomic = other.with_traceback(None)
+            else:
+                return self._stream() if rows is None else rows
+        # Each operation must commit before the next one has its revisions.
+        if any([earlier.kind == "remove" for _, earlier in overwritten_inputs(self._block)]):
+            raise UnsupportedError(
+                f"the query moves data, which it can only do in transactions, but {why.reason}; nothing was written, "
+                f"so {why.remedy}"
+            )
+        parts.dry_run()
+        return self._stream()
+
+    def _stream(self) -> Iterable[Any]:
         run, independent = self._run, self._writes.independent
         remainder = None if independent is None else Remainder(run, *independent, self._pass_checkpoint)
         self._rewind()
         while True:
-            store = run.store = TrackingStore(self._store, self._writes.collections, self._log, remainder)
+            store = run.store = TrackingStore(
+                self._store, self._writes.collections, self._log, remainder, violations=self._findings.violations
+            )
             run.clear_shared()
             try:
                 rows = RowBuffer(run).extend(self._program())

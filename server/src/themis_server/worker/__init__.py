@@ -10,7 +10,7 @@ not know: HTTP, replication, authorization.
     pool, connection      the node's side (asyncio): idle workers, and the connection to each
     fork_server           forks a worker in half a millisecond: single-threaded, with everything imported
     process               the worker's main loop, in blocking code
-    messages, channel     the protocol, and the worker's end of the socket
+    messages, channel     the protocol (with `write_messages`), and the worker's end of the socket
     store                 reads and writes of a query: from a snapshot, or through the node with prefetching
     snapshot              the node's shards, read directly from its RocksDB files
     secondary_indexes     index scans in a snapshot; `index_verification` checks an index against the documents

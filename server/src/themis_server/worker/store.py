@@ -22,10 +22,12 @@ from themis_server.indexes.fulltext.inverted_index import Field, field_names
 from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Span
 from themis_server.indexes.segments import Part
 from themis_server.indexes.vector.vector_segment import vector_name
+from themis_server.query.constraints import Child, Constraints, Requirements
 from themis_server.query.store import (
     Collection,
     Columns,
     CommitResult,
+    CommitStatus,
     FragmentRows,
     Graph,
     Mutation,
@@ -66,6 +68,10 @@ from themis_server.worker.snapshot import Snapshot
 from themis_server.worker.write_messages import (
     ApplySchema,
     Commit,
+    ExtendTimeLimit,
+    FindChildren,
+    FindConstraints,
+    FindRequirements,
     Lock,
     LockDocuments,
     Refresh,
@@ -97,6 +103,9 @@ _number = msgspec.msgpack.Decoder(int)
 _json = msgspec.msgpack.Decoder(bytes)
 _documents = msgspec.msgpack.Decoder(list[bytes])
 _commit_result = msgspec.msgpack.Decoder(CommitResult)
+_constraints = msgspec.msgpack.Decoder(list[Constraints])
+_requirements = msgspec.msgpack.Decoder(list[Requirements])
+_children = msgspec.msgpack.Decoder(list[Child] | None)
 _ends = msgspec.msgpack.Decoder(list[WriteOutcome])
 
 
@@ -465,6 +474,43 @@ class NodeStore:
         """Commit a transaction."""
         request = Commit(self._channel.next_number(), tuple(collections), tuple(operations), receipt, is_observed)
         return _commit_result.decode(self._call(request))
+
+    def commit_part(
+        self, collections: Sequence[Collection], operations: Sequence[Operation], *, is_dry_run: bool = False
+    ) -> CommitResult:
+        """Commit one of several transactions."""
+        number = self._channel.next_number()
+        request = Commit(
+            number, tuple(collections), tuple(operations), is_observed=True, is_part=True, is_dry_run=is_dry_run
+        )
+        result = _commit_result.decode(self._call(request))
+        if result.status is CommitStatus.COMMITTED and not is_dry_run:
+            self._backoff.reset(len(operations) * self._runtime_per_write_s)
+        return result
+
+    def extend_time_limit(self, writes: int) -> None:
+        """Earn time for staged writes."""
+        self._backoff.reset(writes * self._runtime_per_write_s)
+        self._call(ExtendTimeLimit(self._channel.next_number(), writes))
+
+    def constraints(self, collections: Sequence[Collection]) -> Sequence[Constraints]:
+        """Return the constraints of each collection."""
+        return _constraints.decode(self._call(FindConstraints(self._channel.next_number(), tuple(collections))))
+
+    def requirements(
+        self, collection: Collection, changes: Sequence[tuple[bytes | None, bytes | None]]
+    ) -> Sequence[Requirements]:
+        """Return what constraints require of changes."""
+        return _requirements.decode(
+            self._call(FindRequirements(self._channel.next_number(), collection, tuple(changes)))
+        )
+
+    def children(self, parents: Sequence[bytes], written: Sequence[int]) -> Iterator[Child]:
+        """Yield the children of documents."""
+        request = FindChildren(self._channel.next_number(), tuple(parents), tuple(written))
+        while (found := _children.decode(self._call(request))) is not None:
+            yield from found
+            request = FindChildren(self._channel.next_number())
 
     def apply_schema(self, collection: Collection, puts: Sequence[Mutation]) -> Sequence[bytes]:
         """Validate documents, and return them with their defaults."""

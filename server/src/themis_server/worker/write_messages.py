@@ -77,4 +77,47 @@ class LockDocuments(msgspec.Struct, array_like=True, frozen=True, tag=56):
     evaluation_s: float
 
 
-WriteRequest = WriteChanges | Refresh | SwapRecord | Lock | Unlock | Commit | ApplySchema | LockDocuments
+class ExtendTimeLimit(msgspec.Struct, array_like=True, frozen=True, tag=80):
+    """Earn time for staged writes: no value."""
+
+    number: int
+    writes: int
+
+
+class FindConstraints(msgspec.Struct, array_like=True, frozen=True, tag=81):
+    """Describe the constraints of collections: `list[query.constraints.Constraints]`."""
+
+    number: int
+    collections: tuple[Collection, ...]
+
+
+class FindRequirements(msgspec.Struct, array_like=True, frozen=True, tag=82):
+    """Inspect changes, given as the JSON before and after: `list[query.constraints.Requirements]`."""
+
+    number: int
+    collection: Collection
+    changes: tuple[tuple[bytes | None, bytes | None], ...]
+
+
+class FindChildren(msgspec.Struct, array_like=True, frozen=True, tag=83):
+    """Get the first children of parents, or without parents the next: `list[query.constraints.Child] | None`."""
+
+    number: int
+    parents: tuple[bytes, ...] = ()
+    written: tuple[int, ...] = ()
+
+
+WriteRequest = (
+    ExtendTimeLimit
+    | FindConstraints
+    | FindRequirements
+    | FindChildren
+    | WriteChanges
+    | Refresh
+    | SwapRecord
+    | Lock
+    | Unlock
+    | Commit
+    | ApplySchema
+    | LockDocuments
+)

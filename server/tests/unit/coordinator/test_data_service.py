@@ -4,35 +4,19 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import AsyncIterator
-from pathlib import Path
-from types import SimpleNamespace
-from typing import Any, cast
+from typing import Any
 
 import msgspec
 import pytest
 
+from server.tests.unit.coordinator.database import ServedState, data_service
 from server.tests.unit.inprocess import InProcess, prefix, uuid
 from themis_server._generated.urn import uuid_to_bytes
-from themis_server.cache.entities import EntityCache
-from themis_server.coordinator.data_service import DataServices, QueryDataService
-from themis_server.coordinator.locks import LockManager
-from themis_server.coordinator.query_writer import QueryWriter
-from themis_server.coordinator.request import QueryRequest
-from themis_server.coordinator.spill_quota import SpillQuota
-from themis_server.derived.registry import DerivedFileRegistry
-from themis_server.derived.search_indexes import SearchIndexes
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.local_state import LocalState
-from themis_server.gateway.series.executor import SeriesExecutor
-from themis_server.gateway.series.reader import PointReader
-from themis_server.indexes.derived_files import PLAINTEXT_FILES
 from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.observability.instruments import Instruments
 from themis_server.query.store import Collection, Mutation, WriteOutcome, WriteStatus
 from themis_server.storage import values
 from themis_server.storage.engine import DiskFull
-from themis_server.storage.memory import MemoryEngine
-from themis_server.storage.watch import WriteWatch
 from themis_server.worker.messages import (
     CountEntities,
     EndScan,
@@ -52,28 +36,6 @@ from themis_server.worker.write_messages import WriteChanges
 USERS = Collection(0, "users", "app", "document")
 
 
-class _State(MemoryEngine):
-    """A database that has just been written to."""
-
-    unflushed_bytes = 0
-
-    def sequence_number(self) -> int:
-        return 17
-
-    def flush(self) -> None:
-        raise AssertionError("there is little to flush")
-
-    def watch(self, watch: WriteWatch) -> None:
-        raise AssertionError("no columns are kept")
-
-    unwatch = watch
-
-
-def _check(document: bytes) -> None:
-    if document == b"[]":
-        raise ThemisServerError(ErrorCode.DOCUMENT_NOT_OBJECT, "no")
-
-
 @pytest.fixture
 async def node() -> AsyncIterator[InProcess]:
     async with InProcess() as started:
@@ -84,26 +46,7 @@ class _Worker:
     """Asks as a worker does."""
 
     def __init__(self, node: InProcess, runtime_per_write_s: float = 0.0) -> None:
-        gateway, state = node.new_gateway(300), _State()
-        nothing = DerivedFileRegistry(state, PLAINTEXT_FILES, Path("never made"), 0)
-        here = LocalState("node-1", state)
-        of = DataServices(
-            gateway,
-            QueryWriter(gateway, _check),
-            here,
-            EntityCache(node.state, 0),
-            nothing,
-            cast(SearchIndexes, SimpleNamespace(marks=dict)),
-            SeriesExecutor(PointReader(gateway, node.shards)),
-            1.0,
-            LockManager(gateway.records.swap),
-            SpillQuota(0, Path(), 0, Instruments("0.4.0")),
-        )
-        asked = QueryRequest(
-            text="", params=b"{}", namespace="app", rows_max=1, runtime_s=1, memory_bytes_max=1, idle_ttl_s=1
-        )
-        asked = msgspec.structs.replace(asked, runtime_per_write_s=runtime_per_write_s)
-        self.data = QueryDataService(of, asked, gateway.read_session(asked.consistency), None)
+        self.data = data_service(node, node.new_gateway(300), runtime_per_write_s)
 
     async def ask(self, request: Request, kind: Any) -> Any:
         told = await self.data.serve(request)
@@ -219,10 +162,10 @@ async def test_files_are_read_only_of_shards_whose_state_is_whole(node: InProces
 async def test_no_files_are_read_while_the_disk_takes_no_landmark(
     node: InProcess, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    def full(_: _State) -> int:
+    def full(_: ServedState) -> int:
         raise DiskFull("no space left on device")
 
-    monkeypatch.setattr(_State, "sequence_number", full)
+    monkeypatch.setattr(ServedState, "sequence_number", full)
     assert (await _Worker(node).ask(OpenSnapshot(1), SnapshotInfo)).installs == {}
 
 

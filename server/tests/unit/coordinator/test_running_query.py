@@ -21,7 +21,7 @@ from themis_server.coordinator.response import ResultBatch
 from themis_server.coordinator.running_query import QueryServices, RunningQuery
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.worker.connection import WorkerLost
-from themis_server.worker.messages import Lookahead, Outcome, OutOfMemory, QueryFailure, Rows
+from themis_server.worker.messages import Lookahead, Outcome, OutOfMemory, QueryFailure, RequestFailure, Rows
 
 EXTRA = msgspec.json.encode(
     models.QueryExtra(
@@ -102,6 +102,7 @@ class _Data:
         self.serve = None
         self.transaction = SimpleNamespace(is_in_doubt=False, is_committed=False, limits=lambda row_bytes_max: None)
         self.is_in_doubt = False
+        self.earned_s = 0.0
         self.writes_finished = lambda: asyncio.sleep(0)
         self.fragment_count = 1
         self.has_all_shards = True
@@ -233,6 +234,18 @@ async def test_an_error_says_what_was_written_before_it() -> None:
     stage.data.written, stage.data.wrote = 7, True
     error = await refused(stage.query.first(), ErrorCode.OUTCOME_UNKNOWN)
     assert error.fields["writes_executed"] == 7
+
+
+async def test_an_error_after_a_write_is_not_retryable_and_counts_the_write_under_way() -> None:
+    stage = Stage(RequestFailure("lock_timeout", "it is locked; nothing was written, so retry", {"retry_after_s": 0}))
+
+    async def finish_write() -> None:
+        stage.data.written = 1200
+
+    stage.data.writes_finished = finish_write
+    error = await refused(stage.query.first(), ErrorCode.QUERY_FAILED)
+    assert error.detail == "it is locked. The query had written 1,200 documents, and that is not rolled back"
+    assert error.fields == {"writes_executed": 1200}
 
 
 async def _for_ever() -> Outcome:

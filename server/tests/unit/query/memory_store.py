@@ -21,6 +21,7 @@ from themis_server.indexes.secondary.key_encoding import ordering_prefix
 from themis_server.indexes.segments import Part
 from themis_server.indexes.vector.ranking import Measure, Ranking, nulls, pages
 from themis_server.indexes.vector.vector_segment import VectorFormat, vector_name
+from themis_server.query.constraints import Constraints
 from themis_server.query.execution.documents import decoder
 from themis_server.query.store import (
     Collection,
@@ -349,6 +350,28 @@ class MemoryStore:
         if receipt is not None:
             self.records[receipt.key], self.versions[receipt.key] = receipt.value, versions
         return CommitResult(CommitStatus.COMMITTED, versions)
+
+    def commit_part(
+        self, collections: Sequence[Collection], operations: Sequence[Operation], *, is_dry_run: bool = False
+    ) -> CommitResult:
+        """Commit, or only look for violations."""
+        if not is_dry_run:
+            return self.commit(collections, operations, None, is_observed=True)
+        refusals = self._violations([(collections[one.collection].name, one.uuid, one.document) for one in operations])
+        return CommitResult(CommitStatus.REFUSED if refusals else CommitStatus.COMMITTED, refusals=refusals)
+
+    def extend_time_limit(self, writes: int) -> None:
+        """There is no time limit."""
+
+    def constraints(self, collections: Sequence[Collection]) -> Sequence[Constraints]:
+        """Predict nothing, so that only commits find violations."""
+        return [Constraints()] * len(collections)
+
+    def requirements(self, *arguments: object) -> Any:
+        """Unsupported: `constraints` reports none."""
+        raise AssertionError("no constraint is predicted")
+
+    children = requirements
 
     def _violations(self, writes: Sequence[tuple[str, bytes, bytes | None]]) -> dict[int, Refusal]:
         """Return, by position, the writes (collection, uuid, JSON) of a unique value that another document has."""

@@ -23,7 +23,7 @@ from themis_server.query.codegen.joins import (
     is_enforced,
     key_equalities,
 )
-from themis_server.query.codegen.modifications import emit_modify
+from themis_server.query.codegen.modifications import emit_modify, emit_track_source
 from themis_server.query.codegen.projection import Projection, Use, projections_of, variable_uses
 from themis_server.query.codegen.windows import emit_window
 from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES, DocumentReader, FieldReader, decoder
@@ -53,6 +53,7 @@ from themis_server.query.planner.steps import (
     Sort,
     Step,
     Subplan,
+    TrackSource,
     Unnest,
     Variable,
     Window,
@@ -126,7 +127,7 @@ class BlockWriter:
             emit_documents(self, step)
             self._at = at
             self._step(step)
-            if profiler is not None and not isinstance(step, Result) and not self._stops_early(step):
+            if profiler is not None and not isinstance(step, Result | TrackSource) and not self._stops_early(step):
                 self._split_function()
         if not isinstance(self.steps[-1], Result):
             write.function.line("if False: yield")
@@ -174,6 +175,8 @@ class BlockWriter:
                 emit_window(self, step)
             case Modify():
                 emit_modify(self, step)
+            case TrackSource():
+                emit_track_source(self, step)
             case Result():
                 self._result(step)
 
@@ -312,9 +315,8 @@ class BlockWriter:
 
     def _profiled(self, rows: str) -> str:
         """Wrap a row source so that it is counted and timed, when profiling."""
-        if self._profiler is None:
+        if self._profiler is None or (number := self._profiler.numbers.get(id(self.steps[self._at]))) is None:
             return rows
-        number = self._profiler.numbers[id(self.steps[self._at])]
         self._profiler.rows[number] = 0
         return f"profile_step(profiler, {number}, {rows})"
 

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 from themis_server.query.codegen.bindings import LocalBinding
 from themis_server.query.codegen.function import FunctionBuilder
 from themis_server.query.codegen.projection import projections_of, variable_uses
-from themis_server.query.planner.steps import Block, Modify, Subplan
+from themis_server.query.planner.steps import Block, Modify, Subplan, TrackSource
 from themis_server.query.planner.write_analysis import has_distinct_targets
 from themis_server.query.tree import Node
 
@@ -22,7 +22,7 @@ def emit_modify(block: BlockWriter, step: Modify) -> None:
     """Generate a `Modify` step."""
     write = block.write
     collection, options = write.constant(step.collection), write.constant(step.options)
-    returns_rows = step is not block.steps[-1]
+    returns_rows = not all([isinstance(later, TrackSource) for later in block.later_steps()])
     writer = f"Writer(run, {collection}, {options}, returns_rows={returns_rows})"
     if step.kind == "upsert":
         paths = write.constant([example.path for example in step.examples])
@@ -30,17 +30,31 @@ def emit_modify(block: BlockWriter, step: Modify) -> None:
         arguments = f"{paths}, replaces={step.replaces}, returns_rows={returns_rows}"
         call = f"Upserter(run, {collection}, {options}, {arguments}).upsert({rows})"
     elif step.kind == "insert":
-        rows, carried = block.buffer(_values(block, step.document), "()")
+        rows, carried = block.buffer(_values(block, step.document, step.source), "()")
         call = f"{writer}.insert({rows})"
     elif step.kind == "remove":
-        rows, carried = _buffer_targets(block, step, _values(block, step.key))
+        rows, carried = _buffer_targets(block, step, _values(block, step.key, step.source))
         call = f"{writer}.remove({rows})"
     else:
-        columns = _values(block, step.document if step.key is None else step.key, step.document)
+        columns = _values(block, step.document if step.key is None else step.key, step.document, step.source)
         rows, carried = _buffer_targets(block, step, columns)
         call = f"{writer}.update({rows}, replaces={step.kind == 'replace'})"
     old, new = block.local(step.old), block.local(step.new)
-    block.loop_over([old, new, *carried], call)
+    block.loop_over([old, new, *([] if step.source is None else ["_"]), *carried], call)
+
+
+def emit_track_source(block: BlockWriter, step: TrackSource) -> None:
+    """Generate a `TrackSource` step."""
+    method = f"run.store.sources.{step.action}"
+    arguments = _values(block, *step.arguments) if step.arguments else []
+    if step.action == "leave":
+        block.pipe(arguments[0], f"partial({method}, {step.number})")
+        return
+    function, name = block.write.function, block.local(step.variable)
+    function.line(f"{name} = {method}({', '.join([str(step.number), *arguments])})")
+    if step.action == "enter":
+        function.line(f"if {name} is None: continue")
+        function.has_looped = True  # what follows may be skipped, so rows must carry its variables
 
 
 def _buffer_targets(block: BlockWriter, step: Modify, columns: list[str]) -> tuple[str, list[str]]:
@@ -67,7 +81,7 @@ def _upsert_columns(block: BlockWriter, step: Modify) -> list[str]:
         found = f"[{', '.join(_values(block, *[example.value for example in step.examples]))}]"
     else:
         found = _deferred(block, step.matching, None)
-    return [found, *_values(block, step.document), update]
+    return [found, *_values(block, step.document), update, *_values(block, step.source)]
 
 
 def _deferred(block: BlockWriter, node: Node, step: Modify | None) -> str:

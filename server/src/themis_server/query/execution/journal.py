@@ -5,7 +5,8 @@ and-swap before it is sent, and shards apply it at most once under its number. A
 their outcomes, and resumes from there; so does a concurrent request that loses a swap. At the end the result replaces
 the batches.
 
-If the batches outgrow the record, the request becomes its owner instead, and no other request can resume it.
+If the batches outgrow the record, or the query stages its parts, the request becomes the owner of the record instead,
+and no other request can resume it.
 """
 
 from __future__ import annotations
@@ -126,6 +127,11 @@ class Journal:
         longer = _Record(record.seed, record.now_ms, [*record.batches, batch])
         fits = len(longer.batches) <= _BATCHES_MAX and len(_encode(longer)) <= RECORD_BYTES_MAX
         self._swap(longer if fits else _Record(record.seed, record.now_ms, owner=self._request_id))
+
+    def take_ownership(self) -> None:
+        """Record that writes follow which no other request can resume; raises `SupersededError`."""
+        if not self.record.owner:
+            self._swap(_Record(self.record.seed, self.record.now_ms, owner=self._request_id))
 
     def discard(self, batch: Batch) -> None:
         """Omit a batch that wrote nothing from the next swap. Its shards retain that outcome."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bisect import bisect_left, insort
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 import msgspec
 
@@ -17,20 +17,31 @@ _UUID_BYTES = 16
 class Overlay:
     """The replaced documents of one collection, with their entries in the indexes that the query uses."""
 
-    def __init__(self, namespace: str) -> None:
-        self.images: dict[bytes, bytes | None] = {}
+    def __init__(self, namespace: str, images: Mapping[bytes, bytes | None] | None = None) -> None:
+        """The owner of given `images` changes them itself, and calls `reindex` in place of `put`."""
+        self._own: dict[bytes, bytes | None] = {}
+        self.images = self._own if images is None else images
         """Stored values by uuid; None hides a document."""
         self._namespace = namespace
         self._indexes: dict[int, tuple[EntryExtractor, list[bytes]]] = {}
 
     def put(self, uuid: bytes, stored: bytes | None) -> None:
         """Replace or hide a document."""
+        self.reindex(uuid, stored)
+        self._own[uuid] = stored
+
+    @property
+    def is_indexed(self) -> bool:
+        """Whether the query has used an index."""
+        return bool(self._indexes)
+
+    def reindex(self, uuid: bytes, stored: bytes | None) -> None:
+        """Update the index entries of a document that is about to change."""
         for extractor, entries in self._indexes.values():
             for entry in _entries(extractor, uuid, self.images.get(uuid)):
                 del entries[bisect_left(entries, entry)]
             for entry in _entries(extractor, uuid, stored):
                 insort(entries, entry)
-        self.images[uuid] = stored
 
     def index_scan(self, index: Index, spans: Sequence[Span]) -> list[Pair]:
         """Return the documents that have entries in some spans of an index."""

@@ -1,7 +1,7 @@
 """The store of a write query. It records the version of every read from a collection that the query writes.
 
-Columns and covering indexes carry no versions, so such collections are read as entire entities. An atomic query reads
-its own uncommitted writes (see `write_buffer`). When one that writes in parts is re-evaluated, reads return
+Columns and covering indexes carry no versions, so such collections are read as entire entities. A query reads its own
+uncommitted writes (see `write_buffer`, `parts.staging`). When one that streams its writes is re-evaluated, reads return
 before-images (see `write_log`) or only the unwritten documents (see `remainder`).
 """
 
@@ -10,17 +10,21 @@ from __future__ import annotations
 from collections.abc import Collection as Names
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
+from random import Random
 from typing import Final
 
 from msgspec.structs import replace
 
 from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Span
+from themis_server.query.constraints import KnownViolations
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.overlay import Overlay
 from themis_server.query.execution.read_set import ReadSet
 from themis_server.query.execution.remainder import Remainder
 from themis_server.query.execution.write_buffer import WriteBuffer
 from themis_server.query.execution.write_log import WriteLog
+from themis_server.query.parts.sources import SourceRows
+from themis_server.query.parts.staging import RowWrites, StagingArea
 from themis_server.query.store import (
     Collection,
     Columns,
@@ -42,6 +46,7 @@ from themis_server.storage import values
 from themis_server.storage.pages import Pair, paged
 
 _FETCHED_MAX: Final = 250
+_SEED_BITS: Final = 160
 _UNCOMMITTED: Final = -1
 """The id of a collection that the commit will create."""
 
@@ -67,10 +72,23 @@ class TrackingStore:
         written: Names[str],
         log: WriteLog,
         remainder: Remainder | None,
-        buffer: WriteBuffer | None = None,
+        uncommitted: WriteBuffer | StagingArea | None = None,
+        *,
+        violations: KnownViolations,
+        key_seed: int | None = None,
     ) -> None:
-        """Writes go to the `buffer`, if there is one; otherwise through the `log`."""
-        self.buffer = buffer
+        """Writes are held in `uncommitted`, if given; otherwise they go through the `log`."""
+        self.uncommitted = uncommitted
+        self.buffer = uncommitted if isinstance(uncommitted, WriteBuffer) else None
+        self.staged = uncommitted if isinstance(uncommitted, StagingArea) else None
+        self.violations = violations
+        self.limits = store.transaction_limits
+        self.sources: SourceRows | None = None
+        """Set if the plan tracks its source rows."""
+        self.written_once: Names[str] = () if remainder is None else (remainder.collection,)
+        """The collections in which no document is written twice, so that the read set need not know of writes."""
+        self._key_seed = key_seed
+        self._key_randoms: dict[str, Random] = {}
         self.writes = 0
         """How many writes this evaluation has made."""
         self.namespace = store.namespace
@@ -111,8 +129,24 @@ class TrackingStore:
             outcomes = self.log.write(collection, changes, before, atomic=atomic)
         else:
             outcomes = self.buffer.write(collection, changes)
-        read_set = self._read_sets[collection.name]
-        is_last = self.remainder_of(collection) is not None  # an independent write is the only one of its document
+        return self._record_writes(collection, changes, before, outcomes)
+
+    def stage(
+        self, collection: Collection, rows: Sequence[RowWrites], before: Sequence[bytes | None]
+    ) -> Sequence[WriteOutcome]:
+        """Like `write`, with the mutation of each row for the staging area."""
+        assert self.staged is not None
+        outcomes = self.staged.write(collection, rows, before)
+        return self._record_writes(collection, [writes[-1][1] for writes in rows], before, outcomes)
+
+    def _record_writes(
+        self,
+        collection: Collection,
+        changes: Sequence[Mutation],
+        before: Sequence[bytes | None],
+        outcomes: Sequence[WriteOutcome],
+    ) -> Sequence[WriteOutcome]:
+        read_set, is_last = self._read_sets[collection.name], collection.name in self.written_once
         for change, stored, outcome in zip(changes, before, outcomes, strict=True):
             self.writes += outcome.status is WriteStatus.WRITTEN
             if outcome.status is WriteStatus.WRITTEN and not is_last:
@@ -121,6 +155,12 @@ class TrackingStore:
                 )
         self._rewound.clear()
         return outcomes
+
+    def key_random(self, name: str) -> Random | None:
+        """Return the generator of a collection's new keys, if evaluations must repeat them."""
+        if self._key_seed is not None and name not in self._key_randoms:
+            self._key_randoms[name] = Random(int.from_bytes(name.encode()) << _SEED_BITS | self._key_seed)
+        return self._key_randoms.get(name)
 
     def back_off(self) -> None:
         """Wait before retrying after a conflict; raises `ContentionError` if no time is left."""
@@ -141,12 +181,11 @@ class TrackingStore:
 
     def _overlay(self, name: str) -> Overlay | None:
         """Return the documents that this evaluation sees in place of the stored ones, if any."""
-        if self.buffer is not None:
-            return self.buffer.overlays.get(name)
+        if self.uncommitted is not None:
+            return self.uncommitted.overlays.get(name)
         ahead = self.log.unreplayed(name)
         if ahead and name not in self._rewound:
-            overlay = self._rewound[name] = Overlay(self.namespace)
-            overlay.images.update({uuid: writes[0].before for uuid, writes in ahead.items()})
+            self._rewound[name] = Overlay(self.namespace, {uuid: writes[0].before for uuid, writes in ahead.items()})
         return self._rewound.get(name)
 
     def _track(self, collection: Collection, pages: Iterable[Iterable[Pair]]) -> Iterator[Sequence[Pair]]:
@@ -177,6 +216,8 @@ class TrackingStore:
         first = {
             uuid: images[uuid] for uuid, writes in ahead.items() if has_limit or writes[-1].change.document is None
         }
+        if self.staged is not None and collection.name in self.staged.rewound:
+            first = dict(images)
         images.update(dict.fromkeys(first))
         yield _present(first.items())
         for page in () if collection.id == _UNCOMMITTED else self._store.scan(collection):
@@ -305,7 +346,7 @@ class TrackingStore:
         found = self._store.collection(name, namespace)
         if found is not None or name not in self._read_sets or namespace not in (None, self.namespace):
             return found
-        if self.buffer is not None and (created := self.buffer.created(name)) is not None:
+        if self.uncommitted is not None and (created := self.uncommitted.created(name)) is not None:
             return replace(created, id=_UNCOMMITTED)
         if self._is_tracking:
             self._read_sets[name].mark_complete()
@@ -313,9 +354,9 @@ class TrackingStore:
 
     def count(self, collection: Collection) -> int:
         """Count the entities of a collection."""
-        if self.buffer is not None and self._is_written(collection):
+        if self.uncommitted is not None and self._is_written(collection):
             committed = 0 if collection.id == _UNCOMMITTED else self._store.count(collection)
-            return max(committed + self.buffer.growth[collection.name], 0)
+            return max(committed + self.uncommitted.growth[collection.name], 0)
         ahead = self.log.unreplayed(collection.name).values() if self._is_written(collection) else ()
         added = sum([(writes[-1].change.document is not None) - (writes[0].before is not None) for writes in ahead])
         return max(self._store.count(collection) - added, 0)
@@ -336,7 +377,7 @@ class TrackingStore:
 
     def term_statistics(self, collection: Collection, attribute: str, analyzer: str) -> TermStatistics | None:
         """Return the term statistics of an attribute."""
-        if self.buffer is not None and self._is_altered(collection):
+        if self.uncommitted is not None and self._is_altered(collection):
             return None
         return self._store.term_statistics(collection, attribute, analyzer)
 

@@ -42,6 +42,8 @@ class _Upsert(NamedTuple):
     document: Any
     update: Callable[[Document], Any]
     rest: Row
+    key_bits: int
+    """For a generated key. Each row draws them, so that a skipped row does not change the keys of the others."""
 
 
 class Upserter(Writer):
@@ -71,12 +73,14 @@ class Upserter(Writer):
         """For UPSERT FILTER, by row number: the revision of the document that occupied the key to insert."""
         self._refusals: dict[int, Refusal] = {}
         """By row number, the last violation of a constraint."""
+        self._unused_keys: dict[Any, int] = {}
+        """By example, the key of a skipped insert. The next one takes it, so that its known violations apply."""
         self._done: dict[int, Row] = {}
 
     def upsert(self, rows: Iterable[Row]) -> Iterator[Row]:
         """Process all rows, then yield (old, new, ...rest)."""
         for number, (search, document, update, *rest) in enumerate(rows):
-            self._upsert(_Upsert(number, search, document, update, tuple(rest)))
+            self._upsert(_Upsert(number, search, document, update, tuple(rest), self._key_bits()))
         self._flush()
         return iter([self._done[number] for number in sorted(self._done)])
 
@@ -85,10 +89,15 @@ class Upserter(Writer):
             self._upsert_filtered(row)
         elif self._index is None or not self._upsert_indexed(self._index, row):
             found = self._find_match(row.search)
+            # The hash index anticipates buffered writes, which may yet be skipped.
+            if self.options.ignore_errors and (found in self._batch or _key_of(row.search) in self._unwritten):
+                self._flush()
+                found = self._find_match(row.search)
             if found is None:
                 self._create(row)
             else:
                 self._update_match(found, row)
+                self._unwritten.add(_key_of(row.search))
 
     def _upsert_indexed(self, index: _IndexLookup, row: _Upsert) -> bool:
         """Process a row through the index. Returns False, and stops using the index, if it cannot answer."""
@@ -183,7 +192,9 @@ class Upserter(Writer):
         is_by_key = list(self._paths) == [("_key",)] and uuid_of(row.search[0]) is not None
         if is_by_key and document.get("_key") is None and not self.collection.primary_key:
             document = {**document, "_key": row.search[0]}  # or the next row with this key would not match it
-        pending = self._prepare_insert((document, *row.rest))
+        inherited = self._unused_keys.pop(_key_of(row.search), 0) if self._unused_keys else 0
+        row = row._replace(key_bits=inherited) if inherited else row
+        pending = self._prepare_insert((document, *row.rest), row.key_bits)
         pending.precondition = lambda old: old is None or self._is_another(old, row)
         self._buffer(pending, row)
         self._update_hash_index(pending.key.uuid, {**document, "_key": pending.key.name or pending.key.uuid})
@@ -201,6 +212,7 @@ class Upserter(Writer):
             row.rest, self.key(found), self._updater(row), True, lambda old: self._matches(old, row.search)
         )
         pending.merges = not self._replaces
+        pending.inserted = row.document if row.document.__class__ is dict else None
         self._buffer(pending, row)
         if self._hash_index is not None and self._matches(old := self._fetch(pending.uuid), row.search):
             assert old is not None
@@ -234,7 +246,7 @@ class Upserter(Writer):
 
     def _retries(self, pending: PendingWrite, refusal: Refusal) -> bool:
         """Search again after a new violation, which a concurrent insert of a match may have caused."""
-        if self.store.buffer is not None or self._refusals.get(pending.number) == refusal:
+        if self.store.uncommitted is not None or self._refusals.get(pending.number) == refusal:
             return False
         self._refusals[pending.number] = refusal
         self._hash_index, self._values = None, {}
@@ -253,6 +265,8 @@ class Upserter(Writer):
                 )
                 if pending.postponed:
                     retries.append(row)
+                elif pending.failed and pending.has_fresh_key and self._paths:
+                    self._unused_keys[_key_of(row.search)] = row.key_bits
                 elif self.returns_rows and not pending.failed:
                     self._done[row.number] = pending.output_row()
             if retries:

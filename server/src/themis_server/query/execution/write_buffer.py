@@ -9,8 +9,12 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
+from random import Random
 from typing import Final, NamedTuple
 
+import msgspec
+
+from themis_server.query.constraints import KnownViolations
 from themis_server.query.errors import Number
 from themis_server.query.execution.overlay import Overlay
 from themis_server.query.store import (
@@ -28,6 +32,7 @@ from themis_server.storage import values
 PREFIXES: Final = range(8 * 10**13, 9 * 10**13)
 """Placeholders have 19 digits: they exceed every real version, and fit a signed 64-bit integer."""
 _POSITION_DIGITS: Final = 5
+_KEY_SEED_BITS: Final = 128
 _MARKED: Final = re.compile(rb'((?<!\\)")?\0(\d{5})(")?')
 
 DocumentId = tuple[str, str, bytes]
@@ -63,14 +68,24 @@ def needs_revisions() -> NotAtomic:
 class Findings:
     """What the earlier evaluations of a query have found out."""
 
-    def __init__(self) -> None:
+    def __init__(self, random: Random) -> None:
+        self.key_seed = random.getrandbits(_KEY_SEED_BITS)
+        """Generates the same keys in each evaluation, so that the findings apply to the same documents."""
+        self.violations = KnownViolations()
         self.has_conflicted = False
         self.has_new_schema = False
         """Whether a collection may have a schema that the plan does not know."""
         self.refusals: dict[WriteId, Refusal] = {}
-        """The writes that violate a constraint."""
+        """The writes that a commit has refused, although `violations` does not explain why."""
         self.completed: dict[WriteId, bytes] = {}
         """Documents with the defaults of their schema. They are reused, because generated values would differ."""
+
+    def refuse(self, write: WriteId, document: bytes | None, refusal: Refusal) -> None:
+        """Record a refused write. If the error names the fields, only the rows that set them need be skipped."""
+        self.refusals[write] = refusal
+        if document and (fields := refusal.fields.get("fields")):
+            (_, collection, uuid), _ = write
+            self.violations.add(collection, uuid, tuple(fields), msgspec.json.decode(document))
 
 
 class _Entry(NamedTuple):

@@ -10,7 +10,7 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
-from itertools import groupby, islice
+from itertools import groupby, islice, starmap
 from operator import itemgetter
 from typing import Any, Final, TypeGuard
 from uuid import UUID
@@ -27,6 +27,8 @@ from themis_server.query.execution.row_buffer import RowBuffer
 from themis_server.query.execution.scan import uuid_of
 from themis_server.query.execution.tracking_store import TrackingStore
 from themis_server.query.execution.write_log import BATCH_MAX, NOT_RETAINED
+from themis_server.query.parts.compact import ABSENT
+from themis_server.query.parts.staging import RowWrites, StagingArea
 from themis_server.query.planner.steps import ModifyOptions
 from themis_server.query.run import Run
 from themis_server.query.store import Collection, Mutation, Refusal, WriteOutcome, WriteStatus
@@ -44,7 +46,7 @@ _POSTPONED_MAX: Final = 10 * BATCH_MAX
 """Likewise after this many postponed documents, which are held in memory: one conflict postpones a shard's batch."""
 _encode: Final = msgspec.json.Encoder().encode
 _decode_shallow: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
-_ABSENT: Final = object()
+_MISSING: Final = object()
 
 
 class Conflict(Exception):
@@ -64,6 +66,9 @@ class PendingWrite(msgspec.Struct):
     """A condition on the current document for this row to apply. If it fails, the row is `postponed`."""
     merges: bool = False
     """Whether `make` merges a change into the old document, if there is one."""
+    has_fresh_key: bool = False
+    inserted: Document | None = None
+    """What the row inserts if there is no document."""
     following: Sequence[PendingWrite] = ()
     """Later rows that modify the same document. They are coalesced into one write."""
     number: int = 0
@@ -84,6 +89,11 @@ class PendingWrite(msgspec.Struct):
     def __post_init__(self) -> None:
         self.uuid = uuid_to_bytes(self.key.uuid)
 
+    def fail(self) -> None:
+        """Skip all rows of the document."""
+        for pending in (self, *self.following):
+            pending.changes, pending.failed = False, True
+
     def output_row(self) -> Row:
         """Return (old, new, ...rest)."""
         return self.old, self.new, *self.row
@@ -102,6 +112,8 @@ class Writer:
         self.options = options
         self.documents = DocumentReader(collection)
         self._find_collection()
+        if self.store.staged is not None:
+            self.store.staged.begin_operation(collection.name)
 
     def _find_collection(self) -> None:
         """Resolve a collection that did not exist at planning time but may exist now."""
@@ -130,11 +142,11 @@ class Writer:
 
     # From rows to pending writes
 
-    def _prepare_insert(self, row: Row) -> PendingWrite:
+    def _prepare_insert(self, row: Row, key_bits: int | None = None) -> PendingWrite:
         document = self.require_object(row[0])
         given = document.get("_key")
         plain = without_system(document)
-        key = self._new_key(document, plain) if given is None else self.key(given)
+        key = self._new_key(document, plain, key_bits) if given is None else self.key(given)
         overwrite = self.options.overwrite
 
         def make(old: Document | None) -> Document:
@@ -146,9 +158,12 @@ class Writer:
             return old if overwrite == "ignore" else self.apply_change(old, document, replaces=overwrite == "replace")
 
         exists = False if overwrite in ("conflict", "ignore") else None
-        return PendingWrite(row[1:], key, make, exists, merges=overwrite == "update")
+        is_fresh = given is None and not self.collection.primary_key
+        return PendingWrite(
+            row[1:], key, make, exists, merges=overwrite == "update", has_fresh_key=is_fresh, inserted=plain
+        )
 
-    def _new_key(self, document: Document, plain: Document) -> Key:
+    def _new_key(self, document: Document, plain: Document, key_bits: int | None) -> Key:
         """Return the key of a document without `_key`: derived from the primary key, or a new uuid."""
         if self.collection.primary_key:
             with suppress(InvalidPrimaryKey):  # schema validation will report the missing attribute
@@ -156,7 +171,10 @@ class Writer:
         log, name = self.store.log, self.collection.name
         if log.unreplayed(name) and (uuid := log.generated_uuid(name, _encode(plain))) is not None:
             return Key(uuid_from_bytes(uuid), "")
-        return Key(str(UUID(int=self.run.key_random.getrandbits(128), version=4)), "")
+        return Key(str(UUID(int=key_bits or self._key_bits(), version=4)), "")
+
+    def _key_bits(self) -> int:
+        return (self.store.key_random(self.collection.name) or self.run.key_random).getrandbits(128)
 
     def _prepare_update(self, row: Row, *, replaces: bool) -> PendingWrite:
         key, change = row[0], self.require_object(row[1])
@@ -273,12 +291,14 @@ class Writer:
         remaining, tries = batch, 0
         is_large = remainder is not None and (remainder.rows > BATCH_MAX or remainder.postponed > _POSTPONED_MAX)
         earlier = 0 if remainder is None else _ATOMIC_TRIES if is_large else remainder.conflicts
-        buffer, reads_all = self.store.buffer, self._reads_before_insert()
+        buffer, staged, reads_all = self.store.buffer, self.store.staged, self._reads_before_insert()
         while remaining:
             if tries > 1:
                 self.store.back_off()
             # An insert is first tried without a read; the document is read only after a conflict.
             read = [pending for pending in remaining if tries or reads_all or pending.exists is not False]
+            if staged is not None:
+                read = [pending for pending in remaining if not pending.has_fresh_key]
             self._read(read)
             changes = self._mutations(remaining)
             outdated = self.store.outdated(
@@ -288,6 +308,9 @@ class Writer:
                 # The evaluation cannot commit, but goes on to find all the documents that the next one should lock.
                 buffer.mark_stale(self.collection, outdated)
                 changes, outdated = [None if isinstance(one, QueryError) else one for one in changes], set()
+            elif outdated and staged is not None:
+                self._mark_stale(staged, remaining, changes, outdated)
+                outdated = set()
             elif outdated and remainder is None:
                 raise Conflict
             atomic = not self.options.ignore_errors and earlier + tries < _ATOMIC_TRIES
@@ -300,7 +323,32 @@ class Writer:
         for first in batch:
             first.stored = None
             for pending in () if first.postponed else (first, *first.following):
-                self.run.stats.writes_ignored += not pending.changes
+                if not pending.changes:
+                    self._record_skipped(pending)
+
+    def _source(self, pending: PendingWrite) -> int:
+        """Return the source row of a write, which leads its row if the plan tracks them."""
+        return ABSENT if self.store.sources is None else pending.row[0]
+
+    def _mark_stale(
+        self,
+        staged: StagingArea,
+        batch: list[PendingWrite],
+        changes: list[Mutation | QueryError | None],
+        outdated: set[bytes],
+    ) -> None:
+        """Leave the source rows of changed documents to another evaluation, along with their errors."""
+        for at, first in enumerate(batch):
+            if first.uuid in outdated:
+                staged.mark_stale(self.collection.name, first.uuid, map(self._source, (first, *first.following)))
+                if isinstance(changes[at], QueryError):
+                    changes[at] = None
+                    first.fail()
+
+    def _record_skipped(self, pending: PendingWrite) -> None:
+        self.run.stats.writes_ignored += 1
+        if self.store.sources is not None:
+            self.store.sources.skipped.append(self._source(pending))
 
     def _reads_before_insert(self) -> bool:
         """Whether to look up the key of a buffered insert, instead of leaving it to the commit to find it taken."""
@@ -318,7 +366,7 @@ class Writer:
 
     def _mutations(self, batch: list[PendingWrite]) -> list[Mutation | QueryError | None]:
         """Compute the mutations, and release the before-images that do not fit in the write log."""
-        changes, room = [], self.store.log.room
+        changes, room = [], self.store.log.room if self.store.staged is None else sys.maxsize
         for pending in batch:
             changes.append(self._mutation_or_error(pending))
             room -= len(pending.stored or b"")
@@ -331,7 +379,9 @@ class Writer:
         if first.precondition is not None and not first.precondition(first.old):
             first.postponed = True
             return None
-        document = first.old
+        document, staged = first.old, self.store.staged
+        if staged is not None and self.options.ignore_errors and document is not None and first.inserted is not None:
+            staged.record_duplicate(self.collection.name, first.uuid, first.inserted)
         for pending in (first, *first.following):
             pending.old, pending.changes, pending.failed = document, False, False
             try:
@@ -340,9 +390,26 @@ class Writer:
                 if not self.options.ignore_errors:
                     return error
                 pending.failed = True
+            if self.options.ignore_errors and pending.changes and self._offends(first, pending.new):
+                pending.changes, pending.failed = False, True
             document = pending.new if pending.changes else document
-        if document is first.old:
-            return None
+        return None if document is first.old else self._mutation(first, document)
+
+    def _offends(self, first: PendingWrite, document: Document | None) -> bool:
+        """Whether one row's result must be skipped. The store would refuse all rows of the document together."""
+        if self.store.violations.include(self.collection.name, first.uuid, document):
+            return True
+        if not first.following or (limits := self.store.limits) is None:
+            return False
+        return len(self._mutation(first, document).document or b"") > limits.document_bytes_max
+
+    def _row_writes(self, first: PendingWrite, net: Mutation) -> RowWrites:
+        if not first.following:
+            return ((self._source(first), net),)
+        *earlier, last = [pending for pending in (first, *first.following) if pending.changes]
+        return [*[(self._source(one), self._mutation(first, one.new)) for one in earlier], (self._source(last), net)]
+
+    def _mutation(self, first: PendingWrite, document: Document | None) -> Mutation:
         if document is None:
             return Mutation(first.uuid, "", None, (first.version,))
         plain = without_system(document)
@@ -385,7 +452,10 @@ class Writer:
         if len(writes) == len(outdated):
             return [pending for pending, _ in writes]
         before = [pending.stored for pending, _ in writes]
-        outcomes = self.store.write(self.collection, [change for _, change in writes], before, atomic=atomic)
+        if self.store.staged is None:
+            outcomes = self.store.write(self.collection, [change for _, change in writes], before, atomic=atomic)
+        else:
+            outcomes = self.store.stage(self.collection, list(starmap(self._row_writes, writes)), before)
         self.run.clear_shared()
         self._find_collection()
         conflicted = []
@@ -402,8 +472,7 @@ class Writer:
                 detail = f'"{pending.key.name or pending.key.uuid}" would be too large'
                 raise QueryError(Number.DOCUMENT_TOO_LARGE, detail)
             else:
-                for item in (pending, *pending.following):
-                    item.changes, item.failed = False, True
+                pending.fail()
         return conflicted
 
     def _retries(self, pending: PendingWrite, refusal: Refusal) -> bool:
@@ -474,7 +543,7 @@ def preserve_raw_values(document: Document, old: Document, text: bytes | msgspec
     raw_values = _decode_shallow(text)
     written: Document = {}
     for name, value in document.items():
-        before = old.get(name, _ABSENT)
+        before = old.get(name, _MISSING)
         if value is before:
             value = raw_values[name]
         elif value.__class__ is dict and before.__class__ is dict:

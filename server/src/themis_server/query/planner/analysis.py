@@ -16,6 +16,7 @@ from themis_server.query.planner.steps import (
     Parameter,
     Scan,
     Step,
+    TrackSource,
     Traversal,
     Unnest,
     Variable,
@@ -31,7 +32,7 @@ _INFALLIBLE_OPERATORS: Final = _COMPARISONS | {"&&", "||", "LIKE", "NOT LIKE"}
 def defined_variables(step: Step) -> frozenset[int]:
     """Return the variables that a step defines."""
     match step:
-        case Scan(variable) | Unnest(variable) | Compute(variable):
+        case Scan(variable) | Unnest(variable) | Compute(variable) | TrackSource(variable):
             return frozenset({variable.id})
         case GraphSearch(variables=variables):
             pruned = step.pruned if isinstance(step, Traversal) else None

@@ -64,14 +64,15 @@ class _Taint(IntEnum):
 
 def computes_with_revisions(block: Block) -> bool:
     """Whether an unoptimized plan may derive a value from a new revision, other than by copying it."""
-    analysis = _Analysis()
+    analysis = _Analysis(block)
     analysis.taint(block)
     return analysis.computes
 
 
 class _Analysis:
-    def __init__(self) -> None:
+    def __init__(self, block: Block) -> None:
         self.computes = False
+        self._outermost = set(map(id, block.steps))
         self._variables: dict[int, _Taint] = {}
         self._element = _Taint.NONE
         """Of the elements of the innermost array expansion."""
@@ -119,8 +120,9 @@ class _Analysis:
             case Collect(into=Variable() as into):
                 self._variables[into.id] = _nested(self._operands(node))
                 return _Taint.NONE
-            case Modify():
-                documents = node.old, node.new
+            case Modify():  # a collection has one operation, so only a repeated one finds its own revisions
+                is_first = node.kind == "remove" or (node.kind in ("update", "replace") and id(node) in self._outermost)
+                documents = (node.new,) if is_first else (node.old, node.new)
             case Scan(is_volatile=True):
                 documents = (node.variable,)
             case GraphSearch():

@@ -346,6 +346,17 @@ class Modify(Step, frozen=True):
     update: Node | None = None
     replaces: bool = False
     """Whether an upsert replaces the match instead of merging into it."""
+    source: Variable | None = None
+    """The source row of each row, if the plan tracks them."""
+
+
+class TrackSource(Step, frozen=True):
+    """Calls a method of `parts.sources.SourceRows` for the loop or segment with a `number` (see `source_rows`)."""
+
+    variable: Variable
+    action: str
+    number: int
+    arguments: tuple[Node, ...]
 
 
 class Gather(Step, frozen=True):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from itertools import takewhile
 from typing import Final, NamedTuple
 
@@ -11,20 +11,23 @@ import msgspec
 from themis_server.query.planner.revisions import computes_with_revisions
 from themis_server.query.planner.steps import (
     Block,
+    Collect,
     CollectionName,
     Compute,
     Filter,
     GraphSearch,
     Limit,
+    Loop,
     Modify,
     Scan,
     Sort,
     Step,
+    TrackSource,
     Unnest,
     Variable,
 )
 from themis_server.query.tree import Attribute, Call, Literal, Member, Node, Object
-from themis_server.query.walk import map_children, nodes
+from themis_server.query.walk import children, map_children, nodes
 
 _ROW_WISE: Final = (Scan, Unnest, Filter, Compute, Sort)
 _READERS: Final = frozenset({"DOCUMENT", "COLLECTION_COUNT", "BM25", "TFIDF", "CALL", "APPLY"})
@@ -59,7 +62,7 @@ class WriteSummary(NamedTuple):
 
 def summarize_writes(block: Block) -> WriteSummary:
     """Summarize the writes of an unoptimized plan."""
-    changes = list(_modifications(block))
+    changes = list(modifications(block))
     return WriteSummary(
         frozenset({change.collection.name for change in changes}),
         tuple(sorted({change.collection.name for change in changes if change.options.exclusive})),
@@ -67,14 +70,14 @@ def summarize_writes(block: Block) -> WriteSummary:
         any([change is not block.steps[-1] or change.kind == "upsert" for change in changes]),
         any([change.kind == "upsert" for change in changes]),
         any([change.options.ignore_errors for change in changes]),
-        bool(changes) and computes_with_revisions(block),
+        any([change.kind != "remove" for change in changes]) and computes_with_revisions(block),
     )
 
 
 def with_volatile_scans(block: Block) -> Block:
     """Mark the scans of collections that a subquery writes, since these may change between rows."""
     outermost = {id(step) for step in block.steps}
-    names = {change.collection.name for change in _modifications(block) if id(change) not in outermost}
+    names = {change.collection.name for change in modifications(block) if id(change) not in outermost}
 
     def marked(node: Node) -> Node:
         if isinstance(node, Scan) and node.collection.name in names:
@@ -87,14 +90,57 @@ def with_volatile_scans(block: Block) -> Block:
 def has_distinct_targets(steps: Sequence[Step], change: Modify) -> bool:
     """Whether each input row of a write names another document, because it comes from a single scan."""
     before = takewhile(lambda step: step is not change, steps)
-    match [step for step in before if not isinstance(step, Filter | Compute | Sort | Limit)]:
+    match [step for step in before if not isinstance(step, Filter | Compute | Sort | Limit | TrackSource)]:
         case [Scan(variable)]:
             return _identifies(change.key or change.document, variable)
     return False
 
 
-def _modifications(block: Block) -> Iterator[Modify]:
-    return (node for node in nodes(block) if isinstance(node, Modify))
+def modifications(node: Node) -> Iterator[Modify]:
+    """Yield the write operations in a node."""
+    return (found for found in nodes(node) if isinstance(found, Modify))
+
+
+def written_once(block: Block) -> frozenset[str]:
+    """Return the collections in which a plan sends at most one write for each document."""
+    changes = [step for step in block.steps if isinstance(step, Modify)]
+    return frozenset({change.collection.name for change in changes if change.kind not in ("insert", "upsert")})
+
+
+def only_adds(change: Modify) -> bool:
+    """Whether an operation leaves all existing documents as they are."""
+    return change.kind == "insert" and change.options.overwrite in ("conflict", "ignore")
+
+
+def may_set(change: Modify, attributes: Collection[str]) -> bool:
+    """Whether an operation other than REMOVE may change some top-level attributes of an existing document."""
+    if not attributes or only_adds(change):
+        return False
+    merged = change.update if change.kind == "upsert" else change.document
+    if change.kind in ("insert", "replace") or change.replaces or not isinstance(merged, Object):
+        return True
+    names = [member.key if isinstance(member, Member) else None for member in merged.members]
+    return any([not isinstance(name, Literal) or name.value in attributes for name in names])
+
+
+def fans_out(node: Node, outer: tuple[Node, ...] = ()) -> bool:
+    """Whether an operation may write several documents for one row of its outermost loop."""
+    if not isinstance(node, Block):
+        if isinstance(node, Modify) and len(outer) > 1:
+            first, is_by_key = outer[0], node.kind not in ("insert", "upsert")
+            return not (
+                is_by_key and isinstance(first, Scan) and _identifies(node.key or node.document, first.variable)
+            )
+        return any(fans_out(child, outer) for child in children(node))
+    loops = outer
+    for step in node.steps:
+        if fans_out(step, loops):
+            return True
+        if isinstance(step, Collect):
+            loops = (*outer, step) if step.groups else outer
+        elif isinstance(step, Loop):
+            loops += (step,)
+    return False
 
 
 def _independent(block: Block, changes: Sequence[Modify]) -> IndependentWrite | None:
@@ -107,7 +153,7 @@ def _independent(block: Block, changes: Sequence[Modify]) -> IndependentWrite | 
     if scan is None or written.count(name) > 1 or not _identifies(change.key or change.document, scan.variable):
         return None
     others = [node for step in (*before, change) for node in nodes(step) if node is not scan and node is not change]
-    if any(isinstance(node, Modify) or any(_may_read(node, other) for other in written) for node in others):
+    if any(isinstance(node, Modify) or any(may_read(node, other) for other in written) for node in others):
         return None
     # A random value shared by several documents would differ for those that are re-evaluated.
     shared = takewhile(lambda step: step is not scan, before)
@@ -122,7 +168,8 @@ def _independent(block: Block, changes: Sequence[Modify]) -> IndependentWrite | 
     return IndependentWrite(name, limit)
 
 
-def _may_read(node: Node, collection: str) -> bool:
+def may_read(node: Node, collection: str) -> bool:
+    """Whether a node itself, without its children, may read a collection."""
     match node:
         case Scan():
             return node.collection.name == collection

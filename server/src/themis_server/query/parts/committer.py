@@ -1,0 +1,184 @@
+"""Commits the units of a schedule in parts. A unit that has a conflict is postponed, with all that depend on it."""
+
+from __future__ import annotations
+
+import sys
+from array import array
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from typing import Final, NamedTuple
+
+from msgspec.structs import replace
+
+from themis_server.indexes.secondary.entries import value_at
+from themis_server.query.constraints import Document, Fields
+from themis_server.query.parts.schedule import Schedule, Unit
+from themis_server.query.parts.sources import SourceRows
+from themis_server.query.parts.staging import UUID_BYTES, StagingArea, decode_document
+from themis_server.query.planner.source_rows import Indivisible
+from themis_server.query.store import CommitStatus, Operation, Refusal
+from themis_server.storage import values
+
+PART_WRITES_MAX: Final = 2000
+"""Units are combined up to this many documents. Larger parts would hold their locks longer, and conflict more."""
+PART_BYTES_MAX: Final = 2 << 20
+_TRIES: Final = 2
+"""A part is sent again without its conflicting units. If others have changed by then, all of it is postponed."""
+
+
+class PostponedPart(NamedTuple):
+    """Source rows to evaluate again, and for each collection the concatenated uuids that they would have written."""
+
+    sources: array[int]
+    uuids: list[bytearray]
+
+    def keys(self) -> list[tuple[int, bytes]]:
+        """Return the documents as `lock_documents` takes them."""
+        return [
+            (number, bytes(uuids[at : at + UUID_BYTES]))
+            for number, uuids in enumerate(self.uuids)
+            for at in range(0, len(uuids), UUID_BYTES)
+        ]
+
+
+class Committer:
+    """Commits one evaluation."""
+
+    def __init__(
+        self,
+        staged: StagingArea,
+        schedule: Schedule,
+        sources: SourceRows | None,
+        on_refusal: Callable[[int, Refusal], None],
+    ) -> None:
+        """`on_refusal` gets a write that violates a constraint. Unless it raises an error, the unit is postponed."""
+        self._staged = staged
+        self._context = staged.context
+        self._schedule = schedule
+        self._sources = sources
+        self._on_refusal = on_refusal
+        self._first_open_segment = sys.maxsize
+        self.is_postponed = bytearray(schedule.source_count)
+        """By source row."""
+        self.writes = 0
+        self.documents = 0
+
+    def commit(self, outdated: Iterable[int]) -> list[PostponedPart]:
+        """Commit all that can be, given the source rows that are known to have conflicts; return the rest in order."""
+        self._context.revisions.versions.extend(array("q", [0]) * len(self._staged))
+        for source in outdated:
+            self.is_postponed[source] = True
+        for part in self._parts(self._schedule):
+            self._commit(part)
+        if not any(self.is_postponed):
+            return []
+        return list(
+            map(self._postponed, self._parts(one for one in self._schedule if self.is_postponed[one.sources[0]]))
+        )
+
+    def _parts(self, units: Iterable[Unit]) -> Iterator[list[Unit]]:
+        limits = self._context.limits
+        documents_max, bytes_max = min(PART_WRITES_MAX, limits.writes_max), min(PART_BYTES_MAX, limits.bytes_max)
+        part, documents, size = list[Unit](), 0, 0
+        for unit in units:
+            if part and (max(documents + unit.documents, len(part)) > documents_max or size + unit.size > bytes_max):
+                yield part
+                part, documents, size = [], 0, 0
+            part.append(unit)
+            documents, size = documents + unit.documents, size + unit.size
+        if part:
+            yield part
+
+    def _postponed(self, units: Sequence[Unit]) -> PostponedPart:
+        staged, part = self._staged, PostponedPart(array("i"), [bytearray() for _ in self._context.collections])
+        for unit in units:
+            part.sources.extend(unit.sources)
+        for first, *_ in self._by_document(units):
+            part.uuids[staged.collection[first]] += staged.writes[first].change.uuid
+        return part
+
+    def _segment(self, unit: Unit) -> int:
+        return 0 if self._sources is None else min(map(self._sources.segment.__getitem__, unit.sources))
+
+    def _postpone(self, unit: Unit) -> None:
+        self._first_open_segment = min(self._first_open_segment, self._segment(unit))
+        for source in unit.sources:
+            self.is_postponed[source] = True
+
+    def _ready(self, units: list[Unit]) -> list[Unit]:
+        """Postpone the units that must wait, and return the others. A later loop may use all results of an earlier."""
+        is_postponed, prerequisites = self.is_postponed, self._schedule.prerequisites
+        for unit in units if 1 in is_postponed else ():
+            waits = any([is_postponed[one] for source in unit.sources for one in (source, *prerequisites[source])])
+            if waits or self._segment(unit) > self._first_open_segment:
+                self._postpone(unit)
+        return [unit for unit in units if not is_postponed[unit.sources[0]]]
+
+    def _by_document(self, units: Sequence[Unit]) -> list[list[int]]:
+        by_last: dict[int, list[int]] = {}
+        for write in sorted([write for unit in units for write in unit.writes]):
+            by_last[write] = writes = by_last.pop(self._staged.previous[write], [])
+            writes.append(write)
+        return list(by_last.values())
+
+    def _commit(self, units: list[Unit]) -> None:
+        staged, context = self._staged, self._context
+        for _ in range(_TRIES):
+            units = self._ready(units)
+            if not (documents := self._by_document(units)):
+                return
+            result = context.store.commit_part(context.collections, self._operations(documents))
+            if result.status is CommitStatus.COMMITTED:
+                self._record(documents, result.versions)
+                return
+            if result.status is CommitStatus.TOO_LARGE:
+                self._commit_halves(units)
+                return
+            context.findings.has_new_schema |= result.status is CommitStatus.SCHEMA_CHANGED
+            for at, refusal in result.refusals.items():
+                self._on_refusal(documents[at][-1], refusal)
+            if not (failed := [*result.changed, *result.refusals]):
+                break
+            for at in failed:
+                self.is_postponed[staged.source[documents[at][0]]] = True
+        for unit in units:
+            self._postpone(unit)
+
+    def _commit_halves(self, units: list[Unit]) -> None:
+        if len(units) == 1:
+            document = self._staged.describe(units[0].writes[0])
+            raise Indivisible(f"the writes that go with {document} are too large with their cascades and unique values")
+        self._commit(units[: len(units) // 2])
+        self._commit(units[len(units) // 2 :])
+
+    def _record(self, documents: Sequence[Sequence[int]], versions: Sequence[int]) -> None:
+        self.documents += len(documents)
+        for writes, version in zip(documents, versions, strict=True):
+            self.writes += len(writes)
+            for write in writes:
+                self._context.revisions.versions[self._staged.first_revision + write] = version
+
+    def _operations(self, documents: Sequence[Sequence[int]]) -> list[Operation]:
+        """Return the net writes. That an earlier part has cleared references in a removed document is no conflict."""
+        staged, cleared = self._staged, self._schedule.cleared
+        operations = list(map(staged.operation, documents))
+        for number, collection in enumerate(self._context.collections if cleared else ()):
+            found = {
+                at: one for at, (one, *_) in enumerate(documents) if one in cleared and staged.collection[one] == number
+            }
+            current = self._context.store.fetch(collection, [operations[at].uuid for at in found]) if found else ()
+            for (at, write), stored in zip(found.items(), current, strict=True):
+                before = staged.writes[write].before
+                if stored and before and _is_only_cleared(_decode(before), _decode(stored), cleared[write]):
+                    operations[at] = replace(operations[at], version=values.version_of(stored))
+        return operations
+
+
+def _decode(stored: bytes) -> Document:
+    return decode_document(values.document_of(stored))
+
+
+def _is_only_cleared(before: Document, current: Document, fields: Fields) -> bool:
+    for path in [field.split(".") for field in fields]:
+        if value_at(current, path) is None:
+            value_at(before, path[:-1]).pop(path[-1], None)
+    return before == current

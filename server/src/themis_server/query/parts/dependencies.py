@@ -1,0 +1,335 @@
+"""Predicts what constraints make of staged writes: the order in which they can commit, and which ones violate them.
+
+    a write that ...                            commits with or after the write that ...
+    refers to a new parent                      inserts the parent
+    takes a unique value                        releases it
+    removes a parent                            removes or changes each child, also through cascades
+
+As in one transaction, only a document's net change counts. It is attributed to the last write that takes part in it.
+"""
+
+from __future__ import annotations
+
+from array import array
+from collections.abc import Container, Iterable, Iterator, Sequence
+from itertools import groupby, islice, pairwise
+from typing import Final, NamedTuple
+
+import msgspec
+
+from themis_server.query.constraints import Child, Document, Fields, Requirements, signature
+from themis_server.query.errors import Number
+from themis_server.query.parts.compact import ABSENT, Adjacency, KeyTable
+from themis_server.query.parts.staging import StagingArea, decode_document
+from themis_server.query.planner.source_rows import Indivisible
+from themis_server.query.store import Refusal
+from themis_server.storage import values
+
+INSPECTED_MAX: Final = 500
+"""Documents in one request to the store."""
+_KEY_BYTES: Final = 20
+_REMOVAL: Final[Fields] = ()
+"""Stands for the constraint that a removal violates."""
+_encode: Final = msgspec.json.Encoder().encode
+
+
+class Violation(NamedTuple):
+    """A write that violates a constraint, perhaps together with a `rival` write."""
+
+    write: int
+    fields: Fields
+    rival: int = ABSENT
+    is_duplicate: bool = False
+
+
+class Dependencies:
+    """The analysis of one evaluation."""
+
+    def __init__(self, staged: StagingArea) -> None:
+        """Inspect the writes through the store."""
+        self._staged = staged
+        self._context = context = staged.context
+        self._numbers = {one.id.to_bytes(4): number for number, one in enumerate(context.collections) if one.id > 0}
+        self.later, self.earlier = array("i"), array("i")
+        """Pairs of writes."""
+        self._reasons: list[Fields | None] = []
+        """For each pair, what the later write violates if the earlier is skipped."""
+        self.cleared: list[tuple[int, int, Fields]] = []
+        """Removals of a parent, and of a child in which it would set fields to null."""
+        self.blocked: set[int] = set()
+        """Writes that need another evaluation, such as a removal whose child has changed since it was read."""
+        self.cascaded_writes, self.cascaded_bytes = array("i", [0]) * len(staged), array("i", [0]) * len(staged)
+        self.oversized: Indivisible | None = None
+        self._violations: dict[int, Violation] = {}
+        self._decisive: dict[int, int] = {}
+        """For a document's last write, the one to which its change is attributed, if they differ."""
+        self._uncertain = set(staged.contested)
+        """Writes whose document would not simply stay as it is if they were skipped."""
+        self._fields = {fields: fields for constraints in context.constraints for fields in constraints.fields}
+        self._cascaded, self._released, self._claimed = [KeyTable(_KEY_BYTES) for _ in range(3)]
+        self._duplicates: dict[bytes, list[Violation]] = {}
+        """For a unique value that several writes take, the violation that each would be."""
+        changed = [self._changed(number) for number in range(len(context.collections))]
+        self._follow_cascades(changed)
+        for number, writes in enumerate(changed):
+            self._inspect(number, writes)
+
+    def _order(self, later: int, earlier: int, reason: Fields | None = None) -> None:
+        if later != earlier:
+            self.later.append(later)
+            self.earlier.append(earlier)
+            self._reasons.append(reason and self._fields.get(reason, reason))
+
+    def _violate(self, write: int, fields: Fields, rival: int = ABSENT, *, is_duplicate: bool = False) -> None:
+        self._violations.setdefault(write, Violation(write, fields, rival, is_duplicate))
+
+    def _last_write(self, key: bytes) -> int:
+        number = self._numbers.get(key[:4])
+        return ABSENT if number is None else self._staged.latest[number].get(key[4:])
+
+    def _before(self, write: int) -> Document | None:
+        stored = self._staged.writes[self._staged.history(write)[0]].before
+        return None if stored is None else decode_document(values.document_of(stored))
+
+    def _after(self, write: int) -> Document | None:
+        document = self._staged.writes[write].document
+        return None if document is None else decode_document(document)
+
+    def _changed(self, collection: int) -> array[int]:
+        """Return a write for each document whose existence or constrained values may change."""
+        staged, constraints, changed = self._staged, self._context.constraints[collection], array("i")
+        fields = tuple([field for some in constraints.fields for field in some])
+        for last in staged.latest[collection].values if constraints.exist else ():
+            if staged.previous[last] == ABSENT:
+                changed.append(last)
+                continue
+            writes = staged.history(last)
+            states = [
+                signature(self._before(writes[0]), fields),
+                *[signature(self._after(one), fields) for one in writes],
+            ]
+            if changing := [write for write, (old, new) in zip(writes, pairwise(states), strict=True) if old != new]:
+                changed.append(changing[-1])
+                self._decisive[last] = changing[-1]
+                self._order(changing[0], changing[-1])  # the states in between need not be valid
+                if len(changing) > 1 or not staged.contested.isdisjoint(writes):
+                    self._uncertain.add(changing[-1])
+        return changed
+
+    # Removing parents
+
+    def _follow_cascades(self, changed: Sequence[Sequence[int]]) -> None:
+        staged, context = self._staged, self._context
+        restricting: list[tuple[int, bytes]] = []
+        for prefix, number in self._numbers.items():
+            constraints = context.constraints[number]
+            removals = (write for write in changed[number] if constraints.is_parent and not staged.size[write])
+            while level := {prefix + staged.writes[one].change.uuid: one for one in islice(removals, INSPECTED_MAX)}:
+                for _ in range(constraints.cascade_depth_max + 1):
+                    if not (level := self._next_level(level, restricting)):
+                        break
+                else:
+                    self._oversize(
+                        next(iter(level.values())), f"through more than {constraints.cascade_depth_max} levels"
+                    )
+                if self.oversized is not None:
+                    return
+        for removal, child in restricting:
+            if (other := self._cascaded.get(child)) == ABSENT:
+                self._violate(removal, _REMOVAL)
+            else:
+                self._order(removal, other)
+
+    def _oversize(self, removal: int, extent: str) -> None:
+        self.oversized = Indivisible(f"the removal of {self._staged.describe(removal)} cascades {extent}")
+
+    def _next_level(self, level: dict[bytes, int], restricting: list[tuple[int, bytes]]) -> dict[bytes, int]:
+        """Given removed documents, each with the write that causes that, return those that go with them."""
+        context, parents, below = self._context, iter(level), dict[bytes, int]()
+        while some := list(islice(parents, INSPECTED_MAX)):
+            for child in context.store.children(some, [one.id for one in context.collections]):
+                removal = level[child.parent]
+                if self._is_detached(child, removal):
+                    continue
+                if child.on_delete == "restrict":
+                    restricting.append((removal, child.key))
+                elif child.on_delete == "set_null":
+                    self.cascaded_writes[removal] += 1
+                    self.cascaded_bytes[removal] = min(self.cascaded_bytes[removal] + child.size, 1 << 30)
+                elif (other := self._cascaded.put(child.key, removal, replaces=False)) == ABSENT:
+                    self.cascaded_writes[removal] += 1
+                    below[child.key] = removal
+                else:  # what lies below has been attributed to the other removal
+                    self._order(removal, other)
+                if self.cascaded_writes[removal] > context.limits.writes_max:
+                    self._oversize(removal, f"to more than {context.limits.writes_max:,} documents")
+                    return {}
+            context.on_progress(len(self._staged) + len(self._cascaded))
+        return below
+
+    def _is_detached(self, child: Child, removal: int) -> bool:
+        """Order a removal after the query's writes to a child; return whether they remove or move it."""
+        if (last := self._last_write(child.key)) == ABSENT:
+            is_stale = (self._numbers.get(child.key[:4]), child.key[4:]) in self._staged.stale
+            if is_stale:
+                self.blocked.add(removal)
+            return is_stale
+        if not self._staged.size[last]:
+            if child.on_delete == "set_null":
+                self.cleared.append((removal, last, child.fields))
+            else:
+                self._order(removal, last, _REMOVAL)
+            return True
+        is_moved = signature(self._before(last), child.fields) != signature(self._after(last), child.fields)
+        if is_moved:
+            self._order(removal, self._decisive.get(last, last), _REMOVAL if child.on_delete == "restrict" else None)
+        else:
+            self._order(removal, last)
+        return is_moved
+
+    # Unique values and new references
+
+    def _requirements(
+        self, collection: int, changes: Iterable[tuple[int, Document | None]]
+    ) -> Iterator[tuple[int, Requirements]]:
+        """Ask the store about writes, each given with the committed document."""
+        context, attributes = self._context, self._context.constraints[collection].attributes
+
+        def projected(document: Document | None) -> bytes | None:
+            return None if document is None else _encode({one: document[one] for one in attributes if one in document})
+
+        pairs = ((write, (projected(before), projected(self._after(write)))) for write, before in changes)
+        differing = ((write, pair) for write, pair in pairs if pair[0] != pair[1])
+        while attributes and (batch := dict(islice(differing, INSPECTED_MAX))):
+            found = context.store.requirements(context.collections[collection], list(batch.values()))
+            yield from zip(batch, found, strict=True)
+
+    def _inspect(self, collection: int, writes: Sequence[int]) -> None:
+        held: list[tuple[int, Fields, bytes]] = []
+        # An operation that removes takes no unique values, so it does not matter which ones it releases.
+        puts = ((write, self._before(write)) for write in writes if self._staged.size[write])
+        for write, needs in self._requirements(collection, puts):
+            for value in needs.released:
+                self._released.put(value, write)
+            for claim in needs.claims:
+                fields = self._fields.get(claim.fields, claim.fields)
+                if (first := self._claimed.put(claim.value, write, replaces=False)) != ABSENT:
+                    self._duplicates.setdefault(claim.value, [Violation(first, fields)]).append(
+                        Violation(write, fields)
+                    )
+                if claim.holder and (removal := self._cascaded.get(claim.holder)) != ABSENT:
+                    self._order(write, removal)
+                elif claim.holder:
+                    held.append((write, fields, claim.value))
+            for reference in needs.references:
+                self._refer(write, reference.fields, reference.parent, exists=reference.exists)
+        for write, fields, value in held:
+            if (releaser := self._released.get(value)) == ABSENT:
+                self._violate(write, fields, is_duplicate=True)
+            else:
+                self._order(write, releaser, fields)
+
+    def _refer(self, write: int, fields: Fields, parent: bytes, *, exists: bool) -> None:
+        last = self._last_write(parent)
+        if last != ABSENT and not self._staged.size[last]:
+            self._violate(write, fields, last)
+        elif exists and (removal := self._cascaded.get(parent)) != ABSENT:
+            self._violate(write, fields, removal)
+        elif not exists and last == ABSENT:
+            self._violate(write, fields)
+        elif not exists:
+            self._order(write, self._decisive.get(last, last), fields)
+
+    # Violations
+
+    def violations(self) -> list[Violation]:
+        """Return the violations if no write is skipped, in the order of the writes."""
+        found = list(self._violations.values())
+        for first, *others in map(sorted, self._duplicates.values()):
+            found += [other._replace(rival=first.write, is_duplicate=True) for other in others]
+        return sorted(found)
+
+    def refusal(self, violation: Violation) -> Refusal:
+        """Describe a violation, in less detail than a commit would."""
+        document, fields = self._staged.describe(violation.write), ", ".join(violation.fields)
+        if violation.is_duplicate:
+            detail = f"{document} would have the same {fields} as another document, which a unique index forbids"
+            return Refusal("unique_violation", detail, {"error_num": int(Number.UNIQUE_CONSTRAINT_VIOLATED)})
+        if fields:
+            detail = f"{document} refers by {fields} to a parent that would not exist"
+            return Refusal("foreign_key_violation", detail, {"child": document})
+        detail = f"{document} cannot be deleted: a document still refers to it, or to one that would go with it"
+        return Refusal("foreign_key_violation", detail, {"parent": document})
+
+    def prerequisites(self, violation: Violation) -> Iterator[int]:
+        """Yield the writes of a violation, and then all those that they depend on."""
+        earlier = Adjacency(len(self._staged), self.later, self.earlier)
+        queue = [write for write in (violation.write, violation.rival) if write != ABSENT]
+        seen = set(queue)
+        for write in queue:
+            yield write
+            queue += (new := set(earlier[write]) - seen)
+            seen |= new
+
+    def record_offenders(self, ignoring: Container[int]) -> bool:
+        """Tell the next evaluation which rows to skip in the collections with `ignoreErrors`; False if there are none.
+
+        Only the earliest operation is settled, since the rows that it skips do not reach the later ones.
+        """
+        staged, context = self._staged, self._context
+        if not (self._violations or self._duplicates) or not (offenders := self._offenders(ignoring)):
+            return False
+        number = min([staged.collection[write] for write in offenders])
+        offenders = {write: fields for write, fields in offenders.items() if staged.collection[write] == number}
+        offenders |= dict(self._earlier_offenders(number, offenders))
+        is_new = False
+        for write, fields in sorted(offenders.items()):
+            change = staged.writes[write].change
+            document = None if change.document is None else decode_document(change.document)
+            is_new |= context.findings.violations.add(context.collections[number].name, change.uuid, fields, document)
+        return is_new
+
+    def _offenders(self, ignoring: Container[int]) -> dict[int, Fields]:
+        """Return the violating writes, with those that fail if these are skipped. The first to take a value wins it."""
+        failed: dict[int, Fields] = {}
+        pairs = Adjacency(len(self._staged), self.earlier)
+
+        def fail(write: int, fields: Fields) -> list[int]:
+            queue, added = [(write, fields)], []
+            for one, reason in queue:
+                if one not in failed and self._staged.collection[one] in ignoring:
+                    failed[one] = reason
+                    added.append(one)
+                    if one not in self._uncertain:
+                        queue += [(self.later[at], why) for at in pairs[one] if (why := self._reasons[at]) is not None]
+            return added
+
+        for violation in sorted(self._violations.values(), key=lambda one: one.rival != ABSENT):
+            if violation.rival not in failed:
+                fail(violation.write, violation.fields)
+        if not self._uncertain.isdisjoint(failed):  # who competes for a value is known only after another evaluation
+            return failed
+        winners: dict[bytes, int] = {}
+        losses: list[tuple[int, list[int]]] = []
+        claims = sorted([(one.write, one.fields, value) for value, some in self._duplicates.items() for one in some])
+        for write, group in groupby(claims, lambda claim: claim[0]):
+            wanted = {value: fields for _, fields, value in group}
+            lost = next((value for value in wanted if value in winners and winners[value] not in failed), None)
+            if lost is not None:
+                losses.append((winners[lost], fail(write, wanted[lost])))
+            elif write not in failed:
+                winners |= dict.fromkeys(wanted, write)
+        void = {write for winner, writes in losses if winner in failed and winner not in writes for write in writes}
+        return {write: fields for write, fields in failed.items() if write not in void} or failed
+
+    def _earlier_offenders(self, collection: int, offenders: dict[int, Fields]) -> Iterator[tuple[int, Fields]]:
+        """Yield the offenders among the earlier writes to the same documents, which saves an evaluation for each."""
+        histories = (self._staged.history(write) for write in offenders if write in self._uncertain)
+        changes = ((one, before) for some in histories for before in [self._before(some[0])] for one in some[:-1])
+        for write, needs in self._requirements(collection, changes):
+            for claim in needs.claims:
+                if claim.holder and self._released.get(claim.value) == self._cascaded.get(claim.holder) == ABSENT:
+                    yield write, claim.fields
+            for reference in needs.references:
+                if not reference.exists and self._last_write(reference.parent) == ABSENT:
+                    yield write, reference.fields

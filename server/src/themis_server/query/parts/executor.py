@@ -1,0 +1,377 @@
+"""Executes a write query in parts: stage all its writes, check them, order them, and commit them.
+
+Errors of the query itself, violations of constraints and source rows that are too large all show before the first
+commit. Only conflicts with other writers come later; their source rows are evaluated again, one part at a time.
+"""
+
+from __future__ import annotations
+
+import time
+from collections import deque
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import suppress
+from functools import partial
+from typing import Any, Final, NamedTuple
+
+import msgspec
+
+from themis_server.query.atomic_executor import encode_rows, row_too_large
+from themis_server.query.constraints import signature
+from themis_server.query.errors import QueryError, RefusedWriteError
+from themis_server.query.execution.row_buffer import RowBuffer
+from themis_server.query.execution.tracking_store import ContentionError, TrackingStore
+from themis_server.query.execution.write_buffer import Findings, NotAtomic, WriteId
+from themis_server.query.execution.write_log import WriteLog
+from themis_server.query.execution.writer import Conflict
+from themis_server.query.parts.committer import Committer, PostponedPart
+from themis_server.query.parts.dependencies import Dependencies, Violation
+from themis_server.query.parts.schedule import Schedule
+from themis_server.query.parts.sources import SourceRows, diverged
+from themis_server.query.parts.staging import (
+    PLACEHOLDER_PREFIXES,
+    BeforeImages,
+    Revisions,
+    StagingArea,
+    StagingContext,
+    decode_document,
+)
+from themis_server.query.planner.source_rows import Indivisible, TrackedPlan, track_source_rows
+from themis_server.query.planner.steps import Block
+from themis_server.query.planner.write_analysis import fans_out, may_set, modifications, only_adds, written_once
+from themis_server.query.run import Run
+from themis_server.query.store import CommitStatus, Operation, Refusal, TransactionLimits, WritingStore
+
+_PROGRESS_STEP: Final = 1000
+
+Compiler = Callable[[Block], Callable[[], Iterator[Any]]]
+"""Given a variant of the query's plan, returns a function that evaluates it from the start."""
+
+
+def too_large_for_parts(problem: str, limits: TransactionLimits) -> RefusedWriteError:
+    """Return the error for a query whose writes cannot be divided safely."""
+    detail = (
+        f"the query exceeds one transaction ({limits.writes_max:,} documents, {limits.bytes_max:,} bytes) and cannot "
+        f"write in parts: {problem}; nothing was written, so write fewer documents at a time, children before parents"
+    )
+    return RefusedWriteError(Refusal("transaction_too_large", detail, {"limit": limits.writes_max}))
+
+
+class _Evaluation(NamedTuple):
+    staged: StagingArea
+    dependencies: Dependencies
+    rows: RowBuffer
+    """As JSON, with placeholders for revisions."""
+    took_s: float
+
+
+class _ResultRows:
+    """Rows with their committed revisions. They can be read several times."""
+
+    def __init__(self, rows: RowBuffer, revisions: Revisions) -> None:
+        self._rows = rows
+        self._revisions = revisions
+
+    def __iter__(self) -> Iterator[msgspec.Raw]:
+        return map(msgspec.Raw, map(self._revisions.resolve, self._rows))
+
+
+class PartsExecutor:
+    """Stages the writes of one query."""
+
+    def __init__(self, run: Run, store: WritingStore, block: Block, compiler: Compiler, findings: Findings) -> None:
+        """`block` is the optimized plan. The store must have transactions."""
+        assert store.transaction_limits is not None
+        self._run = run
+        self._store = store
+        self._block = block
+        self._compiler = compiler
+        self._changes = changes = list(modifications(block))
+        self._ignoring = {number for number, change in enumerate(changes) if change.options.ignore_errors}
+        collections = [change.collection for change in changes]
+        revisions = Revisions(run.key_random.choice(PLACEHOLDER_PREFIXES))
+        self._context = StagingContext(
+            store,
+            store.transaction_limits,
+            collections,
+            store.constraints(collections),
+            findings,
+            revisions,
+            run.spill,
+            _Progress(store).report,
+        )
+        self._refused: dict[WriteId, Refusal] = {}
+        self._suspects: set[bytes | None] = set()
+        self.written = 0
+        """How many documents are committed."""
+        self._begin(None)
+
+    def _begin(self, plan: TrackedPlan | None) -> None:
+        """Start from scratch with a variant of the plan; None: without source rows."""
+        self._program = self._compiler(self._block if plan is None else plan.block)
+        self._sources = None if plan is None else SourceRows(self._run, plan.segments, self._context.findings.key_seed)
+        self._rewound = {name: BeforeImages() for name in (() if plan is None else plan.rewound)}
+        self._round = 0
+        self._executed = self._ignored = 0
+
+    # Choosing how to write
+
+    def is_needed(self) -> bool:
+        """Whether writing each document as it comes could give another result, or divide a source row."""
+        return self._has_dependencies() or fans_out(self._block)
+
+    def _has_dependencies(self) -> bool:
+        change, constraints = self._changes[0], self._context.constraints[0]
+        if len(self._changes) > 1:
+            return True
+        if change.kind == "remove":
+            return constraints.is_parent
+        inserts_parents = change.kind in ("insert", "upsert") and constraints.is_recursive
+        return inserts_parents or may_set(change, constraints.attributes)
+
+    def _can_do_without(self) -> bool:
+        """Whether writing each document as it comes could at worst fail, and not give another result."""
+        change, constraints = self._changes[0], self._context.constraints[0]
+        may_differ = change.options.ignore_errors or (change.kind == "remove" and constraints.is_recursive)
+        return len(self._changes) == 1 and not fans_out(self._block) and not may_differ
+
+    def execute(self, before_commit: Callable[[], None]) -> Iterable[Any] | None:
+        """Commit the query and return its rows; None if nothing was written, and it need not be staged after all.
+
+        Raises:
+            QueryError: `written` tells how far it got.
+            NotAtomic: it stores new revisions, and nothing was written.
+        """
+        try:
+            return self._execute_coarsest(before_commit)
+        except Indivisible as problem:
+            raise too_large_for_parts(str(problem), self._context.limits) from None
+        except NotAtomic:
+            if self.written:
+                raise diverged() from None
+            raise
+        except MemoryError:
+            if self._context.revisions.versions or not self._can_do_without():
+                raise
+            return None
+        finally:
+            self._run.store, self._sources = self._store, None
+
+    def _execute_coarsest(self, before_commit: Callable[[], None]) -> Iterable[Any] | None:
+        """Use the largest source rows that fit. They are given up only where no data can get lost between writes."""
+        is_lossless = len(self._changes) == 1 or all(map(only_adds, self._changes))
+        tried = None
+        for is_fine in (False, True):
+            try:
+                plan = track_source_rows(self._block, is_fine=is_fine)
+                if plan != tried:
+                    tried = plan
+                    return self._execute(plan, before_commit)
+            except Indivisible as error:
+                if self.written:
+                    raise
+                problem = str(error)
+            if not self._has_dependencies():
+                return None
+        if not is_lossless:
+            raise Indivisible(problem)
+        return self._execute(None, before_commit)
+
+    def find_offenders(self) -> bool:
+        """Evaluate the query once, for the rows that `ignoreErrors` must skip; return whether it found new ones."""
+        self._begin(None)
+        return self._evaluate(may_store_revisions=True).dependencies.record_offenders(self._ignoring)
+
+    def dry_run(self) -> None:
+        """Raise the error that the query would end with, and find the rows that `ignoreErrors` must skip."""
+        self._begin(None)
+        oversized = self._stage(None, may_store_revisions=True).dependencies.oversized
+        if oversized is not None:
+            raise too_large_for_parts(str(oversized), self._context.limits)
+
+    # Evaluating
+
+    def _evaluate(self, *, may_store_revisions: bool) -> _Evaluation:
+        run, context, sources, began_s = self._run, self._context, self._sources, time.monotonic()
+        staged = StagingArea(context, self._rewound, may_store_revisions=may_store_revisions)
+        log = WriteLog(self._store, None, retains=False, independent=None)
+        names, key_seed = [one.name for one in context.collections], context.findings.key_seed + self._round
+        store = TrackingStore(
+            self._store, names, log, None, staged, violations=context.findings.violations, key_seed=key_seed
+        )
+        store.sources, store.written_once = sources, written_once(self._block)
+        run.store, run.on_key_reads = store, None
+        if sources is not None:
+            sources.begin_evaluation()
+        try:
+            rows = RowBuffer(run).extend(map(self._encode, self._program()))
+        except QueryError:
+            if staged.stale:  # the error may be an effect of the outdated reads
+                raise Conflict from None
+            raise
+        finally:
+            run.store = self._store
+            run.clear_shared()
+        if sources is not None:
+            sources.end_evaluation()
+        return _Evaluation(staged, Dependencies(staged), rows, time.monotonic() - began_s)
+
+    def _encode(self, row: Any) -> bytes:
+        json, limit = encode_rows(row), self._context.limits.row_bytes_max
+        if len(json) > limit:
+            raise row_too_large(len(json), limit)
+        return json
+
+    def _stage(self, lock: Callable[[], None] | None, *, may_store_revisions: bool = False) -> _Evaluation:
+        """Evaluate until no write that may be committed violates a constraint."""
+        while True:
+            if lock is not None:
+                lock()
+            with suppress(Conflict):
+                evaluation = self._evaluate(may_store_revisions=may_store_revisions)
+                if not evaluation.dependencies.record_offenders(self._ignoring):
+                    self._check(evaluation)
+                    return evaluation
+                del evaluation
+            self._back_off()
+
+    def _back_off(self) -> None:
+        if not self._store.back_off():
+            raise ContentionError
+
+    def _check(self, evaluation: _Evaluation) -> None:
+        """Raise the error of the first violation.
+
+        An UPSERT may have missed a concurrent insert, so its violation counts only if it recurs on newer data.
+        """
+        staged, dependencies, suspects = evaluation.staged, evaluation.dependencies, set[bytes | None]()
+        for violation in dependencies.violations() if dependencies.oversized is None else ():
+            if (number := staged.collection[violation.write]) in self._ignoring:
+                continue
+            if self._changes[number].kind == "upsert":
+                value = signature(
+                    decode_document(staged.writes[violation.write].change.document or b""), violation.fields
+                )
+                if value not in self._suspects:
+                    suspects.add(value)
+                    dependencies.blocked.add(violation.write)
+                    continue
+            self._confirm(evaluation, violation)
+            break
+        is_first = bool(suspects) and not self._suspects
+        self._suspects |= suspects
+        if is_first:
+            raise Conflict
+
+    def _confirm(self, evaluation: _Evaluation, violation: Violation) -> None:
+        """Raise the error that a commit gives for a violation, unless it was predicted wrongly."""
+        staged, limits = evaluation.staged, self._context.limits
+        by_first: dict[int, Operation] = {}
+        size, is_complete = 0, True
+        for write in evaluation.dependencies.prerequisites(violation):
+            size += staged.size[write]
+            if len(by_first) == limits.writes_max or size > limits.bytes_max:
+                is_complete = False
+                break
+            history = staged.history(write)
+            by_first.setdefault(history[0], staged.operation(history))
+        order = sorted(by_first)
+        result = self._store.commit_part(self._context.collections, [by_first[one] for one in order], is_dry_run=True)
+        if result.status is CommitStatus.CONFLICT:
+            raise Conflict
+        for at, refusal in result.refusals.items():
+            if is_complete or order[at] == next(iter(by_first)):
+                raise RefusedWriteError(refusal)
+        if result.status in (CommitStatus.REFUSED, CommitStatus.TOO_LARGE):  # too much depends on it for a dry run
+            raise RefusedWriteError(evaluation.dependencies.refusal(violation))
+
+    # Committing
+
+    def _execute(self, plan: TrackedPlan | None, before_commit: Callable[[], None]) -> Iterable[Any]:
+        self._begin(plan)
+        run, queue, lock = self._run, deque[PostponedPart](), None
+        warnings = run.warnings[:0], 0
+        while True:
+            evaluation = self._stage(lock)
+            warnings = max(warnings, (run.warnings, run.warning_count), key=lambda pair: pair[1])
+            postponed = self._commit(evaluation, before_commit)
+            if lock is not None:
+                self._store.lock_documents((), (), 0)
+            if postponed is not None and not postponed and not queue:
+                run.stats.writes_executed, run.stats.writes_ignored = self._executed, self._ignored
+                run.warnings, run.warning_count = warnings
+                return _ResultRows(evaluation.rows, self._context.revisions)
+            took_s = evaluation.took_s
+            del evaluation
+            self._back_off()
+            if postponed is None or plan is None or not plan.can_resume:
+                if self.written:
+                    raise diverged()
+                self._begin(plan)
+                continue
+            assert self._sources is not None
+            queue.extendleft(reversed(postponed))
+            part = queue.popleft()
+            self._sources.next_round(
+                (one for some in postponed for one in some.sources), part.sources, is_last=not queue
+            )
+            if lock is not None or (self._round and postponed):  # conflicts recur
+                lock = partial(self._store.lock_documents, self._context.collections, part.keys(), took_s)
+            self._round += 1
+
+    def _commit(self, evaluation: _Evaluation, before_commit: Callable[[], None]) -> list[PostponedPart] | None:
+        """Commit an evaluation, and return what is left of it; None if it must be repeated entirely."""
+        staged, dependencies, sources = evaluation.staged, evaluation.dependencies, self._sources
+        schedule = Schedule(staged, dependencies, sources)
+        outdated = [source for some in staged.stale.values() for source in some]
+        outdated += [staged.source[write] for write in dependencies.blocked]
+        if outdated and sources is None:
+            return None
+        before_commit()
+        committer = Committer(staged, schedule, sources, partial(self._on_refusal, staged))
+        try:
+            postponed = committer.commit(outdated)
+        finally:
+            self.written += committer.documents
+        self._executed += committer.writes
+        if sources is None:
+            self._ignored = self._run.stats.writes_ignored
+        else:
+            self._ignored += sum(not committer.is_postponed[source] for source in sources.skipped)
+        if postponed or self._round:
+            self._retain_before_images(staged, committer.is_postponed)
+        return postponed
+
+    def _on_refusal(self, staged: StagingArea, write: int, refusal: Refusal) -> None:
+        """A violation that was not predicted is due to another writer, unless it recurs."""
+        collection, change = self._context.collections[staged.collection[write]], staged.writes[write].change
+        write_id = (collection.namespace, collection.name, change.uuid), hash(change.document)
+        if self._refused.get(write_id) == refusal:
+            self._context.findings.refuse(write_id, change.document, refusal)
+        self._refused[write_id] = refusal
+
+    def _retain_before_images(self, staged: StagingArea, is_postponed: bytearray) -> None:
+        for number, collection in enumerate(self._context.collections):
+            if (before := self._rewound.get(collection.name)) is None:
+                continue
+            unfinished = [uuid for other, uuid in staged.stale if other == number]
+            for last in staged.latest[number].values:
+                first = staged.history(last)[0]
+                write = staged.writes[first]
+                if not is_postponed[staged.source[first]]:
+                    before.retain(write)
+                if is_postponed[staged.source[last]]:
+                    unfinished.append(write.change.uuid)
+            before.exclude(unfinished)
+
+
+class _Progress:
+    """Earns the query time for staged writes, once however often it is evaluated."""
+
+    def __init__(self, store: WritingStore) -> None:
+        self._store = store
+        self._reported = 0
+
+    def report(self, writes: int) -> None:
+        if writes >= self._reported + _PROGRESS_STEP:
+            self._store.extend_time_limit(writes - self._reported)
+            self._reported = writes

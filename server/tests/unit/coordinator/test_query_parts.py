@@ -1,0 +1,398 @@
+"""Queries that exceed one transaction, through the real gateway: their result must not depend on their size."""
+
+import asyncio
+from collections import Counter
+from contextlib import asynccontextmanager
+from itertools import count
+from random import Random
+
+import pytest
+
+from server.tests.unit.coordinator.database import Database, is_commit
+from server.tests.unit.gateway.references import CASCADE, RESTRICT, SET_NULL, foreign_key
+from server.tests.unit.inprocess import InProcess
+from server.tests.unit.query.helpers import tight_space
+from themis_server.gateway.foreign_keys import violations
+from themis_server.gateway.transactions import transaction
+from themis_server.query.errors import Number, QueryError, RefusedWriteError, UnsupportedError
+from themis_server.query.parts import staging
+from themis_server.worker.channel import RequestError
+from themis_server.worker.messages import Fetch
+from themis_server.worker.write_messages import LockDocuments
+from tools.matrices import sample
+
+FEW, ALL = 6, 10_000
+SIZES = pytest.mark.parametrize("writes_max", [FEW, ALL])
+IGNORE = "OPTIONS {ignoreErrors: true}"
+JOBS = 14
+
+
+@asynccontextmanager
+async def database(on_delete=None):
+    """Jobs j1, j2, ... with a unique `n`; with `on_delete`, they form a binary tree by `up`."""
+    async with InProcess() as node:
+        db = Database(node)
+        await db.unique("jobs", "n")
+        await db.unique("done", "n")
+        if on_delete is not None:
+            await db.define("jobs", foreign_key("up", "jobs", on_delete))
+        jobs = {f"jobs/j{n}": {"n": n, "up": f"j{n // 2}" if n > 1 else None} for n in range(1, JOBS + 1)}
+        await db.transact(jobs | {"totals/all": {"n": 0}})
+        yield db
+
+
+MOVES = [
+    "FOR j IN jobs REMOVE j IN jobs INSERT OLD INTO done RETURN NEW.n",
+    "FOR j IN jobs SORT j.n INSERT j INTO done REMOVE j IN jobs RETURN OLD.n",
+    "FOR j IN jobs LET old = (REMOVE j IN jobs RETURN OLD) RETURN (INSERT old[0] INTO done RETURN NEW.n)[0]",
+    "FOR j IN (FOR x IN jobs REMOVE x IN jobs RETURN UNSET(OLD, '_id')) INSERT j INTO done RETURN j.n",
+    "LET gone = (FOR j IN jobs REMOVE j IN jobs RETURN [OLD]) FOR g IN gone INSERT g[0] INTO done RETURN NEW.n",
+    "LET s = (FOR j IN jobs RETURN j) LET a = (FOR j IN s REMOVE j IN jobs) FOR j IN s INSERT j INTO done RETURN j.n",
+    "LET a = (FOR j IN jobs INSERT j INTO done) FOR j IN jobs REMOVE j IN jobs RETURN j.n",
+    "FOR k IN (FOR j IN jobs RETURN j._key) REMOVE k IN jobs SORT OLD.n DESC INSERT OLD INTO done RETURN NEW.n",
+    "FOR r IN [0, 1] FOR j IN jobs FILTER j.n % 2 == r REMOVE j IN jobs INSERT OLD INTO done RETURN j.n",
+    "FOR j IN jobs SORT j.n LIMIT 99 REMOVE j IN jobs INSERT MD5(OLD) && OLD INTO done RETURN j.n",
+    "FOR j IN jobs COLLECT k = FLOOR(j.n / 2) INTO g FOR x IN g REMOVE x.j IN jobs INSERT OLD INTO done RETURN NEW.n",
+    "FOR j IN jobs REMOVE j IN jobs COLLECT k = FLOOR(j.n / 2) INTO g = j FOR x IN g INSERT x INTO done RETURN x.n",
+    "INSERT {} INTO runs LET run = NEW._key FOR j IN jobs REMOVE j IN jobs INSERT j INTO done RETURN run && j.n",
+]
+
+
+@pytest.mark.parametrize(
+    ("text", "on_delete"), sample([(t, one) for one in (CASCADE, SET_NULL, RESTRICT) for t in MOVES])
+)
+async def test_a_moved_row_is_in_one_collection_after_every_commit(text, on_delete):
+    async with database(on_delete) as db:
+        jobs = await db.rows("jobs")
+
+        async def check(request):
+            if is_commit(request):
+                assert sorted([*await db.rows("jobs"), *await db.rows("done")]) == sorted(jobs)
+
+        output = await db.query(text, writes_max=FEW, on_request=check)
+        assert output.execution.stats.writes_in_parts
+        assert sorted(output.rows) == list(range(1, JOBS + 1))
+        assert (await db.rows("jobs"), await db.rows("done")) == ({}, jobs)
+
+
+@pytest.mark.parametrize("text", sample(MOVES))
+async def test_a_move_with_one_violation_writes_nothing(text):
+    async with database() as db:
+        await db.put("done/earlier", n=9)
+        before = await db.contents()
+        with pytest.raises(RefusedWriteError, match="done/earlier already has n = 9"):
+            await db.query(text, writes_max=FEW)
+        assert await db.contents() == before
+
+
+@pytest.mark.parametrize(("text", "seed"), sample([(text, seed) for seed in range(3) for text in MOVES]))
+async def test_a_move_loses_no_concurrent_write(text, seed):
+    random, is_locked, budget = Random(seed), False, iter(range(9))
+    async with database(CASCADE) as db:
+        expected = await db.rows("jobs")
+
+        async def interfere(request):
+            nonlocal is_locked
+            is_locked = bool(request.keys) if isinstance(request, LockDocuments) else is_locked
+            is_due = is_commit(request) or (isinstance(request, Fetch) and random.random() < 0.2)
+            if is_due and not is_locked and (left := await db.rows("jobs")) and (mark := next(budget, None)):
+                key = random.choice(sorted(left))
+                if random.random() < 0.3 and all(job["up"] != key for job in left.values()):
+                    await db.delete(f"jobs/{key}")
+                    del expected[key]
+                else:
+                    await db.patch(f"jobs/{key}", mark=mark)
+                    expected[key]["mark"] = mark
+
+        output = await db.query(text, writes_max=FEW, on_request=interfere)
+        assert (await db.rows("jobs"), await db.rows("done")) == ({}, expected)
+        assert sorted(output.rows) == sorted(job["n"] for job in expected.values())
+        assert output.execution.stats.writes_executed == 2 * len(expected) + ("runs" in text)
+
+
+@pytest.mark.parametrize(
+    "text",
+    sample(
+        [
+            "FOR j IN jobs REMOVE j IN jobs RETURN OLD.n",
+            "FOR j IN jobs UPDATE j WITH {n: j.n + 1} IN jobs RETURN NEW.n",
+            "FOR j IN jobs UPDATE j WITH {n: 15 - j.n} IN jobs",
+            "FOR n IN 20..40 INSERT {_key: CONCAT('j', n), up: CONCAT('j', n % 40 + 1)} INTO jobs",
+            "FOR n IN 20..40 INSERT {_key: CONCAT('j', n), up: CONCAT('j', n + 1)} INTO jobs",
+            "FOR j IN jobs UPDATE j WITH {n: MIN([j.n + 1, 14])} IN jobs",
+            "FOR j IN jobs REMOVE j IN jobs UPSERT {_key: 'all'} INSERT {} UPDATE {n: OLD.n + j.n} IN totals",
+            "FOR j IN jobs REMOVE j IN jobs FOR t IN totals UPDATE t WITH {n: t.n + 1} IN totals RETURN NEW.n",
+            "FOR j IN jobs REMOVE j IN jobs COLLECT WITH COUNT INTO n INSERT {_key: 'a', n} INTO report RETURN n",
+            "LET a = (FOR j IN jobs REMOVE j IN jobs RETURN OLD) INSERT {_key: 'a', n: LENGTH(a)} INTO report",
+            "FOR j IN jobs UPDATE j WITH {a: 1} IN jobs LIMIT 3, 4 INSERT NEW INTO done RETURN j.n",
+            "FOR j IN jobs REMOVE j IN jobs INSERT OLD INTO done RETURN j.n == 5 ? FAIL() : 1",
+            "FOR j IN jobs REMOVE j IN jobs INSERT {_key: TO_STRING(j.n % 13)} INTO fresh",
+            "FOR a IN ['a', 'b'] INSERT {_key: a} INTO done FOR n IN 1..9 INSERT {_key: CONCAT(a, n)} INTO fresh",
+            "FOR a IN ['a', 'b'] FOR n IN 1..9 INSERT {_key: CONCAT(a, n)} INTO fresh",
+            "UPDATE 'all' WITH {n: 9} IN totals LET n = OLD.n FOR i IN 1..9 INSERT {_key: TO_STRING(n + i)} INTO done",
+            f"FOR j IN jobs INSERT {{_key: j._key, n: j.n % 9}} INTO done {IGNORE} UPDATE j WITH {{a: 1}} IN jobs",
+            "FOR j IN jobs LET n = LENGTH(done) LET a = (INSERT {_key: j._key, n} INTO done) UPDATE j WITH {} IN jobs",
+        ]
+    ),
+)
+async def test_parts_give_the_result_of_one_transaction(text, tmp_path, monkeypatch):
+    monkeypatch.setattr(staging, "_BLOCK_BYTES", 200)
+    monkeypatch.setattr(staging, "_MEMORY_SHARE", 4000)
+    results = []
+    for writes_max in (ALL, FEW):
+        async with database(None if "totals" in text else CASCADE) as db:
+            try:
+                output = await db.query(
+                    text, writes_max=writes_max, spill=tight_space(tmp_path), profile="a: 1" in text
+                )
+                outcome = output.rows, output.execution.stats.writes_executed, output.execution.stats.writes_ignored
+                assert output.execution.stats.writes_in_parts == (writes_max == FEW)
+            except QueryError as error:
+                outcome = error.number, error.detail
+            results.append((outcome, await db.contents()))
+    assert results[1] == results[0]
+
+
+@pytest.mark.parametrize(
+    ("text", "reason"),
+    [
+        ("LET a = (FOR j IN jobs REMOVE j IN jobs RETURN OLD) INSERT {ns: a[*].n} INTO done", "not row by row"),
+        ("FOR j IN jobs REMOVE j IN jobs COLLECT AGGREGATE n = SUM(j.n) INSERT {n} INTO done", "not row by row"),
+        ("FOR j IN jobs REMOVE j IN jobs FOR i IN 1..(j.n == 1 ? 9 : 1) INSERT {} INTO done", "one source row"),
+        ("FOR j IN jobs UPDATE j WITH {n: j.n % 14 + 1} IN jobs", "14 interdependent source rows"),
+        ("FOR k IN ['j14', 'j1'] REMOVE k IN jobs", "jobs/j1 cascades to more than 6"),
+    ],
+)
+async def test_a_query_that_cannot_be_divided_is_refused_before_it_writes(text, reason, monkeypatch):
+    async with database(CASCADE) as db:
+        monkeypatch.setattr(transaction, "WRITES_MAX", FEW)
+        before = await db.contents()
+        with pytest.raises(RefusedWriteError, match=reason) as raised:
+            await db.query(text, writes_max=FEW)
+        assert (raised.value.refusal.code, await db.contents()) == ("transaction_too_large", before)
+
+
+async def test_a_cascade_is_refused_only_beyond_its_depth(monkeypatch):
+    async with database(CASCADE) as db:
+        monkeypatch.setattr(violations, "CASCADE_DEPTH_MAX", 2)
+        with pytest.raises(RefusedWriteError, match="more than 2 levels"):
+            await db.query("FOR k IN ['j14', 'j1'] REMOVE k IN jobs")
+        assert len(await db.rows("jobs")) == JOBS
+        monkeypatch.setattr(transaction, "WRITES_MAX", 7)
+        await db.query("FOR k IN ['j2', 'j3'] REMOVE k IN jobs", writes_max=7)
+        assert list(await db.rows("jobs")) == ["j1"]
+
+
+async def test_a_ring_of_references_that_are_set_to_null_is_moved_as_it_was():
+    async with database(SET_NULL) as db:
+        await db.query("FOR j IN jobs UPDATE j WITH {up: CONCAT('j', j.n % 14 + 1)} IN jobs")
+        jobs = await db.rows("jobs")
+        await db.query(MOVES[0], writes_max=FEW)
+        assert (await db.rows("jobs"), await db.rows("done")) == ({}, jobs)
+
+
+async def test_a_cascade_waits_for_a_later_loop_over_its_children():
+    async with database() as db:
+        await db.define("notes", foreign_key("job", "jobs", CASCADE))
+        await db.query("FOR j IN jobs INSERT {_key: j._key, job: j._key} INTO notes")
+        notes = await db.rows("notes")
+        text = "LET a = (FOR j IN jobs REMOVE j IN jobs) FOR n IN notes REMOVE n IN notes INSERT OLD INTO done"
+        await db.query(text, writes_max=FEW)
+        assert (await db.rows("jobs"), await db.rows("done")) == ({}, notes)
+
+
+async def test_both_halves_of_a_transfer_commit_together():
+    async with database() as db:
+        sums = []
+
+        async def add_up(request):
+            if is_commit(request):
+                sums.append(sum(job.get("money", 0) for job in (await db.rows("jobs")).values()))
+
+        text = "FOR n IN 1..7 FOR x IN [[n, -n], [n + 7, n]] UPDATE CONCAT('j', x[0]) WITH {money: x[1]} IN jobs"
+        await db.query(text, writes_max=5, on_request=add_up)
+        assert sums == [0] * 4
+
+
+async def test_a_query_outlasts_a_busy_document_that_all_its_rows_write():
+    async with database() as db:
+        is_locked, added = False, count()
+
+        async def interfere(request):
+            nonlocal is_locked
+            is_locked = bool(request.keys) if isinstance(request, LockDocuments) else is_locked
+            if is_commit(request) and not is_locked:
+                await db.patch("totals/all", n=(await db.rows("totals"))["all"]["n"] + 1000)
+                next(added)
+
+        output = await db.query(
+            "LET sum = SUM(FOR j IN jobs RETURN j.n) LET run = UUID() FOR j IN jobs LET token = UUID() "
+            "REMOVE j IN jobs UPSERT {_key: 'all'} INSERT {} UPDATE {n: OLD.n + 1} IN totals "
+            "INSERT {sum, run, token} INTO done RETURN NEW",
+            writes_max=FEW,
+            on_request=interfere,
+        )
+        stored = (await db.query("FOR d IN done RETURN d")).rows
+        assert sorted(output.rows, key=str) == sorted(stored, key=str)
+        assert [len({row[name] for row in stored}) for name in ("sum", "run", "token")] == [1, 1, JOBS]
+        assert (await db.rows("totals"))["all"]["n"] == JOBS + 1000 * next(added)
+
+
+@pytest.mark.parametrize("order", ["", "SORT j.n"])
+async def test_two_queries_take_their_limits_of_different_rows(order):
+    async with database() as db:
+        text = f"FOR j IN jobs {order} LIMIT 7 REMOVE j IN jobs INSERT {{of: j.n}} INTO done RETURN j.n"
+        commits, taken = count(), []
+
+        async def overtake(request):
+            if is_commit(request) and next(commits) == 1:
+                taken.extend((await db.query(text.replace("7", "5"), writes_max=FEW, seed=1)).rows)
+
+        mine = (await db.query(text, writes_max=FEW, on_request=overtake)).rows
+        assert (len(mine), len({*mine, *taken}), len(await db.rows("done"))) == (7, 12, 12)
+
+
+async def test_concurrent_upserts_in_parts_all_count():
+    async with database() as db:
+        text = "FOR n IN 1..12 UPSERT {n} INSERT {n, hits: 1} REPLACE {n, hits: OLD.hits + 1} IN done"
+        await asyncio.gather(*[db.query(text, writes_max=FEW, seed=seed) for seed in range(3)])
+        assert Counter(row["hits"] for row in (await db.rows("done")).values()) == {3: 12}
+
+
+async def test_a_query_in_parts_writes_once_under_its_key():
+    async with database() as db:
+        text = "FOR j IN jobs UPDATE j WITH {} IN jobs INSERT {} INTO done RETURN NEW"
+        first, second = [await db.query(text, writes_max=FEW, idempotency_key="k", seed=seed) for seed in (1, 2)]
+        assert (second.rows, len(await db.rows("done"))) == (first.rows, JOBS)
+
+
+@SIZES
+async def test_a_query_that_stores_new_revisions_is_checked_first_and_moves_nothing(writes_max):
+    async with database() as db:
+        before, audit = (
+            await db.contents(),
+            "FOR j IN jobs UPDATE j WITH {a: 1} IN jobs INSERT {n: @, of: NEW} INTO done",
+        )
+        with pytest.raises(RefusedWriteError):
+            await db.query(audit.replace("@", "j.n % 13"), writes_max=writes_max)
+        with pytest.raises(UnsupportedError, match="moves data"):
+            await db.query(MOVES[0].replace("RETURN NEW.n", "INSERT {of: NEW} INTO log"), writes_max=writes_max)
+        assert await db.contents() == before
+        output = await db.query(audit.replace("@", "j.n"), writes_max=writes_max)
+        assert output.warnings == [Number.NOT_IMPLEMENTED]
+        assert (await db.query("FOR d IN done RETURN d.of == DOCUMENT(d.of._id)")).rows == [True] * JOBS
+
+
+# ignoreErrors
+
+
+@SIZES
+@pytest.mark.parametrize("seed", sample(range(3)))
+@pytest.mark.parametrize(
+    "write",
+    [
+        "UPDATE e IN jobs OPTIONS {",
+        "UPSERT {_key: e._key} INSERT e UPDATE e IN jobs OPTIONS {",
+        "INSERT e INTO jobs OPTIONS {overwriteMode: 'update', ",
+    ],
+)
+async def test_ignore_errors_applies_the_valid_rows_of_a_document(write, seed, writes_max):
+    random, edits, valid = Random(seed), [], []
+    async with database(RESTRICT) as db:
+        expected = await db.rows("jobs")
+        for at in range(60):
+            key = f"j{random.randint(4, 14 if write[:16] == 'UPDATE e IN jobs' else 18)}"
+            flaw = random.choice([{}, {}, {"n": random.randint(1, 3)}, {"up": f"none{at}"}, {"text": "x" * 1000}])
+            edits.append({"_key": key, f"e{at}": 1, **flaw})
+            if not flaw:
+                expected.setdefault(key, {})[f"e{at}"] = 1
+                valid.append(edits[-1])
+        output = await db.query(
+            f"FOR e IN @edits {write}ignoreErrors: true}} RETURN e", {"edits": edits}, writes_max=writes_max
+        )
+        assert (await db.rows("jobs"), output.rows) == (expected, valid)
+        assert output.execution.stats.writes_ignored == len(edits) - len(valid)
+
+
+@pytest.mark.parametrize("writes_max", [2, ALL])
+@pytest.mark.parametrize(
+    ("rows", "stored"),
+    [
+        ("a,20,b b,21,j1 c,1,j1", "ab"),  # a child before its parent is no error
+        ("a,20,none b,20,j1 c,20,j1", "b"),  # a skipped row takes no value
+        ("a,1,j1 b,20,a c,20,j1", "c"),
+        ("a,1,j1 a,20,j1 b,21,a c,22,b", "abc"),  # nor a key
+        ("a,20,d b,20,j1 c,21,j1 d,21,j1", "bc"),
+    ],
+)
+async def test_ignore_errors_skips_no_row_because_of_a_skipped_one(rows, stored, writes_max):
+    async with database(RESTRICT) as db:
+        text = f"FOR r IN @rows INSERT {{_key: r[0], n: TO_NUMBER(r[1]), up: r[2]}} INTO jobs {IGNORE} RETURN r[0]"
+        output = await db.query(text, {"rows": [row.split(",") for row in rows.split()]}, writes_max=writes_max)
+        assert output.rows == sorted(key for key in await db.rows("jobs") if len(key) == 1) == list(stored)
+
+
+@SIZES
+@pytest.mark.parametrize(
+    ("text", "ignored"),
+    [
+        ("FOR n IN 20..99 INSERT {_key: CONCAT('j', n), up: CONCAT('j', n - 1)} INTO jobs", 80),
+        ("FOR n IN 20..99 UPDATE 'j2' WITH {up: CONCAT('j', n)} IN jobs", 80),
+        ("FOR j IN jobs FILTER j.n < 14 UPDATE j WITH {n: j.n + 1} IN jobs", 13),
+        ("FOR j IN jobs FILTER j.n < 14 REMOVE j IN jobs", 3),
+        ("FOR i IN 1..30 UPSERT {tag: 1} INSERT {tag: 1, n: 1} UPDATE {} IN jobs", 30),
+        (
+            "FOR i IN 40..99 LET _key = CONCAT('j', FLOOR(i / 2)) "
+            "UPSERT {_key} INSERT {up: CONCAT('j', FLOOR(i / 2) - 1)} UPDATE {} IN jobs",
+            60,
+        ),
+    ],
+)
+async def test_ignore_errors_settles_a_chain_of_violations_in_few_evaluations(text, ignored, writes_max):
+    async with database(RESTRICT) as db:
+        requests = Counter()
+
+        async def tally(request):
+            requests[type(request).__name__] += 1
+
+        output = await db.query(f"{text} {IGNORE}", writes_max=writes_max, on_request=tally)
+        assert output.execution.stats.writes_ignored == ignored
+        assert requests["Refresh"] <= 4
+
+
+# Defaults and new collections
+
+
+@SIZES
+@pytest.mark.parametrize(
+    ("write", "expected"),
+    [
+        ("UPDATE n WITH {a: 1} IN notes", {}),
+        ("UPDATE n WITH {a: 1} IN notes INSERT NEW INTO done", {}),
+        ("UPSERT {_key: n._key} INSERT {} UPDATE {a: 1} IN notes", {}),
+        ("INSERT {_key: n._key, a: 1} INTO notes OPTIONS {overwriteMode: 'update'}", {}),
+        ("REPLACE n WITH {of: {}, a: 1} IN notes", {"job": "j1"}),
+    ],
+)
+async def test_only_a_new_document_gets_the_default_of_a_cleared_reference(write, expected, writes_max):
+    async with database() as db:
+        schema = {"properties": {"of": {"properties": {"job": {"type": "string", "default": "j1"}}}}}
+        await db.define("notes", foreign_key("of.job", "jobs", SET_NULL), schema=schema)
+        await db.query("FOR n IN 1..9 INSERT {of: {job: 'j2'}} INTO notes")
+        await db.delete("jobs/j2")
+        await db.query(f"FOR n IN notes {write}", writes_max=writes_max)
+        assert list((await db.rows("notes")).values()) == [{"of": expected, "a": 1}] * 9
+
+
+@pytest.mark.parametrize("document", ["{n: 1}", "{_key: 'j1'}", "{up: 'none'}", "{text: REPEAT('x', 1000)}"])
+async def test_a_failed_query_creates_no_collection(document):
+    async with database(RESTRICT) as db:
+        with pytest.raises((QueryError, RequestError)):
+            await db.query(f"INSERT {{}} INTO fresh INSERT {document} INTO jobs")
+        assert "fresh" not in await db.contents()
+
+
+async def test_a_batch_that_is_too_large_for_a_shard_is_written_all_the_same():
+    async with database() as db:
+        await db.query("FOR n IN 1..900 INSERT {text: REPEAT('x', 900)} INTO fresh")
+        assert (await db.query("RETURN LENGTH(fresh)")).rows == [900]
