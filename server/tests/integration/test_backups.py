@@ -288,6 +288,32 @@ def test_the_commands_of_the_guide(fleet: Fleet, admin: Admin, tmp_path: Path) -
         )
 
 
+def test_the_commands_of_the_guide_to_drops(fleet: Fleet, admin: Admin, tmp_path: Path) -> None:
+    folder, orders = tmp_path / "shop", f"{SHOP}/collections/orders"
+    guide = (ROOT / "docs/operate/restore-tenants.md").read_text().replace("/backups/", f"{tmp_path}/")
+    namespace, collection, dropped = map(shlex.split, re.findall(r"^    themis-admin backup (.*)", guide, re.MULTILINE))
+    node, repository = fleet.start(settings={**schedule_at(folder), "backup.interval_s": 3600}), repository_at(folder)
+
+    def drops() -> int:
+        return sum([len(repository.manifest(backup).drop_ids) for backup in repository.finished()])
+
+    with _client(node) as client:
+        send(client, "POST", f"{SHOP}/collections", {"name": "orders", "model": "document"})
+        for count, (path, command) in enumerate([(f"{SHOP}?force=true", namespace), (orders, collection)], 1):
+            put(client, "orders", f"o{count}", {})
+            before = datetime.now(UTC)
+            send(client, "DELETE", path)
+            wait_for(lambda count=count: drops() == count, "the backup of the drop", 60)
+            assert admin.json(node, *command)["collections"] == [{"collection": "shop/orders", "entities": count}]
+        put(client, "orders", "o3", {})
+    admin.json(node, "create", folder, "--incremental")
+    assert admin.json(node, *dropped)["collections"] == [{"collection": "shop/orders_before", "entities": 2}]
+    earlier = admin.json(node, *dropped, "--overwrite", "--to", before - timedelta(milliseconds=2))
+    assert earlier["collections"][0]["entities"] == 1
+    assert "--dropped needs" in admin.error(node, "restore", folder, "--dropped")
+    assert "has no namespace shpo" in admin.error(node, "restore", folder, "--namespace", "shpo")
+
+
 def test_object_storage(
     source: Source, fleet: Fleet, admin: Admin, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -42,6 +42,11 @@ def other_tenant(catalog: Catalog, definitions: Definitions, name: str) -> list[
             for user, record in catalog.access.users.items()
             if user not in known and any([grant.namespace == name for grant in record.grants])
         ]
+        signs += [
+            f"a token of {token.user}"
+            for token in catalog.access.tokens.values()
+            if name in token.scope.namespaces and token.user not in known and token.created_ms >= live.record.created_ms
+        ]
     return signs
 
 

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 from msgspec.structs import replace
 
+from server.tests.unit.backup.test_moves import Node as MovingNode
 from server.tests.unit.backup.transfer import back_up, documents, restore
 from server.tests.unit.inprocess import RETENTION_MS, InProcess, refused
 from server.tests.unit.inprocess_cluster import InProcessCluster, put
@@ -89,6 +90,21 @@ async def test_the_last_writes_survive_a_drop_a_crash_and_later_backups(whole_na
         assert await documents(target) == {1: b"{}", 2: b'{"late":1}'}
     async with _restored(tmp_path, Selection("app/cpu")) as target:
         assert await target.find("cpu") == points
+
+
+async def test_dropped_data_moves_with_its_ranges(tmp_path: Path) -> None:
+    repository = open_repository(str(tmp_path))
+    async with MovingNode() as node, MovingNode() as target:
+        schedule = _schedule(node, tmp_path)
+        await node.change(40)
+        await schedule.run_once()
+        await node.change(40)
+        await node.changes.drop_namespace("app", force=True, extras=NO_EXTRAS)
+        for source in (1, 2):
+            await node.move(source, 3)
+        await schedule.run_once()
+        await restore(target, repository, repository.manifest(repository.finished()[-1]), Selection(namespace="app"))
+        await target.check(node.model)
 
 
 async def test_each_collection_that_had_a_name_can_be_chosen(tmp_path: Path) -> None:

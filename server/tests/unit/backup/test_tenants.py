@@ -177,6 +177,7 @@ async def test_a_namespace_is_not_restored_into_its_next_tenant(source: Node, re
     await source.drop_app()
     await put(source, 2)
     await source.add("next", READER)
+    await source.credentials.create(SYSTEM, "root", None, Scope(("app",)), "")
     error = await refused(restore(source, repository, manifest, APP, overwrite=True), ErrorCode.RESTORE_CONFLICT)
-    assert "a grant to next" in error.detail
+    assert "a grant to next, a token of root" in error.detail
     assert (list(source.catalog.collections["app"]), await documents(source)) == (["users"], {2: b"{}"})
