@@ -4300,12 +4300,13 @@ paths:
       description: |
         For `themis-admin backup restore`, which repeats it until the state is `done`. Creates a staging collection for each
         collection of the plan. Once all have their chunks and their indexes are ready, gives them their names, and adds the
-        plan's users and grants. No quota applies to a restore, and its bodies may have 8 MiB even if batches may not.
+        plan's users and grants. The bodies of a restore may have 8 MiB even if batches may not. Only a node of release 0.4
+        applies quotas to it.
       x-themis-routing: all
       x-themis-idempotent: true
       x-themis-body-limit: batch
       x-themis-access: {role: admin, scope: cluster}
-      x-themis-errors: [$every, $restore, metadata_conflict]
+      x-themis-errors: [$every, $restore, metadata_conflict, quota_exceeded]
       parameters:
         - name: overwrite
           in: query
@@ -4353,7 +4354,7 @@ paths:
       x-themis-idempotent: true
       x-themis-body-limit: batch
       x-themis-access: {role: admin, scope: cluster}
-      x-themis-errors: [$every, $path, $restore]
+      x-themis-errors: [$every, $path, $restore, quota_exceeded]
       parameters:
         - name: position
           in: query

@@ -140,7 +140,10 @@ def test_no_spelling_and_no_cache_escapes_the_rate(tenants: Tenants, root: Calle
 
 # Stored bytes and collections
 
-WRITES = sorted({*_declaring("quota_exceeded"), "batchPut"} - {"createCollection", "createGraph"})
+WRITES = sorted(
+    {*_declaring("quota_exceeded"), "batchPut"}
+    - {"createCollection", "createGraph", "adminRestore", "adminRestoreChunk"}
+)
 
 
 @pytest.mark.parametrize("operation_id", WRITES)
