@@ -214,3 +214,17 @@ def test_another_node_s_directory_is_refused(crashed: Node) -> None:
     crashed.settings["node.id"] = "node-1"
     crashed.settings["node.cluster"] = "other"
     assert "themis" in _refused(crashed)
+
+
+def test_emptied_watermarks_accept_the_loss_of_the_last_writes(crashed: Node) -> None:
+    crashed.start()
+    assert crashed.stop() == 0
+    _write(crashed.start(), 200, 210)
+    crashed.kill()
+    for log in crashed.data.glob("*/*.log"):
+        log.unlink()
+    assert "has lost writes" in _refused(crashed)
+    for file in crashed.data.glob("*.watermark.json"):
+        file.write_bytes(b"")
+    _all_there(crashed.start(), 200)
+    assert "storage.watermark.missing" in crashed.output()

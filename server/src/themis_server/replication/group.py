@@ -149,20 +149,23 @@ class Group:
         self.members_since = applied
         """The active membership was already active at this index."""
         membership = machine.state.membership or start.membership
-        self.raft = themis_native.Group(
-            node_id=node_id,
-            conf_state=membership or None,
-            election_ticks=timing.election_ticks,
-            heartbeat_ticks=timing.heartbeat_ticks,
-            hard_state=(persisted.term, persisted.vote, persisted.commit),
-            snapshot_index=start.index,
-            snapshot_term=start.term,
-            applied=applied,
-            entries=initial.entries,
-            max_size_per_message=_MESSAGE_BYTES,
-            max_inflight=_MESSAGES_IN_FLIGHT,
-            eager_commit=group_id == METADATA_GROUP,
-        )
+        try:
+            self.raft = themis_native.Group(
+                node_id=node_id,
+                conf_state=membership or None,
+                election_ticks=timing.election_ticks,
+                heartbeat_ticks=timing.heartbeat_ticks,
+                hard_state=(persisted.term, persisted.vote, persisted.commit),
+                snapshot_index=start.index,
+                snapshot_term=start.term,
+                applied=applied,
+                entries=initial.entries,
+                max_size_per_message=_MESSAGE_BYTES,
+                max_inflight=_MESSAGES_IN_FLIGHT,
+                eager_commit=group_id == METADATA_GROUP,
+            )
+        except themis_native.StorageError as error:
+            raise CorruptionError(f"the log of group {group_id} is inconsistent: {error}") from error
         self.members_changed()
         if not self.is_waiting:
             self._check_removed()

@@ -19,6 +19,7 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 from cryptography import x509
+from cryptography.exceptions import InvalidSignature, UnsupportedAlgorithm
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import pkcs12
@@ -33,6 +34,7 @@ __all__ = [
     "Authority",
     "CertificateError",
     "CertificateFiles",
+    "check_signatures",
     "expiry_of",
     "hosts_of",
     "is_host",
@@ -214,6 +216,16 @@ def expiry_of(certificate: Path, data_keys: DataKeys | None = None) -> datetime:
         return x509.load_pem_x509_certificate(read_normalized(certificate, data_keys)).not_valid_after_utc
     except (OSError, ValueError) as error:
         raise CertificateError(f"{certificate} cannot be read: {error}") from error
+
+
+def check_signatures(authority: Path, certificate: Path, data_keys: DataKeys | None = None) -> None:
+    """Raise CertificateError unless a self-signed CA, and a certificate that it has issued, are intact."""
+    for file in (authority, certificate):
+        try:
+            issuer = x509.load_pem_x509_certificate(read_normalized(authority))
+            x509.load_pem_x509_certificate(read_normalized(file, data_keys)).verify_directly_issued_by(issuer)
+        except (OSError, ValueError, TypeError, InvalidSignature, UnsupportedAlgorithm, x509.InvalidVersion) as error:
+            raise CertificateError(f"{file} cannot be read: {str(error) or 'its signature is wrong'}") from error
 
 
 def is_host(host: str) -> bool:

@@ -91,6 +91,14 @@ def ensure_certificate(config: Config, now: datetime, keys: DataKeys | None = No
     directory, scratch = file.parent, file.parent.with_name("tls.partial")
     advertised = machine.normalize_host(urlsplit(config.http.endpoint()).hostname or "")
     try:
+        if file.exists():
+            certificates.check_signatures(directory / "ca.pem", file, keys)
+    except certificates.CertificateError as error:
+        raise TlsFilesError(
+            f"{error}\nClients have a copy of ca.pem. Delete server.pem for a new certificate, or {directory} for a "
+            "new CA, which clients must then trust. Name a certificate of your own in http.tls_cert."
+        ) from error
+    try:
         shutil.rmtree(scratch, ignore_errors=True)
         if not directory.exists():
             certificates.make_ca(scratch, config.node.cluster, now=now, data_keys=keys)

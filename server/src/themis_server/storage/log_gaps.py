@@ -1,7 +1,8 @@
 """Finds writes that are missing between a database's SST files and the end of its write-ahead logs.
 
 RocksDB replays the logs that it finds, whether or not their sequence numbers are contiguous. After the loss of one of
-two logs, or with a manifest that lacks the last flush, it opens with the newest writes but without earlier ones.
+two logs, or with a manifest that lacks the last flush, it opens with the newest writes but without earlier ones. An
+older log under a newer name overwrites new values with old ones.
 
 Checksums are left to RocksDB, so a damaged record may be taken for a gap. The formats:
 https://github.com/facebook/rocksdb/wiki/Write-Ahead-Log-File-Format, https://github.com/facebook/rocksdb/wiki/MANIFEST
@@ -54,18 +55,33 @@ def write_ahead_logs(directory: Path) -> list[Path]:
     return sorted([log for log in directory.glob("*.log") if log.stem.isdecimal()], key=lambda log: int(log.stem))
 
 
-def find(directory: Path, binding: Binding) -> Gap | None:
-    """Return the first gap in a closed database; raises `CorruptionError` or `OSError`."""
+def find(directory: Path, binding: Binding, *, may_be_ingesting: bool) -> Gap | None:
+    """Return the first gap in a closed database; raises `CorruptionError` or `OSError`.
+
+    During an ingestion the SST files are rightly ahead of the logs.
+    """
     first_log, flushed = _manifest_position(directory, binding)
-    expected = flushed + 1
-    for position, log in enumerate([log for log in write_ahead_logs(directory) if int(log.stem) >= first_log]):
+    logs = [log for log in write_ahead_logs(directory) if int(log.stem) >= first_log]
+    gap, first, end = None, None, 0
+    for log, offset, sequence, count in _batches(logs, binding):
+        expected = max(end, flushed + 1)
+        if sequence > expected or (offset == 0 and sequence < end):
+            gap = Gap(log, offset, expected, sequence, is_between_logs=offset == 0 and log != logs[0])
+            break
+        first = first or Gap(log, offset, expected, sequence, is_between_logs=False)
+        end = max(end, sequence + count)
+    has_only_flushed_writes = 0 < end <= flushed + 1
+    return first if has_only_flushed_writes and not may_be_ingesting else gap
+
+
+def _batches(logs: list[Path], binding: Binding) -> Iterator[tuple[Path, int, int, int]]:
+    """Yield the log, offset, first sequence number and size of each write batch that is not empty."""
+    for log in logs:
         for offset, head in _records(binding.read(log)):
             if len(head) >= _BATCH.size:
                 sequence, count = _BATCH.unpack_from(head)
-                if sequence > expected:
-                    return Gap(log, offset, expected, sequence, is_between_logs=position > 0 and offset == 0)
-                expected = max(expected, sequence + count)
-    return None
+                if count:
+                    yield log, offset, sequence, count
 
 
 def truncate(gap: Gap, binding: Binding) -> None:

@@ -8,7 +8,7 @@ from __future__ import annotations
 from contextlib import suppress
 from pathlib import Path
 
-from themis_server.storage import log_gaps, record_types, torn_writes
+from themis_server.storage import bulk_loads, log_gaps, record_types, torn_writes
 from themis_server.storage.binding import Binding, Options, Rdict
 from themis_server.storage.engine import CorruptionError, EngineError
 from themis_server.storage.log_gaps import Gap
@@ -23,7 +23,7 @@ def require_current(path: Path) -> None:
         raise CorruptionError(f"{path / 'CURRENT'} is missing")
 
 
-def prepare(path: Path, role: Role, binding: Binding, watermark: Watermark | None) -> Gap | None:
+def prepare(path: Path, role: Role, binding: Binding, watermark: Watermark | None, loads_path: Path) -> Gap | None:
     """Truncate the logs of a closed database at a gap that a power failure explains; return any other gap.
 
     What the state loses in this way is replayed from the Raft log. Raises `EngineError`.
@@ -32,7 +32,7 @@ def prepare(path: Path, role: Role, binding: Binding, watermark: Watermark | Non
         if not any(path.glob("*.sst")) and not log_gaps.write_ahead_logs(path):
             return None
         require_current(path)
-        gap = log_gaps.find(path, binding)
+        gap = log_gaps.find(path, binding, may_be_ingesting=any(bulk_loads.list_loads(loads_path).values()))
         if gap is None:
             return None
         is_unsynced = watermark is not None and 0 < watermark.sequence < gap.expected

@@ -92,7 +92,7 @@ class RocksEngine:
         """Bytes of torn write-ahead log that were truncated on open, after a power failure."""
         self._watermark = Watermark(path) if has_watermark else None
         try:
-            self._open(opening.prepare(path, role, binding, self._watermark))
+            self._open(opening.prepare(path, role, binding, self._watermark, self._loads_path))
         except BaseException:
             self._close_watermark()
             raise

@@ -16,6 +16,7 @@ from server.tests.crash_images import crash_image
 from server.tests.encryption import contents
 from themis_server.storage import watermark
 from themis_server.storage.binding import Binding
+from themis_server.storage.bulk_loads import LoadDirectory
 from themis_server.storage.databases import Databases, dry_run, open_databases
 from themis_server.storage.engine import CorruptionError, Overlay
 from themis_server.storage.log_gaps import write_ahead_logs
@@ -135,6 +136,36 @@ def test_a_manifest_that_lacks_a_table_is_refused(running: Running, name: str, i
     assert "has lost writes" in running.refusal(image)
 
 
+@both_databases
+def test_an_older_log_under_a_newer_name_is_not_replayed(running: Running, name: str) -> None:
+    engine = running.put(name, b"a")
+    older = write_ahead_logs(running.path / name)[-1].read_bytes()
+    overlay = Overlay(engine)
+    overlay.delete(b"a")
+    engine.write(overlay)
+    running.databases.close()
+    write_ahead_logs(running.path / name)[-1].write_bytes(older)
+
+    if name == "raft":
+        assert "continues at sequence number 1 instead of 3" in running.refusal(running.path)
+    else:
+        with dry_run(running.path, running.binding) as databases:
+            assert databases.state.get(b"a") is None
+
+
+def test_a_kill_during_an_ingestion_keeps_the_writes_beside_it(
+    running: Running, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    state, link, images = running.put("data", b"a"), LoadDirectory.link, []
+    load = state.bulk_load("load")
+    load.add([(b"a", b"v")])
+    load.seal()
+    monkeypatch.setattr(LoadDirectory, "link", lambda *arguments: running.put("data", b"y") and link(*arguments))
+    monkeypatch.setattr(state, "_write_noop", lambda: images.append(running.crash()))
+    list(state.replace([(b"a", b"b")], "load"))
+    assert running.keys_in(images[0], "data") == [b"a", b"y"]
+
+
 def test_a_missing_table_is_refused_also_among_more_than_are_opened_at_once(running: Running) -> None:
     load = running.databases.state.bulk_load("load")
     load.add([(bytes([kind]), b"v") for kind in range(ord("a"), ord("z"))])
@@ -202,6 +233,7 @@ def test_a_kill_after_any_operation_is_never_taken_for_damage(running: Running, 
             load.add([(key, b"v")])
             load.seal()
             list(engine.replace([(key, key + b"\0")], "load"))
+            engine.discard_load("load")
             model.add(key)
         else:
             engine.write(Overlay(engine))
