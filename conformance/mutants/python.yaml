@@ -150,8 +150,8 @@
 - name: batch-reordered
   about: "The outcomes of a request are given to its items from the wrong end."
   file: themis/batch.py
-  find: "zip(request.items, request.outcomes, strict=True)"
-  replace: "zip(reversed(request.items), request.outcomes, strict=True)"
+  find: "zip(request.items, result.outcomes, strict=True)"
+  replace: "zip(reversed(request.items), result.outcomes, strict=True)"
   cases:
   - scenarios/batches/the-order-asked-is-the-order-answered
   - protocol/batches/batch-get-answers-in-the-order-asked

@@ -1,20 +1,30 @@
 /**
  * Batch reads and writes.
  *
- * Items are grouped by the leader of their shard (for follower reads: by a near replica), packed into requests below
- * the
- * server's limits, sent concurrently, and returned in request order. A batch is not a transaction: each item succeeds
- * or
- * fails on its own, and `BatchResult` reports failures instead of throwing them.
+ * Items are packed into requests below the server's limits, and their outcomes returned in request order. A batch is not
+ * a transaction: each item succeeds or fails on its own, and `BatchResult` reports failures instead of throwing them.
+ *
+ * Reads are sent concurrently. Writes are sent one request at a time, until a response shows that no constraint makes
+ * their order matter.
  *
  * Items with transient errors (no leader, moved to another shard, response too large) are retried within the same
- * deadline. A write with an unknown outcome is not, because that needs the idempotency key of the whole request.
+ * deadline. If their request's idempotency key may be used more than once, the whole request is resent under it: an item
+ * that is sent under two keys can be written twice.
  */
 
 import type { BatchItem } from "./_generated/models.js";
 import { type Operation, OPERATIONS } from "./_generated/operations.js";
 import type { Address, Locate } from "./addresses.js";
-import { splitRequests, inSequence, type Item, type Job, type Outcome, type Sent } from "./batch_requests.js";
+import {
+  type BatchRequest,
+  inSequence,
+  type Item,
+  type Job,
+  type Outcome,
+  readRequests,
+  type Sent,
+  writeRequests,
+} from "./batch_requests.js";
 import { BatchFailure, BatchGetResult, type BatchPlace, BatchResult } from "./batch_result.js";
 import { keyHeader, limitsOf, withQuery } from "./calls.js";
 import type { Answer, Core } from "./core.js";
@@ -36,6 +46,8 @@ import type { Urn } from "./urn.js";
 
 const TOPOLOGY_TIMEOUT_MS = 5000;
 const MOVED_CODES: ReadonlySet<string> = new Set(["wrong_shard", "no_leader", "node_unreachable", "stale_epoch"]);
+const UUID_CHARS = 36;
+const UNKNOWN = "outcome_unknown";
 const NO_FAULT = "batch_response_limit";
 
 /** An item to put: a name, its document, and perhaps a version it must have: 0 for "must not exist". */
@@ -61,6 +73,11 @@ interface Entry {
 /** What has become of each item so far, and in which answer it was said. */
 class BatchState {
   readonly outcomes: (Outcome | undefined)[];
+  /** The errors of whole requests. */
+  readonly errors: ThemisError[] = [];
+  hasResponse = false;
+  /** The collections that, by the latest response, can be written in any order. */
+  unordered = new Set<string>();
   readonly #answers: (Answer | undefined)[];
 
   constructor(asked: number) {
@@ -203,6 +220,7 @@ async function write(
     read: STRONG,
     // An item sent again could overtake another one with the same URN.
     independent: new Set(items.map((item) => item.text)).size === items.length,
+    hasCallersKey: typeof options.idempotencyKey === "string",
   };
   const sent = byIndex(items, entries.length);
   await run(core, job, items, board);
@@ -223,7 +241,7 @@ async function write(
       failed.push(board.failure(index, (entries[index] as Entry).name, urn?.toString()));
     }
   }
-  return new BatchResult(ok, missing, failed, entries.length, missingKeys);
+  return new BatchResult(ok, missing, failed, entries.length, missingKeys, board.unordered.size === 0);
 }
 
 /** Name and encode each item; one that cannot be is its own failure. */
@@ -254,35 +272,54 @@ function collect(
   return items;
 }
 
-/** Rounds: everything once, then what may be tried again. */
+/** Send all items; throws if no request got a response. */
 async function run(core: Core, job: Job, items: readonly Item[], board: BatchState): Promise<void> {
   const { router, world } = core;
   if (items.length > 0 && router.wantsTopology) {
     core.checkOpen();
     await core.topology.load(Math.min(job.deadline - world.clock(), TOPOLOGY_TIMEOUT_MS), job.signal);
   }
+  if (items.length === 0) {
+    return;
+  }
+  let isConcurrent = job.operation.idempotent;
+  const requests = isConcurrent ? readRequests(core, job, items) : writeRequests(items);
+  while (requests.length > 0) {
+    await runRounds(core, job, requests.splice(0, isConcurrent ? requests.length : 1), board);
+    isConcurrent =
+      job.independent &&
+      requests.every((request) => request.items.every((item) => board.unordered.has(collectionOf(item))));
+  }
+  const [first] = board.errors;
+  if (!board.hasResponse && first !== undefined) {
+    // That is the call's failure, not the items'. An unknown outcome is reported first.
+    throw board.errors.find(isInDoubt) ?? first;
+  }
+}
+
+/** Rounds: everything once, then what may be tried again. */
+async function runRounds(core: Core, job: Job, first: readonly BatchRequest[], board: BatchState): Promise<void> {
+  const { world } = core;
   const policy = core.options.retry;
   let retries = 0;
-  let pending = items;
+  let requests = first;
+  let pending = first.flatMap(({ items }) => items);
   for (let round = 0; pending.length > 0; round++) {
     const asked = pending;
     // What a replica could not answer is asked of the leaders, however often.
     const jobOfRound = round === 0 ? job : { ...job, toLeader: true };
+    if (round > 0 && job.operation.idempotent) {
+      requests = readRequests(core, jobOfRound, pending);
+    }
     const sent = await concurrently(
-      splitRequests(core, jobOfRound, asked, round).map(
-        ({ chunks, part, node }) =>
-          () =>
-            inSequence(core, jobOfRound, chunks, part, node),
-      ),
+      requests.map((request) => () => inSequence(core, jobOfRound, [request])),
       core.options.parallel,
     );
-    const errors = sent.flatMap(({ error }) => error ?? []);
-    const [first] = errors;
-    if (round === 0 && first !== undefined && errors.length === sent.length) {
-      // Not one request was answered: that is the call's failure, not the items'. What may be written is said first.
-      throw errors.find(isInDoubt) ?? first;
-    }
-    pending = settle(job, sent, board);
+    const failed = sent.map((one) => ({ one, again: settle(job, one, board) })).filter(({ again }) => again.length > 0);
+    pending = failed.flatMap(({ again }) => again);
+    requests = failed.map(({ one, again }) =>
+      keepsKey(job, one) ? { ...one.request, isResent: true } : { items: again, part: String(round + 1), node: null },
+    );
     if (pending.length < asked.length && pending.every((item) => board.code(item) === NO_FAULT)) {
       // The answer was full: what is left is asked for at once, and is no retry.
       continue;
@@ -327,23 +364,48 @@ async function concurrently<T>(tasks: readonly (() => Promise<T[]>)[], parallel:
 }
 
 /** Note what became of each item; returns those to send again. */
-function settle(job: Job, sent: readonly Sent[], board: BatchState): Item[] {
+function settle(job: Job, sent: Sent, board: BatchState): Item[] {
+  const { request, outcomes, answer, error } = sent;
   const again: Item[] = [];
-  for (const { items, outcomes, answer } of sent) {
-    for (const [place, item] of items.entries()) {
-      const outcome = outcomes[place] as Outcome;
+  const isUnordered = sent.ordered === false && !job.operation.idempotent;
+  const mayRetryUnknown = job.operation.idempotent || keepsKey(job, sent);
+  board.unordered = new Set();
+  for (const [place, item] of request.items.entries()) {
+    const outcome = outcomes[place] as Outcome;
+    if (request.isResent === true && !isTransient(board.outcomes[item.index])) {
+      continue;
+    }
+    // That a retry failed does not resolve an unknown outcome.
+    if ((error === undefined && !isTransient(outcome)) || board.code(item) !== UNKNOWN) {
       board.note(item.index, outcome, answer);
-      const error = itemOf(outcome)?.error;
-      if (error?.retryable !== true || !job.independent) {
-        continue;
-      }
-      if (!job.operation.idempotent && error.code === "outcome_unknown") {
-        continue;
-      }
+    }
+    if (isUnordered && outcome.error === undefined) {
+      board.unordered.add(collectionOf(item));
+    }
+    if (isTransient(outcome) && job.independent && (mayRetryUnknown || codeOf(outcome) !== UNKNOWN)) {
       again.push(item);
     }
   }
+  if (error === undefined) {
+    board.hasResponse = true;
+  } else {
+    board.errors.push(error);
+  }
   return again;
+}
+
+/** Whether a write must be retried whole: the caller may repeat it, or an earlier attempt may have written. */
+function keepsKey(job: Job, { request, answer }: Sent): boolean {
+  const wasRepeated = request.isResent === true || (answer?.attempts ?? 0) > 1;
+  return job.hasCallersKey === true || (job.repeatable && wasRepeated);
+}
+
+function isTransient(outcome: Outcome | undefined): boolean {
+  return itemOf(outcome)?.error?.retryable === true;
+}
+
+function collectionOf(item: Item): string {
+  return item.text.slice(0, -UUID_CHARS);
 }
 
 function itemOf(outcome: Outcome | undefined): BatchItem | undefined {

@@ -1,4 +1,4 @@
-/** Splits the items of a batch into requests by node and size, derives their idempotency keys, and sends them. */
+/** Splits the items of a batch into requests, derives their idempotency keys, and sends them. */
 
 import type { BatchItem } from "./_generated/models.js";
 import type { Operation } from "./_generated/operations.js";
@@ -48,61 +48,56 @@ export interface Job {
   readonly independent: boolean;
   /** What is left could not be served by replicas. */
   readonly toLeader?: boolean;
+  readonly hasCallersKey?: boolean;
 }
 
 /** What one request came to: an outcome for each of its items, or the error that all of them share. */
 export interface Sent {
-  readonly items: readonly Item[];
+  readonly request: BatchRequest;
   readonly outcomes: readonly Outcome[];
   readonly error?: ThemisError;
   readonly answer?: Answer;
+  readonly ordered?: boolean;
 }
 
-/** Requests to be sent one after the other. */
-export interface Turn {
-  readonly chunks: readonly (readonly Item[])[];
-  /** Names the round in the keys of its requests; null: they are sent under the caller's own key. */
+/** The items of one request. */
+export interface BatchRequest {
+  readonly items: readonly Item[];
+  /** Goes into its idempotency key; null: it has the batch's own. */
   readonly part: string | null;
   /** Whom to ask first; null: whom the router chooses. */
   readonly node: Endpoint | null;
+  readonly isResent?: boolean;
 }
 
-/** Group items by node and cut the groups into requests. */
-export function splitRequests(core: Core, job: Job, items: readonly Item[], round: number): Turn[] {
+/** Group reads by node and cut the groups into requests. */
+export function readRequests(core: Core, job: Job, items: readonly Item[]): BatchRequest[] {
   if (job.read.isSnapshot) {
     // Each request reads its own snapshot.
-    return [{ chunks: [items], part: null, node: null }];
+    return [{ items, part: null, node: null }];
   }
-  const isNear = job.read.anyReplica && job.toLeader !== true;
-  const byNode = groupedByNode(core, items, isNear).map((group) => ({ node: group.node, chunks: cut(group.items) }));
-  // What fits into one request is sent under the caller's own key.
-  const whole = round === 0 && byNode.length === 1 && byNode[0]?.chunks.length === 1;
-  const part = whole ? null : String(round);
-  if (job.independent) {
-    return byNode.flatMap(({ node, chunks }) => chunks.map((chunk) => ({ chunks: [chunk], part, node })));
-  }
-  // A URN occurs twice: its writes happen in their order, so the requests to its node do.
-  return byNode.map(({ node, chunks }) => ({ chunks, part, node }));
+  const groups = groupedByNode(core, items, job.read.anyReplica && job.toLeader !== true);
+  return groups.flatMap((group) => cut(group.items).map((chunk) => ({ items: chunk, part: null, node: group.node })));
+}
+
+/** Cut writes by size only, so that a repeated batch has the same requests under any topology. */
+export function writeRequests(items: readonly Item[]): BatchRequest[] {
+  const chunks = cut(items);
+  return chunks.map((chunk) => ({ items: chunk, part: chunks.length > 1 ? "0" : null, node: null }));
 }
 
 /** Send requests one after the other; one that fails does not keep the next from being sent. */
-export async function inSequence(
-  core: Core,
-  job: Job,
-  chunks: readonly (readonly Item[])[],
-  part: string | null,
-  node: Endpoint | null,
-): Promise<Sent[]> {
+export async function inSequence(core: Core, job: Job, requests: readonly BatchRequest[]): Promise<Sent[]> {
   const found: Sent[] = [];
-  for (const chunk of chunks) {
+  for (const request of requests) {
     try {
-      found.push(...(await send(core, job, chunk, part, node)));
+      found.push(...(await send(core, job, request)));
     } catch (error) {
       if (!(error instanceof ThemisError)) {
         throw error;
       }
-      const outcomes = chunk.map((item) => new BatchFailure(item.index, item.text, error));
-      found.push({ items: chunk, outcomes, error });
+      const outcomes = request.items.map((item) => new BatchFailure(item.index, item.text, error));
+      found.push({ request, outcomes, error });
     }
   }
   return found;
@@ -161,13 +156,8 @@ function cut(items: readonly Item[]): Item[][] {
   return chunks;
 }
 
-async function send(
-  core: Core,
-  job: Job,
-  chunk: readonly Item[],
-  part: string | null,
-  node: Endpoint | null,
-): Promise<Sent[]> {
+async function send(core: Core, job: Job, request: BatchRequest): Promise<Sent[]> {
+  const { items: chunk, part, node } = request;
   const body = `${job.opening}${chunk.map((item) => item.encoded).join(",")}]}`;
   const timeoutMs = job.deadline - core.world.clock();
   if (timeoutMs <= 0) {
@@ -196,18 +186,21 @@ async function send(
     }
     // This server allows less than we assumed.
     const middle = chunk.length >>> 1;
-    return inSequence(core, job, [chunk.slice(0, middle), chunk.slice(middle)], part ?? "0", node);
+    const halves = [chunk.slice(0, middle), chunk.slice(middle)];
+    return inSequence(
+      core,
+      job,
+      halves.map((items) => ({ ...request, items, part: part ?? "0" })),
+    );
   }
-  return [{ items: chunk, outcomes: outcomesOf(core, answer, chunk.length), answer }];
+  const { items, ordered } = decoded(core, answer, isBatchResponse, "batch answer");
+  if (items.length !== chunk.length) {
+    throw answer.malformed(`it has ${String(items.length)} items instead of ${String(chunk.length)}`);
+  }
+  return [{ request, outcomes: items, answer, ordered: ordered === true }];
 }
 
-/**
- * One of several requests of a batch: the batch's key, its round and a digest of its content, for a key of its own.
- *
- * The round, because an item sent again is not to be answered with the failure of the first time. The digest makes a
- * repeated batch that is cut in the same way find its earlier answers, and one that is cut in another way start afresh
- * instead of being refused.
- */
+/** Derive the idempotency key of a partial request from the batch's key, the round and a digest of the body. */
 function withPartKey(
   headers: Readonly<Record<string, string>>,
   part: string,
@@ -224,12 +217,4 @@ function withPartKey(
 
 function digest(text: string): string {
   return hashText(xxh64Halves(new TextEncoder().encode(text)));
-}
-
-function outcomesOf(core: Core, answer: Answer, expected: number): readonly BatchItem[] {
-  const { items } = decoded(core, answer, isBatchResponse, "batch answer");
-  if (items.length !== expected) {
-    throw answer.malformed(`it has ${String(items.length)} items instead of ${String(expected)}`);
-  }
-  return items;
 }

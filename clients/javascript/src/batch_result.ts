@@ -55,6 +55,8 @@ export class BatchResult<T> {
   readonly failed: readonly BatchFailure[];
   /** How many items there were. */
   readonly asked: number;
+  /** False if the server has confirmed that no constraint makes the order of such writes matter. */
+  readonly ordered: boolean;
 
   /** @internal */
   constructor(
@@ -63,12 +65,14 @@ export class BatchResult<T> {
     failed: readonly BatchFailure[],
     asked: number,
     missingKeys: readonly string[] = missing.map(({ uuid }) => uuid),
+    ordered = true,
   ) {
     this.ok = ok;
     this.missingKeys = missingKeys;
     this.missing = missing;
     this.failed = failed;
     this.asked = asked;
+    this.ordered = ordered;
   }
 
   /** Throw BatchError if any item failed. (That something does not exist is no failure.) */

@@ -2,8 +2,8 @@
  * Bulk loading: streams any number of documents into a collection in batches.
  *
  * A few batches are in flight while the next documents are read, which bounds memory. Each document is encoded when it
- * is
- * read, so a generator may reuse one object.
+ * is read, so a generator may reuse one object. Batches are sent one at a time until a response shows that no constraint
+ * makes their order matter.
  *
  * Documents without a key get a uuid. If the collection's primary key rejects that, its schema is fetched, keys are
  * derived
@@ -112,6 +112,9 @@ class BulkLoad {
   /** Resolves when the batch that was sent last is settled. */
   #last: Promise<void> = Promise.resolve();
   #batch = new Batch();
+  #isOrdered = true;
+  /** The batch that took the first document without a key. */
+  #firstUnkeyed: Batch | undefined;
   #asked = 0;
   #failed = 0;
   /** Why nobody answers, if that is so. */
@@ -131,7 +134,7 @@ class BulkLoad {
   /** Take a document; waits while there are enough on their way. */
   async add(given: unknown): Promise<void> {
     const place = this.#asked++;
-    const batch = this.#batch;
+    let batch = this.#batch;
     let key = "";
     try {
       const [named, document] = this.#taken(given);
@@ -141,7 +144,14 @@ class BulkLoad {
         named === null
           ? (this.#derived(place, encoded) ?? { place, key: newUuid(), uuid: null, document: encoded })
           : this.#entry(place, named, encoded);
-      if (entry.uuid !== null) {
+      if (entry.uuid === null) {
+        this.#firstUnkeyed ??= batch;
+      } else {
+        if (batch === this.#firstUnkeyed) {
+          // A primary key may reject the first generated uuids, and this document must not overtake theirs.
+          await this.flush();
+          batch = this.#batch;
+        }
         batch.named.add(entry.uuid);
       }
       batch.entries.push(entry);
@@ -167,13 +177,25 @@ class BulkLoad {
     const batch = this.#batch;
     this.#batch = new Batch();
     const ahead = this.#onTheirWay;
-    while (ahead.size >= this.#writing.parallel || [...ahead.keys()].some((other) => batch.meets(other))) {
+    while (ahead.size >= this.#writing.parallel || this.#mustWait(batch)) {
       await Promise.race(ahead.values());
     }
     if (batch.entries.length > 0 && this.#broken === undefined) {
       this.#last = this.#send(batch.entries, this.#last).finally(() => ahead.delete(batch));
       ahead.set(batch, this.#last);
     }
+  }
+
+  /** Whether a batch has to wait for one in flight. Derives its keys if the schema has arrived meanwhile. */
+  #mustWait(batch: Batch): boolean {
+    for (const [index, { place, uuid, document }] of batch.entries.entries()) {
+      const own = uuid === null ? this.#derived(place, document) : null;
+      if (own !== null) {
+        batch.entries[index] = own;
+        batch.named.add(own.uuid as string);
+      }
+    }
+    return [...this.#onTheirWay.keys()].some((other) => this.#isOrdered || batch.meets(other));
   }
 
   /** Wait for all that is on its way. */
@@ -265,7 +287,8 @@ class BulkLoad {
     let cause = this.#cause;
     if (cause === undefined) {
       try {
-        const { failed } = await this.#writing.write(entries.map(({ key, document }) => [key, document]));
+        const { failed, ordered } = await this.#writing.write(entries.map(({ key, document }) => [key, document]));
+        this.#isOrdered = ordered;
         return new Map(failed.map(({ index, error }) => [entries[index] as Entry, error]));
       } catch (error) {
         cause = this.#giveUp(error);

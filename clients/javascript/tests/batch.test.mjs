@@ -8,9 +8,7 @@ import {
   EncodingError,
   InvalidNameError,
   InvalidUrnError,
-  keyHash,
   PreconditionFailedError,
-  TokenTable,
   TransportError,
   UnavailableError,
   Urn,
@@ -21,7 +19,7 @@ import { itemError } from "./scripted_server.mjs";
 const urn = (uuid) => `urn:themis:document:default:users:${uuid}`;
 const empty = (uuids) => Object.fromEntries(uuids.map((uuid) => [uuid, {}]));
 
-test("items are grouped by leader and answered in the order asked", async (t) => {
+test("only reads are grouped by leader, and all are answered in the order asked", async (t) => {
   const cluster = await serve(t, 3);
   const client = connect(t, cluster.urls);
   const uuids = newUuids(60);
@@ -30,10 +28,9 @@ test("items are grouped by leader and answered in the order asked", async (t) =>
     put.ok.map((result) => result.urn.uuid),
     uuids,
   );
-  const requests = cluster.requests();
-  assert.deepEqual(requests.map(({ node }) => node).sort(), [0, 1, 2]);
-  assert.equal(new Set(requests.map(({ headers }) => headers["idempotency-key"])).size, 3);
   const got = await client.batchGet("document", "users", uuids);
+  const [, ...reads] = cluster.requests();
+  assert.deepEqual(reads.map(({ node }) => node).sort(), [0, 1, 2]);
   assert.deepEqual(
     [...got],
     uuids.map((_, i) => ({ i })),
@@ -189,16 +186,15 @@ test("a batch that nobody answers rejects", async (t) => {
 });
 
 test("a batch that may be written in part says so, whichever of its requests failed first", async (t) => {
-  for (const unreachable of [0, 1]) {
-    const cluster = await serve(t, 2);
-    // It learns of both nodes from one, and has no connection to the other.
-    const client = connect(t, [cluster.url(1 - unreachable)], { maxRetries: 0 });
-    const table = TokenTable.fromWire(cluster.topology().tokens);
-    const leaderOf = (uuid) => cluster.leaders[table.shardForHash(keyHash(uuid))];
-    const uuids = newUuids(60).sort((one, other) => leaderOf(one) - leaderOf(other));
-    await cluster.stopNode(unreachable);
-    cluster.faults = [{ action: "close_after_commit", path: "/batch", times: 99 }];
-    await assert.rejects(client.batchPut("document", "users", empty(uuids)), {
+  for (const actions of [
+    ["status", "close_after_commit"],
+    ["close_after_commit", "status"],
+  ]) {
+    const server = await serve(t);
+    const client = connect(t, server.urls, { maxRetries: 0 });
+    const tooMany = { action: "status", path: "/batch", status: 413, code: "too_many_items", retryable: false };
+    server.faults = [tooMany, ...actions.map((action) => ({ action, path: "/batch" }))];
+    await assert.rejects(client.batchPut("document", "users", empty(newUuids(2)), { idempotencyKey: false }), {
       name: "TransportError",
       kind: "lost",
       outcomeUnknown: true,
@@ -206,9 +202,10 @@ test("a batch that may be written in part says so, whichever of its requests fai
   }
 });
 
-test("one group that fails does not hide the others", async (t) => {
+test("one request that fails does not hide the others", async (t) => {
   const cluster = await serve(t, 3);
-  cluster.faults = [{ action: "close_after_commit", path: "/batch", node: 1, times: 99 }];
+  cluster.batchItemsMax = 30;
+  cluster.faults = [{ action: "close_after_commit", path: "/batch", skip: 2, times: 99 }];
   const client = connect(t, cluster.urls, { maxRetries: 0 });
   const { ok, failed } = await client.batchPut("document", "users", empty(newUuids(60)));
   assert.ok(ok.length > 0 && failed.length > 0);
@@ -228,6 +225,7 @@ test("one request carries the caller's own key; parts are found again under thei
   );
   assert.deepEqual(new Set(server.requests().map(({ headers }) => headers["idempotency-key"])), new Set(["mine"]));
   const cluster = await serve(t, 3);
+  cluster.batchItemsMax = 30;
   const spread = connect(t, cluster.urls);
   const many = empty(newUuids(60));
   const long = "k".repeat(250);

@@ -349,6 +349,14 @@ live("creating may find a collection and wait for an index", async ({ client }) 
   assert.equal((await rows.createIndex(["n"], { wait: true })).state, "ready");
 });
 
+live("putMany writes a chain of references in order, also where only some rows name their key", async ({ client }) => {
+  const rows = client.collection("rows");
+  await rows.create("relational");
+  await rows.setSchema({}, { primaryKey: ["id"], foreignKeys: [{ fields: ["after"], references: "rows" }] });
+  const row = (_, id) => ({ id, after: id > 0 ? id - 1 : null, ...(id % 2 === 1 && { _key: String(id) }) });
+  assert.equal((await rows.putMany(Array.from({ length: 2100 }, row))).written, 2100);
+});
+
 live("putMany derives the keys that insert does, and the last row of a key stays", async ({ client }) => {
   const rows = client.collection("rows");
   await rows.create("relational");

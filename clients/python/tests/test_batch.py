@@ -38,15 +38,16 @@ def urn(uuid: str) -> str:
     return str(Urn("document", "default", "users", uuid))
 
 
-def test_items_are_grouped_by_leader_and_returned_in_input_order(cluster: ScriptedServer, connect: Connect) -> None:
+def test_only_reads_are_grouped_by_leader_and_returned_in_input_order(
+    cluster: ScriptedServer, connect: Connect
+) -> None:
     client, uuids = connect(cluster.urls), new_uuids(60)
     put = client.batch_put("document", "users", {uuid: {"i": i} for i, uuid in enumerate(uuids)})
     assert [result.urn.uuid for result in put.ok] == uuids
     assert put
-    requests = cluster.entity_requests()
-    assert sorted(seen.node for seen in requests) == [0, 1, 2]
-    assert len({seen.headers["idempotency-key"] for seen in requests}) == 3
     got = client.batch_get("document", "users", uuids)
+    _, *reads = cluster.entity_requests()
+    assert sorted(seen.node for seen in reads) == [0, 1, 2]
     assert list(got) == [{"i": i} for i in range(60)]
     assert (got[7], got[:2], len(got)) == ({"i": 7}, [{"i": 0}, {"i": 1}], 60)
     assert got.entities()[uuids[3]].version == put.ok[3].version
@@ -146,9 +147,12 @@ def test_a_batch_without_any_response_raises(server: ScriptedServer, connect: Co
         client.batch_get("document", "users", new_uuids(3))
 
 
-def test_one_group_that_fails_does_not_hide_the_others(cluster: ScriptedServer, connect: Connect) -> None:
-    client, uuids = connect(cluster.urls, max_retries=0), new_uuids(60)
-    cluster.faults = [Fault("close_after_commit", path="/batch", node=1, times=99)]
+def test_one_request_that_fails_does_not_hide_the_others(
+    server: ScriptedServer, connect: Connect, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("themis.batch.BATCH_ITEMS_MAX", 20)
+    client, uuids = connect(server.urls, max_retries=0), new_uuids(60)
+    server.faults = [Fault("close_after_commit", path="/batch", skip=1, times=99)]
     result = client.batch_put("document", "users", {uuid: {} for uuid in uuids})
     assert result.ok
     assert result.failed
@@ -197,15 +201,14 @@ def uuids_at(server: ScriptedServer, *nodes: int) -> list[str]:
 
 
 def test_a_batch_without_any_response_reports_if_any_of_it_may_be_written(
-    cluster: ScriptedServer, connect: Connect
+    server: ScriptedServer, connect: Connect, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    client = connect([cluster.url(1)], max_retries=0)
-    cluster.stop_node(0)
-    cluster.faults = [Fault("close_after_commit", path="/batch", times=99)]
+    monkeypatch.setattr("themis.batch.BATCH_ITEMS_MAX", 1)
+    server.faults = [Fault("status", path="/batch"), Fault("close_after_commit", path="/batch", times=99)]
     with pytest.raises(TransportError, match="outcome is unknown") as caught:
-        client.batch_put("document", "users", {uuid: {} for uuid in uuids_at(cluster, 0, 1)})
+        connect(server.urls, max_retries=0).batch_put("document", "users", {"a": {}, "b": {}})
     assert caught.value.outcome_unknown
-    assert len(cluster.store) == 1
+    assert len(server.store) == 1
 
 
 def test_what_was_read_is_kept_when_the_rest_cannot_be(server: ScriptedServer, connect: Connect) -> None:

@@ -192,29 +192,30 @@ def test_of_two_with_one_name_the_later_one_stays(server: ScriptedServer, connec
 
 
 def test_a_few_batches_are_on_their_way_at_once() -> None:
-    """Each is answered when another one is there, too."""
+    """Each but the first is answered when another one is there, too."""
     both = threading.Barrier(2, timeout=60)
 
     def answer(request: Request) -> Response:
-        both.wait()
+        if b'{"n":0}' not in request.body:
+            both.wait()
         return written(request)
 
     with ThemisClient(["http://fake"], transport=FakeTransport(answer), parallel=2) as client:
-        assert client.collection("users").put_many({"n": n} for n in range(4000)).written == 4000
+        assert client.collection("users").put_many({"n": n} for n in range(5000)).written == 5000
 
 
 async def test_a_few_batches_are_on_their_way_at_once_in_asyncio() -> None:
     class Pairs(FakeTransport):
         async def asend(self, request: Request, timeout: float) -> Response:
             response = self.send(request, timeout)
-            if request.target == "/batch/put":
+            if request.target == "/batch/put" and b'{"n":0}' not in request.body:
                 async with asyncio.timeout(60):
                     await both.wait()
             return response
 
     both = asyncio.Barrier(2)
     async with AsyncThemisClient(["http://fake"], transport=Pairs(written), parallel=2) as client:
-        assert (await client.collection("users").put_many({"n": n} for n in range(4000))).written == 4000
+        assert (await client.collection("users").put_many({"n": n} for n in range(5000))).written == 5000
 
 
 def written(request: Request) -> Response:
@@ -233,15 +234,15 @@ async def test_put_many_takes_an_async_iterable(server: ScriptedServer) -> None:
 
 
 async def test_put_many_ends_when_it_is_cancelled(server: ScriptedServer) -> None:
-    server.faults = [Fault("delay", path="/batch", delay_s=60, times=9)]
+    server.faults = [Fault("delay", path="/batch", delay_s=60, skip=1, times=9)]
     async with AsyncThemisClient(server.urls) as client:
         loading = asyncio.ensure_future(client.collection("users").put_many({"n": n} for n in range(9000)))
-        while len(server.entity_requests()) < 4:
+        while len(server.entity_requests()) < 5:
             await asyncio.sleep(0.01)
         loading.cancel()
         with pytest.raises(asyncio.CancelledError):
             await loading
-    assert len(server.entity_requests()) == 4
+    assert len(server.entity_requests()) == 5
 
 
 def test_batch_results_show_their_failures(server: ScriptedServer, connect: Connect) -> None:

@@ -154,3 +154,15 @@ cases:
     args: {items: [["${urn.a}", {n: 1}], ["${urn.b}", {n: 2}]], timeout_ms: 7000}
     value: {$$subset: {ok: {$$len: 1}, failed: {$$len: 1}}}
     took_ms: {$$lte: 11000}
+
+- name: parts-run-one-at-a-time-where-order-matters
+  about: While responses say that order matters, no two requests of a batch are in flight together.
+  limit_ms: 120000
+  server:
+    faults:
+    - match: {operation: batchPut}
+      times: always
+      do: {delay_ms: 60, answer: {status: 200, json: {items: {$make: {list: 9, of: {urn: "${urn.k${i}}", version: 1000}}}, ordered: true}}}
+  steps:
+  - {call: batch_put, args: {items: {$make: {list: 27, of: ["${urn.k${i}}", {t: {$make: {text: 900000}}}]}}}, value: {$$subset: {ok: {$$len: 27}, failed: []}}}
+  wire: {count: {batchPut: 3}, connections: 1}

@@ -41,10 +41,9 @@ cases:
   wire: {count: {batchPut: {$$lte: 4}, batchGet: {$$lte: 4}}}
 
 - name: items-travel-with-those-of-their-node
-  about: Items whose shards are led by one node go in one request to it, whatever the number of shards.
+  about: Reads whose shards are led by one node go in one request to it, whatever the number of shards.
   each:
   - {id: get, with: {op: batch_get, args: {urns: &urns ["${urn.shard_001.a}", "${urn.shard_002.a}", "${urn.shard_003.a}", "${urn.shard_004.a}", "${urn.shard_001.b}"]}, operation: batchGet, body: {urns: {$$len: 3}}, other: {urns: {$$len: 2}}}}
-  - {id: put, with: {op: batch_put, args: {items: [["${urn.shard_001.a}", {}], ["${urn.shard_002.a}", {}], ["${urn.shard_003.a}", {}], ["${urn.shard_004.a}", {}], ["${urn.shard_001.b}", {}]]}, operation: batchPut, body: {items: {$$len: 3}}, other: {items: {$$len: 2}}}}
   server: {nodes: 2}
   steps:
   - server: {lead: {shard: shard_001, node: 0}}
@@ -256,7 +255,6 @@ cases:
   about: The items of a request that failed have its error; those of the other nodes are done.
   each:
   - {id: get, with: {op: batch_get, args: {urns: ["${urn.shard_001.a}", "${urn.shard_002.a}"]}, operation: batchGet, value: {places: [{error: {kind: api, code: internal, status: 500}}, null]}}}
-  - {id: put, with: {op: batch_put, args: {items: [["${urn.shard_001.a}", {}], ["${urn.shard_002.a}", {}]]}, operation: batchPut, value: {ok: [{$$subset: {urn: "${urn.shard_002.a}"}}], missing: [], failed: [{index: 0, name: "${urn.shard_001.a}", error: {kind: api, code: internal, status: 500, outcome_unknown: true}}]}}}
   server:
     nodes: 2
     faults:
@@ -267,21 +265,19 @@ cases:
   - {call: "${with.op}", args: "${with.args}", value: "${with.value}"}
   wire: {count: {"${with.operation}": 2}}
 
-- name: a-lost-part-without-a-key-is-not-repeated
+- name: a-lost-half-without-a-key-is-not-repeated
   about: Without a key, the part of a batch whose answer was lost is not sent again; its items say that their outcome is unknown.
   server:
-    nodes: 2
+    limits: {batch_items_max: 1}
     faults:
-    - {match: {operation: batchPut, node: 0}, times: always, do: {close: after_commit}}
+    - {match: {operation: batchPut}, skip: 1, times: 1, do: {close: after_commit}}
   steps:
-  - server: {lead: {shard: shard_001, node: 0}}
-  - server: {lead: {shard: shard_002, node: 1}}
   - call: batch_put
-    args: {items: [["${urn.shard_001.a}", {}], ["${urn.shard_002.a}", {}]], idempotency_key: false}
-    value: {ok: [{$$subset: {urn: "${urn.shard_002.a}"}}], missing: [], failed: [{index: 0, name: "${urn.shard_001.a}", error: {kind: transport, transport: lost, outcome_unknown: true}}]}
+    args: {items: [["${urn.a}", {n: 1}], ["${urn.b}", {n: 2}]], idempotency_key: false}
+    value: {ok: [{$$subset: {urn: "${urn.b}"}}], missing: [], failed: [{index: 0, name: "${urn.a}", error: {kind: transport, transport: lost, outcome_unknown: true}}]}
   wire:
-    count: {batchPut: 2}
-    committed: {"${urn.shard_001.a}": 1, "${urn.shard_002.a}": 1}
+    count: {batchPut: 3}
+    committed: {"${urn.a}": 1, "${urn.b}": 1}
 
 - name: a-read-where-nothing-was-ever-written-finds-nothing
   about: Items of namespaces and collections that do not exist are absent, not failed.
@@ -321,18 +317,24 @@ cases:
       - {index: 2, name: "${urn.b}", error: {kind: encoding}}
   wire: {requests: [{operation: batchPut, body: {items: {$$len: 2}}}]}
 
-- name: of-errors-that-stand-for-a-batch-a-doubt-comes-first
+- name: an-unknown-outcome-of-any-half-is-the-error-of-the-batch
   about: When no request of a write is answered, the one error raised says that the outcome is unknown if that is true of any of them.
   each:
-  - {id: unsent-first, with: {items: [["${urn.shard_001.a}", {}], ["${urn.shard_002.a}", {}]]}}
-  - {id: unsent-last, with: {items: [["${urn.shard_002.a}", {}], ["${urn.shard_001.a}", {}]]}}
+  - {id: refused-first, with: {first: &refused {answer: {status: 503, code: no_leader, problem: {retryable: true}}}, second: {close: after_commit}}}
+  - {id: refused-last, with: {first: {close: after_commit}, second: *refused}}
   server:
-    nodes: 2
-    down: [0]
     faults:
-    - {match: {operation: batchPut, node: 1}, times: always, do: {close: after_commit}}
+    - {match: {operation: batchPut}, times: 1, do: {answer: {status: 413, code: too_many_items}}}
+    - {match: {operation: batchPut}, times: 1, do: "${with.first}"}
+    - {match: {operation: batchPut}, times: 1, do: "${with.second}"}
   client: {retry: {retries_max: 0}}
   steps:
+  - {call: batch_put, args: {items: [["${urn.a}", {n: 1}], ["${urn.b}", {n: 2}]], idempotency_key: false}, error: {kind: transport, transport: lost, outcome_unknown: true, message: {$$contains: unknown}}}
+
+- name: writes-for-several-nodes-travel-together
+  about: Writes are not split by leader, because constraints must see them in order.
+  server: {nodes: 2}
+  steps:
   - server: {lead: [{shard: shard_001, node: 0}, {shard: shard_002, node: 1}]}
-  - {call: batch_put, args: {items: "${with.items}"}, error: {kind: transport, transport: lost, outcome_unknown: true, message: {$$contains: unknown}}}
-  wire: {committed: {"${urn.shard_002.a}": 1}}
+  - {call: batch_put, args: {items: [["${urn.shard_002.a}", {}], ["${urn.shard_001.a}", {}]]}, value: {$$subset: {ok: {$$len: 2}}}}
+  wire: {requests: [{operation: batchPut, node: 1, body: {items: {$$len: 2}}}]}

@@ -126,22 +126,22 @@ cases:
   - {wait: y, value: {n: 1}}
   wire: {count: {getEntity: 1}, topology_fetches: 1}
 
-- name: a-batch-can-be-cancelled
+- name: a-batch-read-can-be-cancelled
   about: Cancelling a batch ends all of its requests.
   requires: {modes: [async]}
   server:
     nodes: 2
     faults:
-    - {match: {operation: batchPut}, times: always, do: {stall: before_headers}}
+    - {match: {operation: batchGet}, times: always, do: {stall: before_headers}}
   steps:
   - server: {lead: {shard: shard_001, node: 0}}
   - server: {lead: {shard: shard_002, node: 1}}
-  - {start: batch_put, args: {items: [["${urn.shard_001.x}", {}], ["${urn.shard_002.x}", {}]]}, ref: x}
-  - {until: {wire: {count: {batchPut: 2}}}, within_ms: 8000}
+  - {start: batch_get, args: {urns: ["${urn.shard_001.x}", "${urn.shard_002.x}"]}, ref: x}
+  - {until: {wire: {count: {batchGet: 2}}}, within_ms: 8000}
   - {cancel: x}
   - {wait: x, error: {kind: cancelled}, took_ms: {$$lte: 10000}}
   - {call: get, args: {urn: "${urn.a}"}, value: {n: 1}}
-  wire: {count: {batchPut: 2, getEntity: 1}}
+  wire: {count: {batchGet: 2, getEntity: 1}}
 
 - name: cancelling-what-is-over-does-nothing
   about: A call that has its value keeps it, and the client goes on.

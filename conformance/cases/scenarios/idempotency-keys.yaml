@@ -122,73 +122,78 @@ cases:
   - {call: "${with.op}", args: "${with.args}", value: {$$subset: {ok: {$$len: 2}, failed: []}}}
   wire: {requests: [{operation: "${with.operation}", headers: {idempotency-key: load-7}}]}
 
-- name: parts-of-a-batch-have-keys-of-their-own
-  about: The requests of one batch to several nodes carry different keys, none longer than a key may be.
+- name: halves-of-a-batch-have-keys-of-their-own
+  about: The requests of one batch carry different keys, none longer than a key may be.
   each:
   - {id: drawn, with: {key: null}}
   - {id: own, with: {key: load-7}}
   - {id: longest, with: {key: {$make: {text: 255}}}}
-  server: {nodes: 2, shards: 2}
+  server: {limits: {batch_items_max: 1}}
   steps:
-  - server: {lead: {shard: shard_001, node: 0}}
-  - server: {lead: {shard: shard_002, node: 1}}
-  - call: batch_put
-    args: {items: [["${urn.shard_001.a}", {n: 1}], ["${urn.shard_002.a}", {n: 2}]], idempotency_key: "${with.key}"}
-    value: {$$subset: {ok: {$$len: 2}, failed: []}}
+  - {call: batch_put, args: {items: [["${urn.a}", {n: 1}], ["${urn.b}", {n: 2}]], idempotency_key: "${with.key}"}, value: {$$subset: {ok: {$$len: 2}, failed: []}}}
   wire:
-    requests:
-      $$any_order:
-      - {operation: batchPut, node: 0, headers: {idempotency-key: {$$regex: "^[!-~]{16,255}$"}}}
-      - {operation: batchPut, node: 1, headers: {idempotency-key: {$$regex: "^[!-~]{16,255}$"}}}
+    requests: [{operation: batchPut}, &half {headers: {idempotency-key: {$$regex: "^[!-~]{16,255}$"}}}, *half]
     distinct_header: [idempotency-key]
 
-- name: a-repeated-batch-in-parts-finds-its-answers
-  about: The same batch under the same key, cut in the same way, is answered with the first one's versions.
-  server: {nodes: 2, shards: 2}
+- name: a-batch-repeated-under-other-leaders-writes-nothing
+  about: The requests of a write and their keys do not depend on the topology that the client knows.
+  each:
+  - {id: whole, with: {items_max: 10}}
+  - {id: halves, with: {items_max: 1}}
+  server: {nodes: 2, shards: 2, limits: {batch_items_max: "${with.items_max}"}}
+  clients: {early: {}, late: {}}
   steps:
-  - server: {lead: {shard: shard_001, node: 0}}
-  - server: {lead: {shard: shard_002, node: 1}}
+  - server: {lead: [{shard: shard_001, node: 0}, {shard: shard_002, node: 1}]}
   - call: batch_put
+    client: early
     args: &load {items: [["${urn.shard_001.a}", {n: 1}], ["${urn.shard_002.a}", {n: 2}]], idempotency_key: load-8}
     value: {$$subset: {ok: {$$len: 2}}}
     save: {first: ok}
-  - {call: batch_put, args: *load, value: {ok: "${first}", missing: [], failed: []}}
+  - server: {lead: {shard: shard_001, node: 1}}
+  - {call: batch_put, client: late, args: *load, value: {ok: "${first}", missing: [], failed: []}}
   wire:
-    count: {batchPut: 4}
     committed: {"${urn.shard_001.a}": 1, "${urn.shard_002.a}": 1}
 
-- name: a-lost-part-of-a-batch-is-repeated-under-its-key
-  about: When the answer to one part is lost, that part is sent again under the same key, and each item is written once.
-  server:
-    nodes: 2
-    shards: 2
-    faults:
-    - {match: {operation: batchPut, node: 0}, times: 1, do: {close: after_commit}}
-  steps:
-  - server: {lead: {shard: shard_001, node: 0}}
-  - server: {lead: {shard: shard_002, node: 1}}
-  - call: batch_put
-    args: {items: [["${urn.shard_001.a}", {n: 1}], ["${urn.shard_002.a}", {n: 2}]]}
-    value: {$$subset: {ok: {$$len: 2}, failed: []}}
-  wire:
-    count: {batchPut: 3}
-    committed: {"${urn.shard_001.a}": 1, "${urn.shard_002.a}": 1}
-
-- name: an-item-sent-again-has-a-new-key
-  about: An item that failed for a passing reason is sent again under another key, or the server would answer with the old failure.
+- name: a-batch-that-was-sent-twice-keeps-its-key
+  about: An item that fails in the second attempt may have been written by the first, so it gets no new key.
   server:
     faults:
+    - {match: {operation: batchPut}, times: 1, do: {garbage: true}}
     - match: {operation: batchPut}
       times: 1
-      do: {items: {1: {status: 503, code: no_leader, retryable: true}}}
+      do: {answer: {status: 200, json: {items: [{urn: "${urn.a}", version: 1000}, {urn: "${urn.b}", error: {code: no_leader, status: 503, title: T, detail: D., retryable: true}}]}}}
+  steps:
+  - {call: batch_put, args: {items: [["${urn.a}", {n: 1}], ["${urn.b}", {n: 2}]]}, value: {$$subset: {ok: {$$len: 2}, failed: []}}}
+  wire:
+    count: {batchPut: 3}
+    same_header: [idempotency-key]
+    committed: {"${urn.a}": 1, "${urn.b}": 1}
+
+- name: a-batch-under-the-callers-key-is-retried-whole
+  about: An item that was retried under another key would be written again when the caller repeats the batch.
+  each:
+  - {id: no-leader, with: {code: no_leader}}
+  - {id: unknown, with: {code: outcome_unknown}}
+  server:
+    faults:
+    - {match: {operation: batchPut}, times: 1, do: {items: {1: {code: "${with.code}", retryable: true}}}}
+  steps:
+  - {repeat: 2, call: batch_put, args: {items: [["${urn.a}", {n: 1}], ["${urn.b}", {n: 2}]], idempotency_key: load-9}, value: {$$subset: {ok: {$$len: 2}, failed: []}}}
+  wire:
+    count: {batchPut: 3}
+    same_header: [idempotency-key]
+    committed: {"${urn.a}": 1, "${urn.b}": 1}
+
+- name: a-failed-retry-of-a-batch-changes-no-outcome
+  about: What was written stays written, and an unknown outcome stays unknown.
+  server:
+    faults:
+    - {match: {operation: batchPut}, times: 1, do: {items: {1: {code: outcome_unknown, retryable: true}}}}
+    - {match: {operation: batchPut}, times: always, do: {answer: {status: 503, code: no_leader, problem: {retryable: true}}}}
   steps:
   - call: batch_put
-    args: {items: [["${urn.a}", {n: 1}], ["${urn.b}", {n: 2}]], idempotency_key: load-9}
-    value: {$$subset: {ok: {$$len: 2}, failed: []}}
-  wire:
-    count: {batchPut: 2}
-    distinct_header: [idempotency-key]
-    committed: {"${urn.a}": 1, "${urn.b}": 1}
+    args: {items: [["${urn.a}", {n: 1}], ["${urn.b}", {n: 2}]], idempotency_key: load-10}
+    value: {$$subset: {ok: {$$len: 1}, failed: [{index: 1, name: "${urn.b}", error: {code: outcome_unknown}}]}}
 
 - name: a-redirected-write-keeps-its-key
   about: A write that is sent on to the owner of its shard is the same write, under the same key.

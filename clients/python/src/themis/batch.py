@@ -1,11 +1,15 @@
 """Batch get, put and delete, as flows.
 
-Items are grouped by the leader of their shard (for replica reads, by a nearby replica), packed into requests below the
-server's limits, sent concurrently, and reassembled in input order. A batch is not a transaction: each item succeeds or
-fails independently, and item failures are reported in `BatchResult`, not raised.
+Items are packed into requests below the server's limits, and their outcomes reassembled in input order. A batch is not
+a transaction: each item succeeds or fails independently, and item failures are reported in `BatchResult`, not raised.
+
+Reads are grouped by the leader of their shard (or by a nearby replica) and sent concurrently. Writes are split by size
+only, so that a repeated batch has the same requests under any topology. They are sent one request at a time, until a
+response shows that no constraint makes their order matter.
 
 Items that failed transiently (no leader, moved to another shard, response too large) are retried within the same
-deadline. A write with an unknown outcome is not, because that would need the whole request's idempotency key.
+deadline. If their request's idempotency key may be used more than once, the whole request is resent under it: an item
+that is sent under two keys can be written twice.
 
 Each request reads its own snapshot, so a snapshot read is never split, and none of its items is retried alone.
 """
@@ -49,9 +53,11 @@ BATCH_BYTES_MAX: Final = 8 * 1024 * 1024
 
 # `{"items":[` and `]}`, and a little: what a request has beyond its items.
 _ENVELOPE_BYTES: Final = 32
+_UUID_CHARACTERS: Final = 36
 _TOPOLOGY_TIMEOUT_S: Final = 5.0
 # As in get(), a missing collection or namespace means a missing entity.
 _ABSENT_CODES: Final = frozenset({"entity_not_found", "collection_not_found", "namespace_not_found"})
+_UNKNOWN: Final = "outcome_unknown"
 _RESPONSE_FULL: Final = "batch_response_limit"
 # Item errors that suggest the cached leaders are stale.
 _MOVED_CODES: Final = frozenset({"wrong_shard", "no_leader", "node_unreachable", "stale_epoch"})
@@ -98,26 +104,42 @@ class _Job(msgspec.Struct, frozen=True):
     independent: bool
     to_leader: bool = False
     exact_numbers: bool = False
+    has_callers_key: bool = False
+
+
+class _Request(msgspec.Struct, frozen=True):
+    """The items of one request. `part` goes into its idempotency key; with None it has the batch's own."""
+
+    items: list[_Item]
+    part: str | None = None
+    node: Endpoint | None = None
+    is_resent: bool = False
 
 
 class _RequestResult(msgspec.Struct, frozen=True):
     """The result of one request: an outcome per item, or an error shared by all of them."""
 
-    items: list[_Item]
+    request: _Request
     outcomes: list[_Outcome]
     error: ThemisError | None = None
     reply: Reply | None = None
+    ordered: bool = True
 
 
 class _OutcomeTracker:
     """The latest outcome of each item, and the response that reported it."""
 
-    __slots__ = ("keys", "outcomes", "replies")
+    __slots__ = ("errors", "has_response", "keys", "outcomes", "replies", "unordered")
 
     def __init__(self, keys: Sequence[Any]) -> None:
         self.keys = keys
         self.outcomes: list[_Outcome | None] = [None] * len(keys)
         self.replies: list[Reply | None] = [None] * len(keys)
+        self.errors: list[ThemisError] = []
+        """Of whole requests."""
+        self.has_response = False
+        self.unordered: set[str] = set()
+        """The collections that, by the latest response, can be written in any order."""
 
     def code(self, item: _Item) -> str:
         return _code(self.outcomes[item.index])
@@ -258,6 +280,7 @@ def _write(
         read=STRONG,
         # An item sent again could overtake another one with the same URN.
         independent=len({item.text for item in items}) == len(items),
+        has_callers_key=isinstance(key, str),
     )
     urn_at = {item.index: item.urn for item in items}
     yield from _run(core, job, items, tracker)
@@ -274,7 +297,7 @@ def _write(
             missing_keys.append(names[index] or urn_at[index].uuid)
         else:
             failed.append(tracker.failure(index, urn_at.get(index)))
-    return BatchResult(ok, missing, failed, len(keys), missing_keys)
+    return BatchResult(ok, missing, failed, len(keys), missing_keys, ordered=not tracker.unordered)
 
 
 def _collect(
@@ -302,29 +325,52 @@ def _run(core: Core, job: _Job, items: list[_Item], tracker: _OutcomeTracker) ->
             # Loading the topology needs the token too. If the fetch times out, each request reports that.
             yield FetchToken(None, job.deadline - core.clock())
         yield LoadTopology(min(job.deadline - core.clock(), _TOPOLOGY_TIMEOUT_S), is_refresh=False)
+    if not items:
+        return
+    is_concurrent = job.operation.idempotent
+    requests = _read_requests(core, job, items) if is_concurrent else _write_requests(items)
+    while requests:
+        count = len(requests) if is_concurrent else 1
+        yield from _run_rounds(core, job, requests[:count], tracker)
+        requests = requests[count:]
+        is_concurrent = job.independent and all(_collections(one.items) <= tracker.unordered for one in requests)
+    if not tracker.has_response:
+        # Every request failed, so fail the call rather than the items.
+        raise _representative_error(tracker.errors)
+
+
+def _run_rounds(core: Core, job: _Job, requests: list[_Request], tracker: _OutcomeTracker) -> Flow[None]:
     policy = core.options.retry
     retries = round_number = 0
     wait_s = 0.0
-    pending = items
-    while pending:
+    pending = [item for request in requests for item in request.items]
+    while True:
         attempted = pending
         try:
             if wait_s:
                 yield Sleep(wait_s)
-            flows = _requests(core, job, attempted, round_number)
+            if job.to_leader:
+                requests = _read_requests(core, job, pending)
+            flows = [_send_sequentially(core, job, [request]) for request in requests]
             results: list[list[_RequestResult] | BaseException] = yield Gather(flows, core.options.parallel)
-        except ClientClosed:
-            if round_number == 0:
-                raise
-            # The other items are done; these keep the outcome of the previous round.
-            return
-        sent = _unpack(results)
-        errors = [request.error for request in sent if request.error is not None]
-        if round_number == 0 and len(errors) == len(sent):
-            # Every request failed, so fail the call rather than the items.
-            raise _representative_error(errors)
+        except ClientClosed as error:
+            if round_number > 0:
+                return  # the items keep the outcome of the previous round
+            results = [[_failed(request, error) for request in requests]]
         round_number += 1
-        pending = _record_outcomes(job, sent, tracker)
+        failed = [(result, again) for result in _unpack(results) if (again := _record_outcomes(job, result, tracker))]
+        pending = [item for _, again in failed for item in again]
+        if not pending:
+            return
+        if job.operation.idempotent:
+            job = msgspec.structs.replace(job, to_leader=True)  # all retries go to the leaders
+        else:
+            requests = [
+                msgspec.structs.replace(result.request, is_resent=True)
+                if _keeps_key(job, result)
+                else _Request(again, str(round_number))
+                for result, again in failed
+            ]
         if len(pending) < len(attempted) and all(tracker.code(item) == _RESPONSE_FULL for item in pending):
             # The response was full. Request the rest immediately; this does not count as a retry.
             wait_s = 0.0
@@ -352,21 +398,42 @@ def _unpack(results: list[list[_RequestResult] | BaseException]) -> list[_Reques
     return sent
 
 
-def _record_outcomes(job: _Job, sent: list[_RequestResult], tracker: _OutcomeTracker) -> list[_Item]:
+def _record_outcomes(job: _Job, result: _RequestResult, tracker: _OutcomeTracker) -> list[_Item]:
     """Record each item's outcome and return the items to retry."""
-    retry: list[_Item] = []
-    writes = not job.operation.idempotent
-    for request in sent:
-        for item, outcome in zip(request.items, request.outcomes, strict=True):
+    request, retry, succeeded = result.request, list[_Item](), list[_Item]()
+    may_retry_unknown = job.operation.idempotent or _keeps_key(job, result)
+    for item, outcome in zip(request.items, result.outcomes, strict=True):
+        if request.is_resent and not _is_transient(tracker.outcomes[item.index]):
+            continue
+        is_final = isinstance(outcome, BatchItem) and (outcome.error is None or not outcome.error.retryable)
+        # That a retry failed does not resolve an unknown outcome.
+        if is_final or tracker.code(item) != _UNKNOWN:
             tracker.outcomes[item.index] = outcome
-            tracker.replies[item.index] = request.reply
-            error = outcome.error
-            if not isinstance(error, ItemError) or not error.retryable or not job.independent:
-                continue
-            if writes and error.code == "outcome_unknown":
-                continue
+            tracker.replies[item.index] = result.reply
+        if outcome.error is None:
+            succeeded.append(item)
+        elif _is_transient(outcome) and job.independent and (may_retry_unknown or _code(outcome) != _UNKNOWN):
             retry.append(item)
+    if result.error is None:
+        tracker.has_response = True
+    else:
+        tracker.errors.append(result.error)
+    tracker.unordered = set() if result.ordered or job.operation.idempotent else _collections(succeeded)
     return retry
+
+
+def _is_transient(outcome: _Outcome | None) -> bool:
+    return outcome is not None and isinstance(outcome.error, ItemError) and outcome.error.retryable
+
+
+def _keeps_key(job: _Job, result: _RequestResult) -> bool:
+    """Whether a write must be retried whole: the caller may repeat it, or an earlier attempt may have written."""
+    was_repeated = result.request.is_resent or (result.reply is not None and result.reply.attempts > 1)
+    return job.has_callers_key or (job.repeatable and was_repeated)
+
+
+def _collections(items: list[_Item]) -> set[str]:
+    return {item.text[:-_UUID_CHARACTERS] for item in items}
 
 
 def _by_node(core: Core, items: list[_Item], *, near: bool) -> dict[Endpoint | None, list[_Item]]:
@@ -393,34 +460,30 @@ def _nearby_replica(core: Core, item: _Item, chosen: dict[Endpoint | None, list[
     return nearest[int(core.uniform() * len(nearest))] if nearest else core.router.leader(item.hash)
 
 
-def _requests(core: Core, job: _Job, items: list[_Item], round_number: int) -> list[Flow[list[_RequestResult]]]:
+def _read_requests(core: Core, job: _Job, items: list[_Item]) -> list[_Request]:
     if job.read.is_snapshot:
-        return [_send_sequentially(core, job, [items], None, None)]
-    # All retries go to the leaders.
-    if round_number > 0:
-        job = msgspec.structs.replace(job, to_leader=True)
-    near = job.read.any_replica and not job.to_leader
-    by_node = [(node, _chunks(group)) for node, group in _by_node(core, items, near=near).items()]
-    # A batch that fits in one request uses the caller's idempotency key unchanged.
-    is_single = round_number == 0 and len(by_node) == 1 and len(by_node[0][1]) == 1
-    part = None if is_single else str(round_number)
-    if job.independent:
-        return [_send_sequentially(core, job, [chunk], part, node) for node, chunks in by_node for chunk in chunks]
-    # A URN occurs twice. Its writes must apply in order, so each node's requests are sent sequentially.
-    return [_send_sequentially(core, job, chunks, part, node) for node, chunks in by_node]
+        return [_Request(items)]
+    groups = _by_node(core, items, near=job.read.any_replica and not job.to_leader)
+    return [_Request(chunk, node=node) for node, group in groups.items() for chunk in _chunks(group)]
 
 
-def _send_sequentially(
-    core: Core, job: _Job, chunks: list[list[_Item]], part: str | None, node: Endpoint | None
-) -> Flow[list[_RequestResult]]:
+def _write_requests(items: list[_Item]) -> list[_Request]:
+    chunks = _chunks(items)
+    return [_Request(chunk, "0" if len(chunks) > 1 else None) for chunk in chunks]
+
+
+def _send_sequentially(core: Core, job: _Job, requests: list[_Request]) -> Flow[list[_RequestResult]]:
     found: list[_RequestResult] = []
-    for chunk in chunks:
+    for request in requests:
         try:
-            found += yield from _send(core, job, chunk, part, node)
+            found += yield from _send(core, job, request)
         except ThemisError as error:
-            failures: list[_Outcome] = [BatchFailure(item.index, item.text, error) for item in chunk]
-            found.append(_RequestResult(chunk, failures, error))
+            found.append(_failed(request, error))
     return found
+
+
+def _failed(request: _Request, error: ThemisError) -> _RequestResult:
+    return _RequestResult(request, [BatchFailure(item.index, item.text, error) for item in request.items], error)
 
 
 def _chunks(items: list[_Item]) -> list[list[_Item]]:
@@ -437,9 +500,8 @@ def _chunks(items: list[_Item]) -> list[list[_Item]]:
     return chunks
 
 
-def _send(
-    core: Core, job: _Job, chunk: list[_Item], part: str | None, node: Endpoint | None
-) -> Flow[list[_RequestResult]]:
+def _send(core: Core, job: _Job, request: _Request) -> Flow[list[_RequestResult]]:
+    chunk, part = request.items, request.part
     body = job.opening + b",".join([item.encoded for item in chunk]) + b"]}"
     timeout_s = job.deadline - core.clock()
     if timeout_s <= 0:
@@ -453,7 +515,7 @@ def _send(
         chunk[0].hash,
         repeatable=job.repeatable,
         read=job.read,
-        first=node,
+        first=request.node,
         to_leader=job.to_leader,
     )
     try:
@@ -463,16 +525,16 @@ def _send(
             raise
         # This server's limit is lower than the default.
         middle = len(chunk) // 2
-        return (yield from _send_sequentially(core, job, [chunk[:middle], chunk[middle:]], part or "0", node))
-    return [_RequestResult(chunk, _items(job, reply, len(chunk)), reply=reply)]
+        halves = [
+            msgspec.structs.replace(request, items=half, part=part or "0") for half in (chunk[:middle], chunk[middle:])
+        ]
+        return (yield from _send_sequentially(core, job, halves))
+    response = _decode(job, reply, len(chunk))
+    return [_RequestResult(request, list(response.items), reply=reply, ordered=bool(response.ordered))]
 
 
 def _with_part_key(headers: dict[str, str], part: str, body: bytes) -> dict[str, str]:
-    """Derive the idempotency key of a partial request from the batch's key, the round and a digest of the body.
-
-    The round keeps a retried item from replaying its earlier failure. The digest lets a repeated batch that is split
-    the same way replay its responses, while one that is split differently starts afresh instead of being rejected.
-    """
+    """Derive the idempotency key of a partial request from the batch's key, the round and a digest of the body."""
     key = headers.get("Idempotency-Key")
     if key is None:
         return headers
@@ -483,15 +545,15 @@ def _with_part_key(headers: dict[str, str], part: str, body: bytes) -> dict[str,
     return {**headers, "Idempotency-Key": part_key}
 
 
-def _items(job: _Job, reply: Reply, expected: int) -> list[_Outcome]:
+def _decode(job: _Job, reply: Reply, expected: int) -> BatchResponse:
     decoder = _exact_decoder if job.exact_numbers else _decoder
     try:
-        items: list[_Outcome] = list(decoder.decode(reply.response.body).items)
+        response = decoder.decode(reply.response.body)
     except msgspec.DecodeError as error:
         raise reply.malformed(f"its body is not a batch response: {error}") from error
-    if len(items) != expected:
-        raise reply.malformed(f"it has {len(items)} items instead of {expected}")
-    return items
+    if len(response.items) != expected:
+        raise reply.malformed(f"it has {len(response.items)} items instead of {expected}")
+    return response
 
 
 def _code(outcome: _Outcome | None) -> str:

@@ -56,6 +56,7 @@ class BatchResult(Generic[_T]):
         missing_keys: The same items by their given names, or by UUID.
         failed: The items that failed.
         asked: The number of items in the batch.
+        ordered: False if the server has confirmed that no constraint makes the order of such writes matter.
     """
 
     def __init__(
@@ -65,12 +66,15 @@ class BatchResult(Generic[_T]):
         failed: list[BatchFailure],
         asked: int,
         missing_keys: list[str] | None = None,
+        *,
+        ordered: bool = True,
     ) -> None:
         self.ok = ok
         self.missing = missing
         self.missing_keys = [urn.uuid for urn in missing] if missing_keys is None else missing_keys
         self.failed = failed
         self.asked = asked
+        self.ordered = ordered
 
     def raise_for_errors(self) -> None:
         """Raise BatchError if any item failed. A missing entity is not a failure."""

@@ -41,7 +41,7 @@ class CollectionHandle(CollectionMethods, HandleOperations):
 
         The input is consumed a few batches at a time, so it may be larger than memory. A document's key is its `_key`
         (or `_id`), else its primary key if the collection has one, else a new UUID. If two documents have the same key,
-        the later one wins.
+        the later one wins. Unique indexes and foreign keys see the documents in input order.
 
         Args:
             documents: Documents, {key: document}, or (key, document) tuples; or a pandas, Polars or Arrow frame,
@@ -63,7 +63,7 @@ class CollectionHandle(CollectionMethods, HandleOperations):
                 return error
 
         def settle(limit: int, following: Batch | None = None) -> None:
-            while len(in_flight) > limit or (following is not None and following.may_overtake(in_flight.values())):
+            while len(in_flight) > limit or (following is not None and loader.must_wait(following, in_flight.values())):
                 oldest = next(iter(in_flight))
                 batch = in_flight[oldest]
                 outcome = oldest.result()
@@ -177,7 +177,7 @@ class AsyncCollectionHandle(AsyncCollectionMethods, AsyncHandleOperations):
 
         The input is consumed a few batches at a time, so it may be larger than memory. A document's key is its `_key`
         (or `_id`), else its primary key if the collection has one, else a new UUID. If two documents have the same key,
-        the later one wins.
+        the later one wins. Unique indexes and foreign keys see the documents in input order.
 
         Args:
             documents: Documents, {key: document}, or (key, document) tuples, also as an async iterable; or a pandas,
@@ -199,7 +199,7 @@ class AsyncCollectionHandle(AsyncCollectionMethods, AsyncHandleOperations):
                 return error
 
         async def settle(limit: int, following: Batch | None = None) -> None:
-            while len(in_flight) > limit or (following is not None and following.may_overtake(in_flight.values())):
+            while len(in_flight) > limit or (following is not None and loader.must_wait(following, in_flight.values())):
                 oldest = next(iter(in_flight))
                 batch = in_flight[oldest]
                 outcome = await oldest

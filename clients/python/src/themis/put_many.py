@@ -1,7 +1,8 @@
 """The I/O-free bookkeeping of `put_many`: splits a stream of documents into batches and records their outcomes.
 
 A handle feeds documents to `add`, sends the batches that `add` and `flush` return, a few at a time, and reports each
-outcome to `record`. Only those few batches are in memory.
+outcome to `record`. Only those few batches are in memory. They are sent one at a time until a response shows that no
+constraint makes their order matter.
 
 Documents without a key get a UUID. If the collection's primary key rejects that, its schema is fetched, keys are
 derived locally from then on, and the rejected documents are resent. Outcomes are recorded in input order, so the later
@@ -10,7 +11,7 @@ of two documents with the same key wins.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import Any, Final, TypeAlias
 from uuid import UUID, uuid4
 
@@ -102,6 +103,8 @@ class BulkLoader:
         self.schema: CollectionSchema | None = None
         self._max_failures = max_failures
         self._batch = Batch()
+        self._is_ordered = True
+        self._first_unkeyed: int | None = None
         self._consumed = 0
         self._written = 0
         self._names: dict[int, str] = {}
@@ -129,10 +132,27 @@ class BulkLoader:
         except (InvalidUrn, EncodingError, ConfigurationError) as error:
             self._fail(position, given_key, error)
             return None
+        if where is None and self._first_unkeyed is None:
+            self._first_unkeyed = position
+        # A primary key may reject the first generated UUIDs, and this document must not overtake theirs.
+        full = self.flush() if where is not None and self._holds_first_unkeyed() else None
         batch = self._batch
         # Generate the UUID here, so that a retry writes nothing twice.
         batch.add(where or self._keys().address(str(uuid4())), encoded, given_key, position)
-        return self.flush() if len(batch.items) >= _ITEMS or batch.size >= _BYTES else None
+        return full or (self.flush() if len(batch.items) >= _ITEMS or batch.size >= _BYTES else None)
+
+    def _holds_first_unkeyed(self) -> bool:
+        indexes = self._batch.indexes
+        return self._first_unkeyed is not None and bool(indexes) and indexes[0] <= self._first_unkeyed
+
+    def must_wait(self, batch: Batch, in_flight: Collection[Batch]) -> bool:
+        """Whether a batch has to wait for one in flight. Derives its keys if the schema has arrived meanwhile."""
+        if self.schema is not None:
+            for index, (_, document) in enumerate(batch.items):
+                if not batch.keys[index] and (own := self._derive_address(document)) is not None:
+                    batch.items[index], batch.keys[index] = (own, document), own.key
+                    batch.keyed_uuids.add(own.urn.uuid)
+        return bool(in_flight) and (self._is_ordered or batch.may_overtake(in_flight))
 
     def _read(self, item: Any) -> tuple[Address | None, Document]:
         """Return an item's address (None if it has no key) and its document."""
@@ -182,6 +202,7 @@ class BulkLoader:
             for position, given_key in zip(batch.indexes, batch.keys, strict=True):
                 self._fail(position, given_key, outcome)
             return None
+        self._is_ordered = outcome.ordered
         errors = {failure.index: failure.error for failure in outcome.failed}
         retry = Batch(is_repeat=True)
         for index, (where, document) in enumerate(batch.items):

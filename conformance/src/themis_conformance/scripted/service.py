@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import json
 import re
 from collections.abc import Callable
 from dataclasses import dataclass, replace
@@ -162,6 +163,9 @@ class Service:
             raise Rejection("idempotency_key_reused", "This Idempotency-Key was used for another request.", members)
         if known is not None:
             result = known.result
+            if isinstance(result, Reply) and call.operation_id in self._batches:
+                result = await self._complete(call, result, item_faults)
+                self._remembered[key] = _IdempotencyRecord(fingerprint, result)
             reply = _refused(seen, request_id, result) if isinstance(result, Rejection) else result
             return replace(reply, headers={**reply.headers, "Idempotency-Replayed": "true"})
         try:
@@ -172,6 +176,21 @@ class Service:
             raise
         self._remembered[key] = _IdempotencyRecord(fingerprint, reply)
         return reply
+
+    async def _complete(self, call: Call, earlier: Reply, item_faults: ItemFaults | None) -> Reply:
+        """Execute the items of a repeated batch that failed transiently; the others keep their outcomes."""
+        items = json.loads(earlier.body)["items"]
+        unfinished = {index for index, item in enumerate(items) if item.get("error", {}).get("retryable")}
+        if not unfinished:
+            return earlier
+
+        def skip_finished(index: int, urn: str) -> dict[str, Any] | None:
+            return {} if index not in unfinished else None if item_faults is None else item_faults(index, urn)
+
+        reply = await self._carry_out(call, skip_finished)
+        latest = json.loads(reply.body)["items"]
+        merged = [latest[index] if index in unfinished else item for index, item in enumerate(items)]
+        return replace(reply, body=json_bytes({"items": merged}))
 
 
 def _no_route(seen: LoggedRequest) -> Rejection:

@@ -16,6 +16,7 @@ public class BatchResult<T> {
   private final List<String> missingKeys;
   private final List<BatchFailure> failed;
   private final int asked;
+  private final boolean ordered;
 
   /**
    * Made by the client.
@@ -44,6 +45,27 @@ public class BatchResult<T> {
       List<BatchFailure> failed,
       int asked,
       List<String> missingKeys) {
+    this(ok, missing, failed, asked, missingKeys, true);
+  }
+
+  /**
+   * Makes the result of a write.
+   *
+   * @param ok the results of the items that succeeded
+   * @param missing the items that do not exist
+   * @param failed the items that failed
+   * @param asked how many items there were
+   * @param missingKeys what the missing items were called
+   * @param ordered see {@link #ordered}
+   */
+  public BatchResult(
+      List<T> ok,
+      List<Urn> missing,
+      List<BatchFailure> failed,
+      int asked,
+      List<String> missingKeys,
+      boolean ordered) {
+    this.ordered = ordered;
     this.missingKeys = List.copyOf(missingKeys);
     this.ok = List.copyOf(ok);
     this.missing = List.copyOf(missing);
@@ -94,6 +116,15 @@ public class BatchResult<T> {
    */
   public final int asked() {
     return asked;
+  }
+
+  /**
+   * Whether constraints may make the order of such writes matter.
+   *
+   * @return false if the server has confirmed that none does
+   */
+  public boolean ordered() {
+    return ordered;
   }
 
   /**

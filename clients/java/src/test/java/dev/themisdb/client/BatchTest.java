@@ -24,6 +24,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -77,10 +78,15 @@ class BatchTest {
   @ParameterizedTest
   @ValueSource(strings = {"sync", "async"})
   void oneThatNobodyAnswersSaysIfAnyOfItMayBeWritten(String mode) {
+    AtomicInteger requests = new AtomicInteger();
     Nodes nodes =
         new Nodes(
             request -> {
-              boolean sent = request.endpoint().url().equals(Nodes.url(1));
+              int number = requests.incrementAndGet();
+              if (number == 1) {
+                return Responses.problem(413, "too_many_items", false);
+              }
+              boolean sent = number == 3;
               throw new TransportFailure(
                   sent ? TransportFailure.Kind.LOST : TransportFailure.Kind.CONNECT, "no", sent);
             });
@@ -162,8 +168,8 @@ class BatchTest {
 
   @Test
   void oneThatIsInterruptedGivesUpWhatIsOnItsWayAndBeginsNothingMore() throws Exception {
-    CountDownLatch hanging = new CountDownLatch(2);
-    CountDownLatch givenUp = new CountDownLatch(2);
+    CountDownLatch hanging = new CountDownLatch(1);
+    CountDownLatch givenUp = new CountDownLatch(1);
     Nodes nodes =
         new Nodes(
             request -> {
@@ -196,6 +202,6 @@ class BatchTest {
       givenUp.await();
     }
     assertEquals(true, flag.get());
-    assertEquals(2, nodes.requests.size());
+    assertEquals(1, nodes.requests.size());
   }
 }

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
@@ -68,6 +69,7 @@ class PutManyTest {
     final List<JsonNode> documents = Collections.synchronizedList(new ArrayList<>());
     final List<Integer> sizes = Collections.synchronizedList(new ArrayList<>());
     Predicate<JsonNode> refused = document -> false;
+    boolean ordered;
 
     Arrival arrival = batch -> {};
 
@@ -93,7 +95,7 @@ class PutManyTest {
       arrival.of(batch);
       documents.addAll(batch);
       sizes.add(batch.size());
-      return Responses.json(200, Map.of("items", items));
+      return Responses.json(200, Map.of("items", items, "ordered", ordered));
     }
 
     @Override
@@ -127,6 +129,9 @@ class PutManyTest {
     Node node = new Node();
     node.arrival =
         batch -> {
+          if (node.sizes.isEmpty()) {
+            return;
+          }
           four.countDown();
           four.await();
         };
@@ -135,6 +140,34 @@ class PutManyTest {
     assertEquals(IntStream.range(0, 4500).mapToObj(n -> "user-" + n).toList(), done.keys());
     assertEquals(List.of(500, 1000, 1000, 1000, 1000), node.sizes.stream().sorted().toList());
     assertTrue(node.documents.stream().noneMatch(item -> item.get("doc").has("_key")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"sync", "async"})
+  void whereOrderMattersABatchWaitsForTheOneBefore(String mode) {
+    Node node = new Node();
+    node.ordered = true;
+    CountDownLatch lastArrived = new CountDownLatch(1);
+    node.arrival =
+        batch -> {
+          if (batch.size() == 1) {
+            lastArrived.countDown();
+          } else {
+            // Gives the last batch the chance to overtake.
+            var unused = lastArrived.await(100, TimeUnit.MILLISECONDS);
+          }
+        };
+    put(mode, node, users(2001).iterator());
+    assertEquals(List.of(1000, 1000, 1), node.sizes);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"sync", "async"})
+  void theFirstDocumentsWithoutKeysAreSettledBeforeThoseWithKeys(String mode) {
+    Node node = new Node();
+    List<Object> documents = List.of(Map.of(), Map.of("_key", "a"), Map.of(), Map.of("_key", "b"));
+    assertEquals("b", put(mode, node, documents.iterator()).keys().get(3));
+    assertEquals(List.of(1, 3), node.sizes);
   }
 
   @ParameterizedTest
@@ -225,6 +258,9 @@ class PutManyTest {
     Node node = new Node();
     node.arrival =
         batch -> {
+          if (node.sizes.isEmpty()) {
+            return;
+          }
           hanging.countDown();
           try {
             new CountDownLatch(1).await();
@@ -239,7 +275,7 @@ class PutManyTest {
               CallInterruptedException error =
                   assertThrows(
                       CallInterruptedException.class,
-                      () -> put("sync", node, users(3000).iterator()));
+                      () -> put("sync", node, users(4000).iterator()));
               flag.set(Thread.interrupted());
               return error;
             });

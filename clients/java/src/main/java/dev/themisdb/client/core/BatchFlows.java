@@ -74,6 +74,7 @@ public final class BatchFlows {
             "{\"urns\":[",
             asked.began() + core.timeoutNanos(asked.timeout()),
             headers,
+            false,
             freshness,
             items,
             board);
@@ -178,6 +179,7 @@ public final class BatchFlows {
                   "{\"items\":[",
                   asked.began() + core.timeoutNanos(asked.timeout()),
                   headers,
+                  options.idempotencyKey() != null,
                   Freshness.UNSAID,
                   items,
                   board);
@@ -207,7 +209,8 @@ public final class BatchFlows {
         failed.add(failure(board, addresses, names, i));
       }
     }
-    return new BatchResult<>(ok, missing, failed, names.size(), missingKeys);
+    return new BatchResult<>(
+        ok, missing, failed, names.size(), missingKeys, board.unordered.isEmpty());
   }
 
   /** Names and encodes each item; one that cannot be is its own failure. */

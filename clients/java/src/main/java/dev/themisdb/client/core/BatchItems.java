@@ -9,7 +9,9 @@ import dev.themisdb.client.errors.ThemisException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The items of one batch, and the result of each so far. */
@@ -17,7 +19,14 @@ final class BatchItems {
 
   /** One item on its way: its place, its name, and its piece of the request's JSON. */
   @SuppressWarnings("ArrayRecordComponent") // compared by nobody
-  record Item(int index, Urn urn, long hash, byte[] encoded) {}
+  record Item(int index, Urn urn, long hash, byte[] encoded) {
+    List<String> collection() {
+      return List.of(urn.namespace(), urn.collection());
+    }
+  }
+
+  /** The body of a response. */
+  record Response(List<Outcome> outcomes, boolean ordered) {}
 
   /** What became of an item. */
   sealed interface Outcome {}
@@ -36,6 +45,9 @@ final class BatchItems {
   record Failure(ThemisException error) implements Outcome {}
 
   private static final int NO_STATUS = 200;
+
+  /** The collections that, by the latest response, can be written in any order. */
+  final Set<List<String>> unordered = new HashSet<>();
 
   private final Outcome[] outcomes;
   private final @Nullable CallResult[] answers;
@@ -105,10 +117,12 @@ final class BatchItems {
   }
 
   /** The outcomes of an answer; throws TransportException when it is no answer to a batch. */
-  static List<Outcome> read(CallResult answer, int expected) {
+  static Response read(CallResult answer, int expected) {
     List<Outcome> found = new ArrayList<>(expected);
+    JsonNode body;
     try {
-      JsonNode items = Json.decodeObject(answer.response().body()).path("items");
+      body = Json.decodeObject(answer.response().body());
+      JsonNode items = body.path("items");
       if (!items.isArray()) {
         throw new IOException("it has no items");
       }
@@ -121,7 +135,7 @@ final class BatchItems {
     if (found.size() != expected) {
       throw answer.malformed("it has " + found.size() + " items instead of " + expected);
     }
-    return found;
+    return new Response(found, body.path("ordered").booleanValue());
   }
 
   private static Outcome read(JsonNode item) throws IOException {

@@ -25,16 +25,20 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One logical batch on its way: everything once, then in rounds what may be tried again.
  *
- * <p>Items are grouped by the node that leads their shard (for a lagging read: by a near one that
- * has a replica of it), packed into requests that stay below the server's limits, sent side by
- * side, and noted at their places. Items that failed for a passing reason (no leader just now,
- * moved to another shard, answer too large) are sent again, within the same deadline. A write whose
- * outcome is unknown is not: it would need the whole request's key.
+ * <p>Reads are grouped by the leader of their shard (or by a near replica) and sent concurrently.
+ * Writes are split by size only, so that a repeated batch has the same requests under any topology.
+ * They are sent one request at a time, until a response shows that no constraint makes their order
+ * matter.
+ *
+ * <p>Items that failed transiently (no leader, moved to another shard, response too large) are
+ * retried within the same deadline. If their request's idempotency key may be used more than once,
+ * the whole request is resent under it: an item that is sent under two keys can be written twice.
  */
 final class BatchRun {
 
@@ -46,12 +50,14 @@ final class BatchRun {
   private static final int KEY_CHARS_MAX = 255;
   private static final Set<String> MOVED_CODES =
       Set.of("wrong_shard", "no_leader", "node_unreachable", "stale_epoch");
+  private static final String UNKNOWN = "outcome_unknown";
   private static final String NO_FAULT = "batch_response_limit";
 
   /** What one request came to: an outcome for each of its items. */
   private record Sent(
-      List<Item> items,
+      Part part,
       List<Outcome> outcomes,
+      boolean ordered,
       @Nullable ThemisException error,
       @Nullable CallResult answer) {}
 
@@ -59,15 +65,22 @@ final class BatchRun {
   private record Group(@Nullable Endpoint node, List<Item> items) {}
 
   /**
-   * What requests of one round to one node have in common.
+   * One request.
    *
+   * @param items what it carries
    * @param name what makes a key of its own of the batch's, null for the batch's own
    * @param node who is asked first, null for whom the router chooses
    * @param near whether any replica may be asked
+   * @param resent whether it has been answered before, under the same key
    */
-  private record Part(@Nullable String name, @Nullable Endpoint node, boolean near) {
-    Part named(String other) {
-      return new Part(other, node, near);
+  private record Part(
+      List<Item> items,
+      @Nullable String name,
+      @Nullable Endpoint node,
+      boolean near,
+      boolean resent) {
+    Part half(int from, int to) {
+      return new Part(items.subList(from, to), name == null ? "0" : name, node, near, resent);
     }
   }
 
@@ -82,6 +95,9 @@ final class BatchRun {
   private final boolean independent;
   private final BatchItems board;
   private final Executor context;
+  private final boolean hasCallersKey;
+  private final List<ThemisException> errors = new ArrayList<>();
+  private boolean hasResponse;
   private int retries;
   private int round;
 
@@ -99,6 +115,7 @@ final class BatchRun {
       String opening,
       long deadline,
       Map<String, String> headers,
+      boolean hasCallersKey,
       Freshness freshness,
       List<Item> items,
       BatchItems board) {
@@ -110,6 +127,7 @@ final class BatchRun {
     this.headers = headers;
     this.freshness = freshness;
     this.repeatable = operation.idempotent() || headers.containsKey(Headers.IDEMPOTENCY_KEY);
+    this.hasCallersKey = hasCallersKey && repeatable;
     this.board = board;
     this.context = core.hooks.callerContext();
     // An item sent again could overtake another one with the same URN, or read another snapshot.
@@ -123,7 +141,7 @@ final class BatchRun {
 
   Step<BatchItems> run(List<Item> items) {
     if (items.isEmpty() || !core.router.wantsTopology()) {
-      return round(items);
+      return begin(items);
     }
     if (core.tokenIsFetched && core.token == null) {
       // The topology needs it, too. When there is none in time, each request says so.
@@ -140,25 +158,52 @@ final class BatchRun {
             Math.min(deadline - core.clock.getAsLong(), RetryLoop.TOPOLOGY_TIMEOUT_NANOS), false),
         (value, failure) -> {
           noInterruption(failure, false);
-          return round(items);
+          return begin(items);
         });
   }
 
-  private Step<BatchItems> round(List<Item> asked) {
-    if (asked.isEmpty()) {
+  private Step<BatchItems> begin(List<Item> items) {
+    if (items.isEmpty()) {
       return Step.done(board);
     }
-    List<Supplier<Step<List<Sent>>>> flows = requests(asked);
+    return operation.idempotent() ? proceed(reads(items), true) : proceed(writes(items), false);
+  }
+
+  private Step<BatchItems> proceed(List<Part> parts, boolean concurrently) {
+    if (parts.isEmpty()) {
+      if (!hasResponse) {
+        // That is the call's failure, not the items'. An unknown outcome is reported first.
+        throw errors.stream().filter(BatchRun::isInDoubt).findFirst().orElse(errors.get(0));
+      }
+      return Step.done(board);
+    }
+    int count = concurrently ? parts.size() : 1;
+    List<Part> rest = parts.subList(count, parts.size());
+    retries = 0;
+    round = 0;
+    return round(parts.subList(0, count))
+        .then(done -> proceed(rest, independent && rest.stream().allMatch(this::isUnordered)));
+  }
+
+  private boolean isUnordered(Part part) {
+    return part.items.stream().map(Item::collection).allMatch(board.unordered::contains);
+  }
+
+  private Step<BatchItems> round(List<Part> parts) {
+    List<Supplier<Step<List<Sent>>>> flows = new ArrayList<>();
+    parts.forEach(part -> flows.add(() -> attempt(part)));
     round++;
     return Step.await(
         new Effect.Gather<>(flows, core.options.parallel()),
         (outcomes, failure) -> {
           noInterruption(failure, true);
-          if (failure instanceof ClientClosedException && round > 1) {
-            // The other items were answered, and these keep what was said of them.
-            return Step.done(board);
+          if (failure instanceof ClientClosedException closed) {
+            // After the first round, items keep the outcome that they have.
+            return round > 1
+                ? Step.done(board)
+                : settle(parts.stream().map(part -> failed(part, closed)).toList());
           }
-          return settle(asked, unpacked(Step.orThrow(outcomes, failure)));
+          return settle(unpacked(Step.orThrow(outcomes, failure)));
         });
   }
 
@@ -170,22 +215,29 @@ final class BatchRun {
     return sent;
   }
 
-  private Step<BatchItems> settle(List<Item> asked, List<Sent> sent) {
-    ThemisException first = sent.get(0).error;
-    if (round == 1 && first != null && sent.stream().allMatch(each -> each.error != null)) {
-      // Not one request was answered: that is the call's failure, not the items'. What may be
-      // written is said first.
-      throw sent.stream().map(Sent::error).filter(BatchRun::isInDoubt).findFirst().orElse(first);
+  private Step<BatchItems> settle(List<Sent> sent) {
+    List<Item> pending = new ArrayList<>();
+    List<Part> next = new ArrayList<>();
+    int asked = 0;
+    for (Sent request : sent) {
+      List<Item> again = noted(request);
+      asked += request.part.items.size();
+      pending.addAll(again);
+      if (!again.isEmpty()) {
+        next.add(
+            keepsKey(request)
+                ? new Part(request.part.items, request.part.name, null, false, true)
+                : new Part(again, String.valueOf(round), null, false, false));
+      }
     }
-    List<Item> pending = noted(sent);
     if (pending.isEmpty()) {
       return Step.done(board);
     }
     boolean answerWasFull =
         pending.stream().allMatch(item -> board.code(item.index()).equals(NO_FAULT));
-    if (pending.size() < asked.size() && answerWasFull) {
+    if (pending.size() < asked && answerWasFull) {
       // What is left is asked for at once, and is no retry.
-      return round(pending);
+      return round(operation.idempotent() ? reads(pending) : next);
     }
     retries++;
     long wait = RetryLoop.waitNanos(core, retries, board.retryAfterNanos(pending));
@@ -204,7 +256,7 @@ final class BatchRun {
             return Step.done(board);
           }
           Step.orThrow(value, failure);
-          return round(pending);
+          return round(operation.idempotent() ? reads(pending) : next);
         });
   }
 
@@ -214,51 +266,72 @@ final class BatchRun {
   }
 
   /** Notes what became of each item; returns those to send again. */
-  private List<Item> noted(List<Sent> sent) {
+  private List<Item> noted(Sent request) {
     List<Item> again = new ArrayList<>();
-    boolean writes = !operation.idempotent();
-    for (Sent request : sent) {
-      for (int i = 0; i < request.items.size(); i++) {
-        Item item = request.items.get(i);
-        Outcome outcome = request.outcomes.get(i);
-        board.note(item.index(), outcome, request.answer);
-        boolean passing = outcome instanceof Refusal refusal && refusal.retryable();
-        boolean unclear = writes && board.code(item.index()).equals("outcome_unknown");
-        if (passing && independent && !unclear) {
-          again.add(item);
-        }
+    boolean unordered = !request.ordered && !operation.idempotent();
+    boolean mayRetryUnknown = operation.idempotent() || keepsKey(request);
+    board.unordered.clear();
+    for (int i = 0; i < request.outcomes.size(); i++) {
+      Item item = request.part.items.get(i);
+      Outcome outcome = request.outcomes.get(i);
+      if (request.part.resent && !isTransient(board.outcome(item.index()))) {
+        continue;
       }
+      // That a retry failed does not resolve an unknown outcome.
+      if ((request.error == null && !isTransient(outcome)) || !isUnknown(item)) {
+        board.note(item.index(), outcome, request.answer);
+      }
+      if (unordered && outcome instanceof BatchItems.Success) {
+        board.unordered.add(item.collection());
+      }
+      if (isTransient(outcome) && independent && (mayRetryUnknown || !isUnknown(item))) {
+        again.add(item);
+      }
+    }
+    if (request.error == null) {
+      hasResponse = true;
+    } else {
+      errors.add(request.error);
     }
     return again;
   }
 
+  private boolean isUnknown(Item item) {
+    return board.code(item.index()).equals(UNKNOWN);
+  }
+
+  private static boolean isTransient(Outcome outcome) {
+    return outcome instanceof Refusal refusal && refusal.retryable();
+  }
+
+  /** Whether the caller may repeat a write, or an earlier attempt of it may have been applied. */
+  private boolean keepsKey(Sent sent) {
+    boolean wasRepeated = sent.part.resent || (sent.answer != null && sent.answer.attempts() > 1);
+    return hasCallersKey || (repeatable && wasRepeated);
+  }
+
   // Requests
 
-  private List<Supplier<Step<List<Sent>>>> requests(List<Item> items) {
+  private List<Part> reads(List<Item> items) {
     if (freshness.isSnapshot()) {
       // Each request reads its own snapshot.
-      return List.of(() -> inTurn(List.of(items), new Part(null, null, false)));
+      return List.of(new Part(items, null, null, false, false));
     }
     // What a replica could not answer is asked of the leaders.
     boolean near = freshness.anyReplica() && round == 0;
-    Collection<Group> groups = byNode(items, near);
-    List<Supplier<Step<List<Sent>>>> flows = new ArrayList<>();
-    List<List<List<Item>>> chunked = groups.stream().map(each -> chunks(each.items)).toList();
-    // What fits into one request is sent under the caller's own key.
-    boolean whole = round == 0 && chunked.size() == 1 && chunked.get(0).size() == 1;
-    String part = whole ? null : String.valueOf(round);
-    int place = 0;
-    for (Group group : groups) {
-      Part of = new Part(part, near ? group.node : null, near);
-      List<List<Item>> chunks = chunked.get(place++);
-      if (independent) {
-        chunks.forEach(chunk -> flows.add(() -> inTurn(List.of(chunk), of)));
-      } else {
-        // A URN occurs twice: its writes happen in their order, so the requests to its node do.
-        flows.add(() -> inTurn(chunks, of));
+    List<Part> parts = new ArrayList<>();
+    for (Group group : byNode(items, near)) {
+      for (List<Item> chunk : chunks(group.items)) {
+        parts.add(new Part(chunk, null, near ? group.node : null, near, false));
       }
     }
-    return flows;
+    return parts;
+  }
+
+  private static List<Part> writes(List<Item> items) {
+    List<List<Item>> chunks = chunks(items);
+    String name = chunks.size() > 1 ? "0" : null;
+    return chunks.stream().map(chunk -> new Part(chunk, name, null, false, false)).toList();
   }
 
   /** Items whose shards are at the same node travel together: it answers for all of them. */
@@ -315,33 +388,34 @@ final class BatchRun {
     return chunks;
   }
 
-  private Step<List<Sent>> inTurn(List<List<Item>> chunks, Part part) {
-    return inTurn(chunks, part, 0, new ArrayList<>());
+  private Step<List<Sent>> attempt(Part part) {
+    return Step.recovering(() -> send(part), error -> Step.done(List.of(failed(part, error))));
   }
 
-  private Step<List<Sent>> inTurn(List<List<Item>> chunks, Part part, int place, List<Sent> found) {
-    if (place == chunks.size()) {
-      return Step.done(found);
-    }
-    List<Item> chunk = chunks.get(place);
-    return Step.recovering(() -> send(chunk, part), error -> failed(chunk, error))
-        .then(
-            sent -> {
-              found.addAll(sent);
-              return inTurn(chunks, part, place + 1, found);
-            });
-  }
-
-  private static Step<List<Sent>> failed(List<Item> chunk, ThemisException error) {
+  private static Sent failed(Part part, ThemisException error) {
     if (error instanceof CallInterruptedException) {
       throw error;
     }
     Outcome failure = new BatchItems.Failure(error);
-    return Step.done(
-        List.of(new Sent(chunk, Collections.nCopies(chunk.size(), failure), error, null)));
+    return new Sent(part, Collections.nCopies(part.items.size(), failure), true, error, null);
   }
 
-  private Step<List<Sent>> send(List<Item> chunk, Part part) {
+  private static Sent answered(Part part, CallResult answer) {
+    BatchItems.Response response = BatchItems.read(answer, part.items.size());
+    return new Sent(part, response.outcomes(), response.ordered(), null, answer);
+  }
+
+  private Step<List<Sent>> sendHalves(Part part) {
+    int size = part.items.size();
+    return attempt(part.half(0, size / 2))
+        .then(
+            first ->
+                attempt(part.half(size / 2, size))
+                    .map(second -> Stream.concat(first.stream(), second.stream()).toList()));
+  }
+
+  private Step<List<Sent>> send(Part part) {
+    List<Item> chunk = part.items;
     byte[] body = body(chunk);
     long left = deadline - core.clock.getAsLong();
     if (left <= 0) {
@@ -358,12 +432,7 @@ final class BatchRun {
     call.first = part.node;
     call.context = context;
     return Step.recovering(
-        () ->
-            RetryLoop.perform(core, call)
-                .map(
-                    answer ->
-                        List.of(
-                            new Sent(chunk, BatchItems.read(answer, chunk.size()), null, answer))),
+        () -> RetryLoop.perform(core, call).map(answer -> List.of(answered(part, answer))),
         error -> {
           boolean splits =
               error instanceof TooLargeException tooLarge
@@ -374,10 +443,7 @@ final class BatchRun {
             throw error;
           }
           // This server allows less than we assumed.
-          int middle = chunk.size() / 2;
-          List<List<Item>> halves =
-              List.of(chunk.subList(0, middle), chunk.subList(middle, chunk.size()));
-          return inTurn(halves, part.name == null ? part.named("0") : part);
+          return sendHalves(part);
         });
   }
 
@@ -401,14 +467,7 @@ final class BatchRun {
     return out.toByteArray();
   }
 
-  /**
-   * One of several requests of a batch: the batch's key, its round and a digest of its content, for
-   * a key of its own.
-   *
-   * <p>The round, because an item sent again is not to be answered with the failure of the first
-   * time. The digest makes a repeated batch that is cut in the same way find its earlier answers,
-   * and one that is cut in another way start afresh instead of being refused.
-   */
+  /** Derives the key of a partial request from the batch's key, the round and the body. */
   private Map<String, String> withPartKey(String part, byte[] body) {
     String key = headers.get(Headers.IDEMPOTENCY_KEY);
     if (key == null) {

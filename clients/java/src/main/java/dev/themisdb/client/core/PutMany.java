@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>They are taken and encoded as there is room for another batch; a few batches are on their way
  * meanwhile. Of two documents with the same key the later one has to win, so a batch that has a key
- * of one on its way waits for all of those.
+ * of one on its way waits for all of those. Every batch waits until a response shows that no
+ * constraint makes their order matter.
  *
  * <p>Documents without a key get a uuid. If a collection refuses that for its primary key, its
  * schema is fetched, keys are derived here from then on, and what was refused is sent again.
@@ -73,6 +74,23 @@ public final class PutMany {
 
     /** Its place among the batches, from 0; -1 for documents that are sent again. */
     long number = -1;
+
+    /** Moves the documents from an index on into a new batch; null if there are none. */
+    @Nullable Batch splitOff(int from) {
+      int size = entries.size();
+      if (from == size) {
+        return null;
+      }
+      Batch rest = new Batch();
+      rest.entries.addAll(entries.subList(from, size));
+      rest.places.addAll(places.subList(from, size));
+      rest.madeUp.or(madeUp.get(from, size));
+      rest.named.addAll(named);
+      entries.subList(from, size).clear();
+      places.subList(from, size).clear();
+      madeUp.clear(from, size);
+      return rest;
+    }
   }
 
   /** What a batch came to: an answer, or why there is none. */
@@ -100,6 +118,8 @@ public final class PutMany {
   private long settled;
   private @Nullable Batch waiting;
   private @Nullable Throwable broken;
+  private boolean hasUnkeyed;
+  private boolean ordered = true;
   private boolean unanswered;
   private boolean read;
   private long taken;
@@ -202,10 +222,13 @@ public final class PutMany {
     if (repeat != null || needsSchema() || arrived.size() > core.options.parallel()) {
       return null;
     }
+    if (isOver()) {
+      return null;
+    }
     Batch batch = waiting;
     waiting = null;
     try {
-      batch = isOver() ? null : batch != null ? batch : take();
+      batch = batch != null ? batch : take();
     } catch (RuntimeException | Error e) {
       // Of who gives the documents: what is on its way ends first.
       broken = e;
@@ -213,14 +236,32 @@ public final class PutMany {
     if (batch == null || broken != null) {
       return null;
     }
-    if (batch.named.stream().anyMatch(underway::contains)) {
+    deriveKeys(batch);
+    if ((ordered && settled < numbered) || batch.named.stream().anyMatch(underway::contains)) {
       waiting = batch;
       return null;
+    }
+    if (!hasUnkeyed && !batch.madeUp.isEmpty()) {
+      // A primary key may reject the first generated uuids, and no document must overtake theirs.
+      hasUnkeyed = true;
+      waiting = batch.splitOff(batch.madeUp.nextClearBit(batch.madeUp.nextSetBit(0)));
     }
     underway.addAll(batch.named);
     batch.number = numbered++;
     Batch ready = batch;
     return () -> send(ready);
+  }
+
+  /** Replaces generated uuids by primary keys, if the schema has arrived meanwhile. */
+  private void deriveKeys(Batch batch) {
+    for (int index : batch.madeUp.stream().toArray()) {
+      Object document = batch.entries.get(index).document();
+      Address own = derived(document);
+      if (own != null) {
+        batch.entries.set(index, PutEntry.of(note(own, batch), document));
+        batch.madeUp.clear(index);
+      }
+    }
   }
 
   private @Nullable Batch take() {
@@ -368,6 +409,7 @@ public final class PutMany {
     unanswered |= sent.error != null;
     Map<Integer, BatchFailure> refused = new HashMap<>();
     if (sent.result != null) {
+      ordered = sent.result.ordered();
       sent.result.failed().forEach(failure -> refused.put(failure.index(), failure));
     }
     Batch again = new Batch();
@@ -416,7 +458,7 @@ public final class PutMany {
     List<String> known = List.copyOf(keys.values());
     if (failed > 0) {
       failures.sort(Comparator.comparingInt(BatchFailure::index));
-      throw new PutManyException(failures, failed, written, known, !read);
+      throw new PutManyException(failures, failed, written, known, !read || waiting != null);
     }
     return new PutManyResult(written, known);
   }
