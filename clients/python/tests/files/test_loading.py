@@ -10,6 +10,7 @@ import pytest
 
 from themis.files.batch_writer import BatchOutcome, BatchWriter
 from themis.files.checkpoint import Checkpoint
+from themis.files.constraints import Constraints
 from themis.files.keys import KeyExtractor
 from themis.files.loading import ImportCounts, load
 from themis.files.reader import RejectedRow, RowChunk
@@ -17,6 +18,8 @@ from themis.files.reader import RejectedRow, RowChunk
 
 class FakeWriter:
     """An in-memory batch writer that fails from the batch with a given key onward."""
+
+    constraints = Constraints()
 
     def __init__(self, fails_at: str | None = None) -> None:
         self.documents: dict[str, dict[str, Any]] = {}

@@ -177,6 +177,9 @@ def test_an_import_that_stores_nothing_fails(themis: Themis, db: ThemisClient) -
     db.create_collection("empty", "document")
     for form in WRITERS:
         themis("export", f"e.{form}", "-c", "empty")
+        themis("import", f"e.{form}", "-c", f"empty-{form}")
+        assert contents(db, f"empty-{form}") == contents(db, "empty")
+        Path(f"e.{form}.collection.json").unlink()
         assert f"e.{form}" in themis("import", f"e.{form}", "-c", "copy", status=1)
     Path("dump").mkdir()
     Path("dump/a.structure.json").write_text('{"parameters": {"name": "a"}}')

@@ -9,6 +9,7 @@ Import is a pipeline in which each module depends only on earlier ones:
 - `json_values`, `extended_json`, `parquet` (with `arrow`), `arangodump` and `typed_csv` read formats that are already
   typed.
 - `keys` assigns keys, `destination` finds or creates the collection, and `loading` and `batch_writer` write batches.
+  `constraints` tells whether their order matters, and `deferred_rows` holds the rows that precede their parents.
 
 For export, `collection_rows` and `series` read a collection as rows, `definition` captures its schema and indexes, and
 `writers` write the files. `import_command` and `export_command` are the command-line entry points.

@@ -6,9 +6,9 @@ Writes are idempotent, so a batch that failed transiently or has an unknown outc
 from __future__ import annotations
 
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from threading import Event
-from typing import Any, Final, Literal, NamedTuple, TypeAlias
+from typing import Any, Final, Literal, NamedTuple, TypeAlias, TypeVar
 
 from themis import (
     ApiError,
@@ -22,15 +22,17 @@ from themis import (
     ThemisError,
     TimeoutError,
     TooManyRequests,
+    TransactionConflict,
     TransportError,
     Unavailable,
     UniqueViolation,
 )
 from themis._generated.models import Model
+from themis.files.constraints import Constraints, uuid_of
 from themis.files.reader import is_list, is_object
 from themis.files.series import points_to_series
 
-__all__ = ["DUPLICATE_POLICIES", "BatchOutcome", "BatchWriter", "DuplicatePolicy"]
+__all__ = ["DUPLICATE_POLICIES", "BatchOutcome", "BatchWriter", "DuplicatePolicy", "Item", "Rejection"]
 
 DuplicatePolicy: TypeAlias = Literal["fail", "skip", "replace", "merge"]
 DUPLICATE_POLICIES: Final[tuple[DuplicatePolicy, ...]] = ("fail", "skip", "replace", "merge")
@@ -38,22 +40,35 @@ DUPLICATE_POLICIES: Final[tuple[DuplicatePolicy, ...]] = ("fail", "skip", "repla
 _RETRY_TIMEOUT_S: Final = 120.0
 _RETRY_DELAY_S: Final = 1.0
 _MUST_NOT_EXIST: Final = 0
-_TRANSIENT_ERRORS: Final = (TransportError, TimeoutError, Unavailable, OutcomeUnknown, TooManyRequests)
+_TRANSIENT_ERRORS: Final = (
+    TransportError,
+    TimeoutError,
+    Unavailable,
+    OutcomeUnknown,
+    TooManyRequests,
+    TransactionConflict,
+)
 _ROW_ERRORS: Final = (BadRequest, ForeignKeyViolation, InvalidUrn, EncodingError, UniqueViolation)
 
 Item: TypeAlias = tuple[str, dict[str, Any]]
+_T = TypeVar("_T")
+
+
+class Rejection(NamedTuple):
+    """A document that was not stored, by its index in the batch. An orphan violates a foreign key."""
+
+    at: int
+    reason: str
+    is_orphan: bool = False
 
 
 class BatchOutcome(NamedTuple):
-    """The outcome of a batch: the number of documents written, unchanged and skipped.
-
-    `rejected` holds the index and the reason for each of the others.
-    """
+    """The outcome of a batch: the number of documents written, unchanged and skipped, and the others."""
 
     written: int
     unchanged: int
     skipped: int
-    rejected: list[tuple[int, str]]
+    rejected: list[Rejection]
 
 
 class BatchWriter:
@@ -64,12 +79,16 @@ class BatchWriter:
         model: The collection's model.
         collection: The collection's name.
         duplicates: What to do with a document whose key already exists.
+        constraints: Those of the collection.
     """
 
-    def __init__(self, client: ThemisClient, model: Model, collection: str, duplicates: DuplicatePolicy) -> None:
+    def __init__(
+        self, client: ThemisClient, model: Model, collection: str, duplicates: DuplicatePolicy, constraints: Constraints
+    ) -> None:
+        self.constraints = constraints
         self._client, self._collection = client, collection
         self._model: Model = model
-        self._duplicates = duplicates
+        self._duplicates: DuplicatePolicy = duplicates
         self._stopped = Event()
 
     def stop(self) -> None:
@@ -81,56 +100,111 @@ class BatchWriter:
 
         Raises ThemisError if the errors persist.
         """
+        return self._retry(lambda: self._put(items))
+
+    def put_cycles(self, cycles: Sequence[Sequence[Item]]) -> BatchOutcome:
+        """Write groups of documents that refer to each other, in order. Invalid groups are found by bisection."""
+        items = [item for cycle in cycles for item in cycle]
+        try:
+            existing = self._retry(lambda: self._create_atomically(items))
+        except _ROW_ERRORS as error:
+            if not (half := len(cycles) // 2):
+                return BatchOutcome(0, 0, 0, [Rejection(at, _reason(error)) for at in range(len(items))])
+            first, second = self.put_cycles(cycles[:half]), self.put_cycles(cycles[half:])
+            offset = sum(map(len, cycles[:half]))
+            return _sum(
+                [first, second._replace(rejected=[one._replace(at=one.at + offset) for one in second.rejected])]
+            )
+        updated = self._retry(lambda: self._put_documents(existing, self._duplicates))
+        return updated._replace(written=updated.written + len(items) - len(existing))
+
+    def _create_atomically(self, items: Sequence[Item]) -> dict[int, Item]:
+        """Create the missing documents in one transaction, and return the others."""
+        with self._client.transaction() as transaction:
+            collection = transaction.collection(self._collection, model=self._model)
+            stored = collection.batch_get([key for key, _ in items])
+            for item, old in zip(items, stored, strict=True):
+                if old is None:
+                    collection.put(*item)
+        return {at: items[at] for at, old in enumerate(stored) if old is not None}
+
+    def put_drafts(self, items: Sequence[Item]) -> None:
+        """Create missing documents that lack some references. `complete_drafts` reports what cannot be stored."""
+        self._retry(lambda: self._put_documents(dict(enumerate(items)), "skip"))
+
+    def complete_drafts(self, items: Sequence[Item]) -> BatchOutcome:
+        """Write documents over their drafts."""
+        policy: DuplicatePolicy = "merge" if self._duplicates == "merge" else "replace"
+        rejected = self._retry(lambda: self._put_documents(dict(enumerate(items)), policy)).rejected
+        note = "the row is part of a large cycle, and may have been stored without the references that close it"
+        return BatchOutcome(
+            len(items) - len(rejected), 0, 0, [Rejection(one.at, f"{one.reason}; {note}") for one in rejected]
+        )
+
+    def _retry(self, write: Callable[[], _T]) -> _T:
         deadline = time.monotonic() + _RETRY_TIMEOUT_S
         while True:
             try:
-                return self._put(items)
+                return write()
             except _TRANSIENT_ERRORS:
                 if time.monotonic() > deadline or self._stopped.wait(_RETRY_DELAY_S):
                     raise
 
     def _put(self, items: Sequence[Item]) -> BatchOutcome:
         # Documents first: a point would otherwise create its series' document with only the tags.
-        stored = self._put_documents({index: item for index, item in enumerate(items) if item[0]})
+        stored = self._put_documents({index: item for index, item in enumerate(items) if item[0]}, self._duplicates)
         points = [(index, point) for index, (key, point) in enumerate(items) if not key]
         invalid = self._append(points) if points else []
         written = stored.written + len(points) - len(invalid)
         return stored._replace(written=written, rejected=sorted([*stored.rejected, *invalid]))
 
-    def _append(self, points: Sequence[tuple[int, dict[str, Any]]]) -> list[tuple[int, str]]:
+    def _append(self, points: Sequence[tuple[int, dict[str, Any]]]) -> list[Rejection]:
         """Append points (idempotent). Returns the invalid ones, found by bisection."""
         try:
             self._client.append_points(self._collection, points_to_series([point for _, point in points]))
         except _ROW_ERRORS as error:
             half = len(points) // 2
             return (
-                self._append(points[:half]) + self._append(points[half:]) if half else [(points[0][0], _reason(error))]
+                self._append(points[:half]) + self._append(points[half:])
+                if half
+                else [Rejection(points[0][0], _reason(error))]
             )
         return []
 
-    def _put_documents(self, items: dict[int, Item]) -> BatchOutcome:
-        condition = None if self._duplicates == "replace" else _MUST_NOT_EXIST
+    def _put_documents(self, items: dict[int, Item], duplicates: DuplicatePolicy) -> BatchOutcome:
+        if duplicates == "merge" and self.constraints.is_ordered:
+            # Read first: new documents would otherwise overtake the merges of earlier rows.
+            return _sum([self._resolve(items, run, duplicates) for run in _distinct_runs(items)])
+        condition = None if duplicates == "replace" else _MUST_NOT_EXIST
         conflicts, rejected = self._write(items, dict.fromkeys(items, condition))
         written = len(items) - len(conflicts) - len(rejected)
-        unchanged = skipped = 0
+        return _sum([BatchOutcome(written, 0, 0, rejected), self._resolve(items, conflicts, duplicates)])
+
+    def _resolve(self, items: dict[int, Item], conflicts: list[int], duplicates: DuplicatePolicy) -> BatchOutcome:
+        """Apply the duplicate-key policy to the items whose keys may exist."""
+        rejected: list[Rejection] = []
+        written = unchanged = skipped = 0
         while conflicts:
             existing = self._client.batch_get(self._model, self._collection, [items[index][0] for index in conflicts])
-            existing.raise_for_errors()
+            invalid = {one.index: one.error for one in existing.failed if isinstance(one.error, InvalidUrn)}
             entities = {key: entity for entity in existing.ok for key in (entity.name, entity.urn.uuid) if key}
             merged: dict[int, Item] = {}
             versions: dict[int, int | None] = {}
-            for index, old in zip(conflicts, existing, strict=True):
-                key, new = items[index]
+            for at, index in enumerate(conflicts):
+                if at in invalid:
+                    rejected.append(Rejection(index, _reason(invalid[at])))
+                    continue
+                (key, new), old = items[index], existing[at]
                 if _json_equal(old, new):
                     unchanged += 1
-                elif self._duplicates == "skip":
+                elif duplicates == "skip":
                     skipped += 1
-                elif self._duplicates == "fail":
-                    rejected.append((index, f"a different document with key {key} already exists"))
+                elif duplicates == "fail":
+                    rejected.append(Rejection(index, f"a different document with key {key} already exists"))
                 elif _json_equal(both := _deep_merge(old or {}, new), old):
                     unchanged += 1
                 else:
-                    entity = entities.get(key) or entities.get(key.lower())
+                    entity = entities.get(key) or entities.get(uuid_of(key))
                     merged[index] = (key, both)
                     versions[index] = entity.version if entity else _MUST_NOT_EXIST
             conflicts, failures = self._write(merged, versions)
@@ -138,9 +212,7 @@ class BatchWriter:
             written += len(merged) - len(conflicts) - len(failures)
         return BatchOutcome(written, unchanged, skipped, sorted(rejected))
 
-    def _write(
-        self, items: dict[int, Item], versions: dict[int, int | None]
-    ) -> tuple[list[int], list[tuple[int, str]]]:
+    def _write(self, items: dict[int, Item], versions: dict[int, int | None]) -> tuple[list[int], list[Rejection]]:
         """Write documents conditionally on their versions. Returns the version conflicts and the invalid documents."""
         if not items:
             return [], []
@@ -149,15 +221,32 @@ class BatchWriter:
             self._model, self._collection, [(*items[index], versions[index]) for index in indexes]
         )
         conflicts: list[int] = []
-        rejected: list[tuple[int, str]] = []
+        rejected: list[Rejection] = []
         for failure in result.failed:
             if isinstance(failure.error, PreconditionFailed):
                 conflicts.append(indexes[failure.index])
             elif isinstance(failure.error, _ROW_ERRORS):
-                rejected.append((indexes[failure.index], _reason(failure.error)))
+                is_orphan = isinstance(failure.error, ForeignKeyViolation)
+                rejected.append(Rejection(indexes[failure.index], _reason(failure.error), is_orphan))
             else:
                 raise failure.error
         return conflicts, rejected
+
+
+def _distinct_runs(items: dict[int, Item]) -> Iterator[list[int]]:
+    """Split the indexes of items, in order, wherever a key recurs."""
+    run: dict[str, int] = {}
+    for index, (key, _) in items.items():
+        if key in run:
+            yield list(run.values())
+            run = {}
+        run[key] = index
+    yield list(run.values())
+
+
+def _sum(outcomes: Iterable[BatchOutcome]) -> BatchOutcome:
+    written, unchanged, skipped, rejected = zip(*outcomes, strict=True)
+    return BatchOutcome(sum(written), sum(unchanged), sum(skipped), sorted(one for some in rejected for one in some))
 
 
 def _reason(error: ThemisError) -> str:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import time
+from collections.abc import Callable
 from hashlib import sha1
 from pathlib import Path
 from typing import Any, Final
@@ -19,10 +20,11 @@ class _State(msgspec.Struct):
     row: int
     counts: list[int]
     has_created: bool = False
+    deferred: list[int] = []
 
 
 class Checkpoint:
-    """The last row of a file up to which every row is stored.
+    """The last row of a file up to which every row is stored, except the deferred ones.
 
     Args:
         identity: Identifies the import: the file's current state, the destination and the read options.
@@ -34,11 +36,16 @@ class Checkpoint:
         self._is_usable, self._has_created = True, False
         self._written = time.monotonic()
         self._state: _State | None = None
+        self._deferred: Callable[[], list[int]] = list
 
     def read(self) -> tuple[int, list[int]]:
         """Return the row (0 without a checkpoint) and the row counts up to it."""
         state = self._load()
         return state.row, state.counts
+
+    def deferred(self) -> set[int]:
+        """Return the rows before the checkpoint that are still to be stored."""
+        return set(self._load().deferred)
 
     def has_created(self, *, now: bool) -> bool:
         """Whether this import created its collection, either `now` (which is persisted) or before an interruption."""
@@ -59,9 +66,10 @@ class Checkpoint:
         self.write(0, [])
         self.flush()
 
-    def write(self, row: int, counts: list[int]) -> None:
+    def write(self, row: int, counts: list[int], deferred: Callable[[], list[int]] = list) -> None:
         """Record progress up to `row`. Flushed at most once a second, since rewriting rows is idempotent."""
         self._state = _State(row, counts, self._has_created)
+        self._deferred = deferred
         if time.monotonic() - self._written > _FLUSH_INTERVAL_S:
             self.flush()
 
@@ -70,6 +78,7 @@ class Checkpoint:
         if not self._is_usable or self._state is None:
             return
         self._written = time.monotonic()
+        self._state.deferred = self._deferred()
         part = self._path.with_suffix(".part")
         try:
             self._path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)

@@ -68,6 +68,10 @@ class CollectionDefinition(msgspec.Struct, frozen=True, omit_defaults=True):
     options: CollectionOptionsChange = CollectionOptionsChange()
     schema: _Schema | None = None
     indexes: list[_Index] = []
+    null_columns: list[str] = []
+    """The attributes that no row lacks, and that are null in some: an empty cell of a table stands for null."""
+    empty_file_bytes: int | None = None
+    """The size of an export without rows. Any other file without rows is taken for a mistake."""
 
     @classmethod
     def fetch(cls, client: ThemisClient, name: str) -> CollectionDefinition:
@@ -85,7 +89,7 @@ class CollectionDefinition(msgspec.Struct, frozen=True, omit_defaults=True):
     def describe_non_inferable(self, rows: Sequence[dict[str, Any]]) -> str:
         """List the parts that an import could not infer from these leading rows; empty if there are none."""
         parts = {
-            f"model ({self.model})": self.model != infer_model(rows),
+            f"model ({self.model})": not rows or self.model != infer_model(rows),
             "options": self.options != CollectionOptionsChange(),
             "schema": self.schema is not None,
             "primary key": self.schema is not None and bool(self.schema.primary_key),

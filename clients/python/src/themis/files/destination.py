@@ -2,18 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Final, NamedTuple, cast
 
 import msgspec
 
 from themis import AlreadyExists, NotFound, ThemisClient
 from themis._generated.models import Collection, Model
-from themis.files.definition import CollectionDefinition, fetch_schema, infer_model
+from themis.files.constraints import Constraints
+from themis.files.definition import CollectionDefinition, infer_model
 from themis.files.errors import FileError
 from themis.files.import_options import find_column
 from themis.files.keys import EdgeBuilder, KeyExtractor
 from themis.files.reader import RowChunk, RowReader
+from themis.files.records import TypedTableReader
 from themis.files.schema_inference import infer_schema
 from themis.files.source import InputFile
 
@@ -62,11 +64,22 @@ class Destination(NamedTuple):
     primary_key: list[str]
     definition: CollectionDefinition | None
     notes: list[str]
+    constraints: Constraints
 
     @property
     def model(self) -> Model:
         """The model of the collection."""
         return cast(Model, self.collection.model)
+
+    def chunks(self, rows: RowReader) -> Iterator[RowChunk]:
+        """Yield the rows of a file. An empty cell of an export is null where it cannot be a missing attribute."""
+        known = {*self.constraints.nullable, *(self.definition.null_columns if self.definition else ())}
+        nulls = [name for name in rows.names if name in known] if isinstance(rows, TypedTableReader) else []
+        for chunk in rows.chunks():
+            for name in nulls:
+                for document in chunk.documents:
+                    document.setdefault(name, None)
+            yield chunk
 
 
 def prepare_destination(
@@ -100,8 +113,9 @@ def prepare_destination(
         notes.append(f"its {what} are stored as plain documents because {name} has model {collection.model}")
     elif collection.model == "timeseries" and suggested != "timeseries" and definition is None:
         notes.append("its rows are stored as documents: points need the columns _time, tags.NAME and fields.NAME")
-    schema = definition.schema if is_new and definition else fetch_schema(client, collection.name)
-    return Destination(collection, is_new, schema.primary_key if schema else [], definition, notes)
+    constraints = Constraints.fetch(client, collection.name)
+    primary_key = (definition.schema if is_new and definition and definition.schema else constraints).primary_key
+    return Destination(collection, is_new, list(primary_key), definition, notes, constraints)
 
 
 def _resolve_endpoint(name: str, columns: Sequence[str]) -> str:

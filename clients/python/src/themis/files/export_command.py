@@ -90,10 +90,15 @@ def _export(client: ThemisClient, options: argparse.Namespace, file_format: str)
     losses: list[str] = []
     # Spreadsheets need a byte-order mark to detect UTF-8; in a pipe it would corrupt the output.
     encoding = "utf-8" if options.file == "-" else "utf-8-sig"
-    write_options = WriteOptions(os.fsencode(options.separator).decode(), options.decimal, encoding)
+    null_columns: list[str] = []
+    write_options = WriteOptions(
+        os.fsencode(options.separator).decode(), options.decimal, encoding, restored_nulls=null_columns
+    )
     collection = None if options.collection is None else os.fsencode(options.collection).decode()
     definition = None if collection is None else CollectionDefinition.fetch(client, collection)
     rows = _query_rows(client, options.query) if collection is None else _collection_rows(client, collection, losses)
+    if definition is not None and definition.schema is not None and options.file != "-":
+        rows = _find_null_columns(rows, null_columns)
     with _open_output(options) as out:
         first = list(islice(rows, SAMPLE_ROWS))
         losses += WRITERS[file_format](chain(first, rows), out, write_options)
@@ -101,7 +106,9 @@ def _export(client: ThemisClient, options: argparse.Namespace, file_format: str)
     if options.file == "-":
         return [*losses, f"the collection's {non_inferable}; export to a file instead"] if non_inferable else losses
     path = sidecar_path(Path(options.file))
-    if non_inferable:
+    if definition is not None and non_inferable:
+        size = None if first else Path(options.file).stat().st_size
+        definition = msgspec.structs.replace(definition, null_columns=null_columns, empty_file_bytes=size)
         path.write_bytes(msgspec.json.format(msgspec.json.encode(definition)) + b"\n")
         print(
             escape_controls(f"{path} holds the collection's {non_inferable}: keep it next to the export"),
@@ -110,6 +117,17 @@ def _export(client: ThemisClient, options: argparse.Namespace, file_format: str)
     else:
         path.unlink(missing_ok=True)  # it describes the file that was replaced
     return losses
+
+
+def _find_null_columns(rows: Iterator[dict[str, Any]], found: list[str]) -> Iterator[dict[str, Any]]:
+    """Yield the rows, and then add `CollectionDefinition.null_columns` to `found`."""
+    common: set[str] | None = None
+    with_nulls: set[str] = set()
+    for row in rows:
+        common = set(row) if common is None else common & row.keys()
+        with_nulls.update([name for name in common if row[name] is None])
+        yield row
+    found += sorted(with_nulls.intersection(common or ()))
 
 
 def _query_rows(client: ThemisClient, query: str) -> Iterator[Any]:

@@ -26,6 +26,7 @@ from themis.files.formats import FORMATS, open_reader
 from themis.files.import_options import TYPES, ImportOptions, parse_type_option
 from themis.files.loading import ImportCounts, load
 from themis.files.reader import RejectedRow, RowReader
+from themis.files.records import TypedTableReader
 from themis.files.source import DECOMPRESSION_ERRORS, InputFile, spool
 from themis.flags import add_connection_flags, create_client
 from themis.shell.errors import format_error
@@ -143,7 +144,7 @@ def run(options: argparse.Namespace) -> int:
                     continue
                 counts = _load(options, job, has_rejects=rejected > 0)
                 rejected += counts.rejected
-                stored += not counts.stored_nothing()
+                stored += job.is_empty_export or not counts.stored_nothing()
         if not stored and not options.dry_run:
             raise FileError(f"Nothing was stored: {'all rows were rejected' if rejected else 'there are no rows'}.")
     except AmbiguousInputError as error:
@@ -169,6 +170,7 @@ class _Job(NamedTuple):
     collection: str
     model: Model | None
     definition: CollectionDefinition | None = None
+    is_empty_export: bool = False
 
 
 def _jobs(name: str, options: argparse.Namespace) -> Iterator[_Job]:
@@ -179,8 +181,14 @@ def _jobs(name: str, options: argparse.Namespace) -> Iterator[_Job]:
     if collection is None:
         raise FileError("no target collection: pass --collection NAME")
     with _open_input(name) as source:
-        rows = open_reader(source, _import_options(options), _make_resolver(options))
-        yield _Job(source, rows, collection, options.model, read_sidecar(source.path))
+        definition = read_sidecar(source.path)
+        is_empty = definition is not None and definition.empty_file_bytes == source.size
+        rows: RowReader = (
+            TypedTableReader("an empty collection", lambda: iter(()), ())
+            if is_empty
+            else open_reader(source, _import_options(options), _make_resolver(options))
+        )
+        yield _Job(source, rows, collection, options.model, definition, is_empty)
 
 
 def _dump_jobs(folder: Path, collection: str | None, options: argparse.Namespace) -> Iterator[_Job]:
@@ -284,10 +292,10 @@ def _load(options: argparse.Namespace, job: _Job, *, has_rejects: bool) -> Impor
             _resume_hint(progress),
         ):
             counts = load(
-                rows.chunks(),
+                destination.chunks(rows),
                 key_columns.key_extractor(rows, source, destination),
                 key_columns.edge_builder(),
-                BatchWriter(client, destination.model, collection.name, options.on_duplicate),
+                BatchWriter(client, destination.model, collection.name, options.on_duplicate, destination.constraints),
                 checkpoint,
                 reject,
                 lambda current: progress(current.total()),

@@ -1,15 +1,21 @@
-"""The import loop: writes several batches concurrently while the next chunk of the file is read."""
+"""The import loop: writes several batches concurrently while the next chunk of the file is read.
+
+Where constraints make the order of rows matter, it writes one batch at a time.
+"""
 
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import astuple, dataclass
-from typing import Any, Final, NamedTuple
+from io import BytesIO
+from tempfile import TemporaryFile
+from typing import Any, BinaryIO, Final, NamedTuple
 
-from themis.files.batch_writer import BatchOutcome, BatchWriter
+from themis.files.batch_writer import BatchOutcome, BatchWriter, Item
 from themis.files.checkpoint import Checkpoint
+from themis.files.deferred_rows import DeferredRows
 from themis.files.keys import EdgeBuilder, KeyExtractor, MissingKeyError
 from themis.files.reader import KEY, RejectedRow, RowChunk
 
@@ -17,6 +23,7 @@ __all__ = ["Batch", "ImportCounts", "build_batch", "load"]
 
 _IN_FLIGHT_MAX: Final = 4
 """Enough to overlap reading and encoding with the server's writes; more batches would only queue."""
+_SUPERSEDED: Final = "it refers to a row that does not exist yet, and a later row has the same key"
 
 
 @dataclass(slots=True)
@@ -55,43 +62,59 @@ def load(
     checkpoint: Checkpoint | None,
     reject: Callable[[RejectedRow], None],
     progress: Callable[[ImportCounts], None],
+    temporary_file: Callable[[], BinaryIO] = TemporaryFile,
 ) -> ImportCounts:
     """Store all documents after the checkpoint. Returns the counts for the whole file."""
     done, counted = (0, list[int]()) if checkpoint is None else checkpoint.read()
-    counts = ImportCounts(*counted)
+    was_deferred = set[int]() if checkpoint is None else checkpoint.deferred()
+    counts, constraints = ImportCounts(*counted), writer.constraints
     in_flight: deque[tuple[Batch, Future[BatchOutcome]]] = deque()
 
+    def report(
+        rows: Sequence[int], items: Sequence[Item], result: BatchOutcome, others: Sequence[RejectedRow] = ()
+    ) -> None:
+        counts.written += result.written
+        counts.unchanged += result.unchanged
+        counts.skipped += result.skipped
+        failures = [RejectedRow(rows[one.at], one.reason, _record(*items[one.at])) for one in result.rejected]
+        for failure in sorted([*others, *failures]):
+            counts.rejected += 1
+            reject(failure)
+        if checkpoint is not None:
+            checkpoint.write(done, list(astuple(counts)), deferred.numbers)
+        progress(counts)
+
     def drain(limit: int) -> None:
+        nonlocal done
         while len(in_flight) > limit:
             batch, future = in_flight[0]
             result = future.result()
             in_flight.popleft()
-            counts.written += result.written
-            counts.unchanged += result.unchanged
-            counts.skipped += result.skipped
-            failures = [
-                RejectedRow(batch.rows[index], reason, _record(*batch.items[index]))
-                for index, reason in result.rejected
-            ]
-            for failure in sorted([*batch.rejects, *failures]):
-                counts.rejected += 1
-                reject(failure)
-            if checkpoint is not None:
-                checkpoint.write(batch.last_row, list(astuple(counts)))
-            progress(counts)
+            if constraints.self_references:
+                result = _defer_orphans(batch, result, deferred)
+            done = batch.last_row
+            report(batch.rows, batch.items, result, batch.rejects)
 
-    with ThreadPoolExecutor(_IN_FLIGHT_MAX) as pool:
+    with (
+        ThreadPoolExecutor(_IN_FLIGHT_MAX) as pool,
+        temporary_file() if constraints.self_references else BytesIO() as file,
+    ):
+        deferred = DeferredRows(constraints, file)
         try:
             for chunk in chunks:
                 batch = build_batch(chunk, keys, edges)
                 if batch.last_row <= done:
+                    for row, item in zip(batch.rows, batch.items, strict=True):
+                        if row in was_deferred:
+                            deferred.add(row, item)
                     continue
                 # Writes to the same key must be applied in row order.
-                if any(not batch.keys.isdisjoint(other.keys) for other, _ in in_flight):
+                if constraints.is_ordered or any(not batch.keys.isdisjoint(other.keys) for other, _ in in_flight):
                     drain(0)
                 in_flight.append((batch, pool.submit(writer.put, batch.items)))
                 drain(_IN_FLIGHT_MAX - 1)
             drain(0)
+            deferred.write(writer, report)
         except BaseException:
             writer.stop()
             if checkpoint is not None:
@@ -100,6 +123,19 @@ def load(
                 future.cancel()
             raise
     return counts
+
+
+def _defer_orphans(batch: Batch, outcome: BatchOutcome, deferred: DeferredRows) -> BatchOutcome:
+    """Defer the rows whose parents may still come. A deferred row must not overwrite a later one, so it is rejected."""
+    rejections = {one.at: one for one in outcome.rejected}
+    for at, item in enumerate(batch.items):
+        if at in rejections and not rejections[at].is_orphan:
+            continue
+        if (earlier := deferred.pop(item[0])) is not None:
+            batch.rejects.append(RejectedRow(earlier[0], _SUPERSEDED, _record(*earlier[1])))
+        if rejections.pop(at, None) is not None:
+            deferred.add(batch.rows[at], item)
+    return outcome._replace(rejected=list(rejections.values()))
 
 
 def _record(key: str, document: dict[str, Any]) -> dict[str, Any]:

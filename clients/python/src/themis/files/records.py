@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any, Final
 
 from themis.files.reader import ColumnPreview, RejectedRow, RowChunk, batched
@@ -21,11 +21,16 @@ class TypedTableReader:
     Args:
         description: The format, in a few words.
         records: Reads from the beginning, yielding (row number, document) or a rejected row.
+        names: The header, which also has the columns without any value.
     """
 
     def __init__(
-        self, description: str, records: Callable[[], Iterator[tuple[int, dict[str, Any]] | RejectedRow]]
+        self,
+        description: str,
+        records: Callable[[], Iterator[tuple[int, dict[str, Any]] | RejectedRow]],
+        names: Sequence[str],
     ) -> None:
+        self.names = names
         self._records = records
         self.description = f"{description}, as written by themis export"
         self.notes: list[str] = []

@@ -109,7 +109,7 @@ def open_typed_csv(source: InputFile, separator: str | None) -> TypedTableReader
         names = [unescape_formula(_unquoted(cell)) for cell in dialect.split(header) or ()]
         if not dialect.keeps_types(names) or dialect.header(names) != f"{header}\r\n" or len(set(names)) < len(names):
             return None
-        return TypedTableReader("CSV", lambda: _records(source, dialect, names))
+        return TypedTableReader("CSV", lambda: _records(source, dialect, names), names)
     except UnicodeDecodeError:  # an editor has saved it in another encoding
         return None
 

@@ -49,8 +49,11 @@ def open_workbook(source: InputFile, options: ImportOptions, resolve: AmbiguityR
             description, rows = f"workbook, sheet {sheet.title}", package.rows(sheet, merged)
             is_exported = package.properties.get("creator") == CREATOR and not package.properties.get("lastModifiedBy")
             if is_exported and not options.overrides_types:
-                records = _CompressedRows(_records(rows))
-                return TypedTableReader(description, lambda: ((number, document) for number, document in records))
+                names = [str(cell.value) for cell in next(rows, list[Cell]())]
+                records = _CompressedRows(_records(names, rows))
+                return TypedTableReader(
+                    description, lambda: ((number, document) for number, document in records), names
+                )
             texts = _CompressedRows([_format_cell(cell) for cell in row] for row in rows)
     except (ParseError, LookupError, ValueError, OverflowError) as error:
         raise FileError(f"{source.name} is a corrupt workbook: {error}") from None
@@ -122,9 +125,8 @@ def _size(package: Package, sheet: Worksheet) -> tuple[int, int]:
     return sum(map(bool, counts)), max(counts, default=0)
 
 
-def _records(rows: Iterator[list[Cell]]) -> Iterator[tuple[int, dict[str, Any]]]:
+def _records(names: list[str], rows: Iterator[list[Cell]]) -> Iterator[tuple[int, dict[str, Any]]]:
     """The rows of an exported sheet, each with its number."""
-    names = [str(cell.value) for cell in next(rows, list[Cell]())]
     for number, row in enumerate(rows, start=2):
         document = {
             names[index]: msgspec.json.decode(cell.value) if cell.format == JSON_FORMAT else cell.value

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import io
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Container, Iterable, Iterator
 from tempfile import TemporaryFile
 from typing import Any, BinaryIO, Final, NamedTuple
 from unicodedata import is_normalized
@@ -44,6 +44,8 @@ class WriteOptions(NamedTuple):
     encoding: str = "utf-8"
     temporary_file: Callable[[], BinaryIO] = TemporaryFile
     """Creates the file that holds the rows until all columns are known."""
+    restored_nulls: Container[str] = ()
+    """The columns whose nulls an import restores from the sidecar file. Read after the last row."""
 
 
 class _RowSpool:
@@ -51,7 +53,7 @@ class _RowSpool:
 
     Attributes:
         names: The columns, with the key column first.
-        with_nulls: The columns that contain an explicit null.
+        with_nulls: The columns that contain an explicit null which no sidecar file restores.
     """
 
     def __init__(self, rows: Iterable[Any], options: WriteOptions) -> None:
@@ -66,6 +68,7 @@ class _RowSpool:
                 self.with_nulls.update({name: None for name, value in record.items() if value is None})
             self._file.write(_encode(record) + b"\n")
             self.count += 1
+        self.with_nulls = {name: None for name in self.with_nulls if name not in options.restored_nulls}
         self.names = sorted(names, key=lambda name: name != KEY)
 
     def __enter__(self) -> _RowSpool:

@@ -108,15 +108,20 @@ class _FileLoader:
             send_status(ImportStatus("loading", progress=self._progress(counts, min(share, 1.0))))
 
         counts = load(
-            rows.chunks(),
+            destination.chunks(rows),
             naming.key_extractor(rows, self._source, destination),
             naming.edge_builder(),
             BatchWriter(
-                client, destination.model, destination.collection.name, or_default(options.on_duplicate, "fail")
+                client,
+                destination.model,
+                destination.collection.name,
+                or_default(options.on_duplicate, "fail"),
+                destination.constraints,
             ),
             None,
             lambda reject: self._rejects.add(convert.row_of(reject)),
             report,
+            self._source.temporary_file,
         )
         progress = self._progress(counts, 1.0)
         if counts.stored_nothing():
