@@ -150,6 +150,22 @@ async def test_a_batch_stores_what_single_writes_would_under_a_unique_index_and_
         assert await shop.rows("users") == model
 
 
+async def test_a_value_goes_to_the_first_item_that_is_stored_and_its_children_follow(shop):
+    await shop.define("users", foreign_key("boss", "users"))
+    await unique(shop.node, "v", sparse=True)
+    await shop.batch({"users/old": {"v": 1}, "users/heir": {"v": 3}})
+    rows = {
+        "users/duplicate": {"v": 1},
+        "users/orphan": {"v": 2, "boss": "duplicate"},
+        "users/second": {"v": 2},
+        "users/child": {"boss": "second"},
+        "users/orphan2": {"v": 4, "boss": "orphan"},
+        "users/heir": {"v": 4},
+        "users/successor": {"v": 3},
+    }
+    assert list(await shop.batch(rows)) == ["users/duplicate", "users/orphan", "users/orphan2"]
+
+
 async def test_order_matters_only_where_writes_can_affect_each_other(shop):
     async def is_ordered(*entities):
         results, _, _ = await write(shop, [(entity, {}) for entity in entities], None)

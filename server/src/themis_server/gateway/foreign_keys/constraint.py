@@ -111,8 +111,6 @@ class _Enforcement:
         self._transaction = transaction
         self._document_bytes_max = document_bytes_max
         self._has_cascaded = False
-        self._dependents: dict[int, list[tuple[int, ThemisServerError]]] = {}
-        """By origin: the items that fail if it does. Without them a chain would take one attempt for each link."""
 
     async def run(self) -> None:
         transaction = self._transaction
@@ -127,11 +125,8 @@ class _Enforcement:
         # After a failure, a parent that looks deleted may stay.
         if not transaction.failures:
             await self._check_new_references()
-        failed = list(transaction.failures) if transaction.is_independent else []
-        while failed:
-            for origin, violation in self._dependents.pop(failed.pop(), ()):
-                transaction.reject(origin, violation)
-                failed.append(origin)
+        for origin in list(transaction.failures):
+            transaction.reject_dependents(origin)
 
     # Deleting parents
 
@@ -218,7 +213,7 @@ class _Enforcement:
                     children[entity_key] = child
                 elif key.on_delete == OnDelete.RESTRICT and transaction.is_independent and not self._has_cascaded:
                     dependent = child.parent.origin, _undeletable(key, child)
-                    self._dependents.setdefault(change.origin, []).append(dependent)
+                    transaction.dependents.setdefault(change.origin, []).append(dependent)
             if children:
                 yield list(children.values())
 
@@ -255,7 +250,7 @@ class _Enforcement:
             elif stored is None:
                 if change is not None and transaction.is_independent:
                     dependent = child.origin, _orphan(key, child, reference, "does not exist")
-                    self._dependents.setdefault(change.origin, []).append(dependent)
+                    transaction.dependents.setdefault(change.origin, []).append(dependent)
             elif key.needs_stored_name(reference):
                 checks[reference.parent] = (values.version_of(stored),)
             else:

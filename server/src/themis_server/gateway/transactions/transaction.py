@@ -158,6 +158,8 @@ class Transaction:
         """By the position of the requested item."""
         self.displaced: set[int] = set()
         """The failed items that lost only against other items. They are tried again if another item fails."""
+        self.dependents: dict[int, list[tuple[int, ThemisServerError]]] = {}
+        """By origin: the items that fail if it does. Without them a chain would take one attempt for each link."""
         self.is_independent = False
         """Whether each requested item succeeds or fails on its own, as if they were written one after another."""
         self.updates: frozenset[bytes] = frozenset()
@@ -291,6 +293,16 @@ class Transaction:
     def reject(self, origin: int, failure: ItemFailure) -> None:
         """Fail a requested item. Its first failure is the one reported."""
         self.failures.setdefault(origin, failure)
+
+    def reject_dependents(self, origin: int, first: int = 0) -> list[int]:
+        """Fail the items from position `first` on that need a failed item; return it and them."""
+        failed = [origin]
+        for cause in failed:
+            for dependent, violation in self.dependents.pop(cause, ()):
+                if dependent >= first and dependent not in self.failures:
+                    self.reject(dependent, violation)
+                    failed.append(dependent)
+        return failed
 
     # Committing
 

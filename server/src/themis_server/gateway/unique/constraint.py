@@ -53,10 +53,14 @@ class UniqueConstraint:
         committed = {key: holder_of(claim) for key, claim in stored.items()}
         ledger = _Ledger(committed, aliases)
         for unit in _units(deltas, independent=transaction.is_independent):
+            if transaction.is_independent and unit[0].origin in transaction.failures:
+                continue
             for origin, key, error in ledger.apply(unit):
                 transaction.reject(origin, error)
+                # Its later children must claim nothing. Earlier ones have, so they fail in the next attempt.
+                failed = transaction.reject_dependents(origin, origin)
                 if transaction.is_independent and ledger.holders[key] != committed[key]:
-                    transaction.displaced.add(origin)
+                    transaction.displaced.update(failed)
         for key, holder in ledger.holders.items():
             # An unchanged claim is checked: the builder may be about to claim a value that is being removed.
             op = WriteOp.CHECK if holder == committed[key] else WriteOp.DELETE if holder is None else WriteOp.PUT
