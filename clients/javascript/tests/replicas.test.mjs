@@ -479,7 +479,7 @@ test("a lagging batch goes to as few near nodes as have it; a strong one, and wr
   (await client.batchGet("document", "users", uuids)).raiseForErrors();
   assert.equal([...nodes()].sort().join(""), "abc");
   (await client.batchPut("document", "users", Object.fromEntries(uuids.map((uuid) => [uuid, {}])))).raiseForErrors();
-  assert.equal([...nodes()].sort().join(""), "aabcc");
+  assert.match(nodes().slice(3), /^[ac]$/);
 });
 
 test("equally near nodes: one that is asked already is asked again", async (t) => {

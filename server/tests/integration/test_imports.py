@@ -17,7 +17,7 @@ from server.tests.conformance import SpecClient
 from server.tests.integration.certificates import Authority
 from server.tests.process import Fleet, Node, wait_for
 from server.tests.uploads import ended, sent
-from themis import ApiError, NotFound, ThemisClient, TlsOptions
+from themis import ApiError, ForeignKeyDefinition, NotFound, ThemisClient, TlsOptions
 from themis.files.writers import WRITERS, WriteOptions
 
 PEOPLE = "Staff\n\nzip;name;born;price\n01067;Jürgen;31.12.1990;1.234,50\n10115;Ann;01.02.1991;7\n80331;;15.07.2001;2\n"
@@ -104,6 +104,18 @@ def test_files_that_need_a_library_become_edges(db: ThemisClient, form: str) -> 
 
     assert (done.error, db.get_collection(form).model) == (None, "graph")
     assert db.query(f"FOR e IN {form} RETURN [e._from, e._to, e.miles]") == [["airports/JFK", "airports/LAX", 2475]]
+
+
+def test_an_exported_chain_is_imported_children_first_with_its_required_null(db: ThemisClient) -> None:
+    db.create_collection("chain", "document")
+    db.set_schema("chain", {"required": ["up"]}, foreign_keys=[ForeignKeyDefinition(fields=["up"], references="chain")])
+    content = io.BytesIO()
+    WRITERS["csv"]([{"_key": str(n), "up": n - 1 or None} for n in range(1100, 0, -1)], content, WriteOptions())
+
+    done = ended(db, db.start_import(sent(db, content.getvalue()), "chain"))
+
+    assert (done.state, db.count_collection("chain").count) == ("done", 1100)
+    assert db.get("document", "chain", "1") == {"up": None}
 
 
 def test_an_import_that_stores_nothing_fails(db: ThemisClient) -> None:

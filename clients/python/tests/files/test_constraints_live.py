@@ -22,6 +22,7 @@ Rows = list[dict[str, Any]]
 @pytest.fixture(autouse=True)
 def small_batches(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(reader.batched, "__defaults__", (7,))
+    monkeypatch.setattr("themis.files.json_values.CHUNK_ROWS", 7)
     monkeypatch.setattr(deferred_rows, "CHUNK_ROWS", 7)
     monkeypatch.setattr(deferred_rows, "_TRANSACTION_ROWS", 12)
     monkeypatch.setattr("themis.put_many._ITEMS", 7)
@@ -92,11 +93,9 @@ def test_an_export_fits_a_table_like_its_own(form: str, themis: Themis, db: Them
             row = {"org": "a,%", "id": n, "up": n // 3 or None, "link": {"mate": n ^ 1}, "note": None}
             transaction.collection("source").insert({**row, "state": None} if n % 2 else row)
     themis("export", f"t.{form}", "-c", "source")
-    for name in ("t", "t"):
+    for name in ("t", "t", "new"):
         themis("import", f"t.{form}", "-c", name)
         assert by_key(db.collection(name)) == by_key(db.collection("source"))
-    themis("import", f"t.{form}", "-c", "new")
-    assert by_key(db.collection("new")) == by_key(db.collection("source"))
 
 
 @pytest.mark.parametrize(
