@@ -21,9 +21,9 @@ import {
   type Item,
   type Job,
   type Outcome,
-  readRequests,
+  requestsByNode,
   type Sent,
-  writeRequests,
+  requestsInOrder,
 } from "./batch_requests.js";
 import { BatchFailure, BatchGetResult, type BatchPlace, BatchResult } from "./batch_result.js";
 import { keyHeader, limitsOf, withQuery } from "./calls.js";
@@ -40,7 +40,7 @@ import {
 } from "./errors.js";
 import { STRONG } from "./freshness.js";
 import { encodeDocument, utf8Length } from "./json.js";
-import type { ReadOptions, WriteOptions } from "./options.js";
+import type { BatchPutOptions, ReadOptions, WriteOptions } from "./options.js";
 import { keyHalves } from "./placement.js";
 import type { Urn } from "./urn.js";
 
@@ -169,7 +169,7 @@ export async function batchPut(
   core: Core,
   places: Places,
   items: PutItems<string | Urn>,
-  options: WriteOptions,
+  options: BatchPutOptions,
 ): Promise<BatchResult<WriteResult>> {
   const encode = ({ urn, name }: Address, { document, ifMatch }: Entry): string => {
     const called = name === null ? "" : `,"name":${JSON.stringify(name)}`;
@@ -200,7 +200,7 @@ async function write(
   operation: Operation,
   places: Places,
   entries: readonly Entry[],
-  options: WriteOptions,
+  options: BatchPutOptions,
   encode: (address: Address, entry: Entry) => string,
 ): Promise<BatchResult<WriteResult>> {
   const { timeoutMs, signal } = limitsOf(core, options);
@@ -221,6 +221,7 @@ async function write(
     // An item sent again could overtake another one with the same URN.
     independent: new Set(items.map((item) => item.text)).size === items.length,
     hasCallersKey: typeof options.idempotencyKey === "string",
+    ordered: options.ordered !== false,
   };
   const sent = byIndex(items, entries.length);
   await run(core, job, items, board);
@@ -282,8 +283,9 @@ async function run(core: Core, job: Job, items: readonly Item[], board: BatchSta
   if (items.length === 0) {
     return;
   }
-  let isConcurrent = job.operation.idempotent;
-  const requests = isConcurrent ? readRequests(core, job, items) : writeRequests(items);
+  let isConcurrent =
+    job.operation.idempotent || (job.independent && job.ordered === false && job.hasCallersKey !== true);
+  const requests = isConcurrent ? requestsByNode(core, job, items) : requestsInOrder(items);
   while (requests.length > 0) {
     await runRounds(core, job, requests.splice(0, isConcurrent ? requests.length : 1), board);
     isConcurrent =
@@ -309,7 +311,7 @@ async function runRounds(core: Core, job: Job, first: readonly BatchRequest[], b
     // What a replica could not answer is asked of the leaders, however often.
     const jobOfRound = round === 0 ? job : { ...job, toLeader: true };
     if (round > 0 && job.operation.idempotent) {
-      requests = readRequests(core, jobOfRound, pending);
+      requests = requestsByNode(core, jobOfRound, pending);
     }
     const sent = await concurrently(
       requests.map((request) => () => inSequence(core, jobOfRound, [request])),

@@ -49,6 +49,7 @@ export interface Job {
   /** What is left could not be served by replicas. */
   readonly toLeader?: boolean;
   readonly hasCallersKey?: boolean;
+  readonly ordered?: boolean;
 }
 
 /** What one request came to: an outcome for each of its items, or the error that all of them share. */
@@ -70,18 +71,18 @@ export interface BatchRequest {
   readonly isResent?: boolean;
 }
 
-/** Group reads by node and cut the groups into requests. */
-export function readRequests(core: Core, job: Job, items: readonly Item[]): BatchRequest[] {
+/** Group reads, or unordered writes, by node and cut the groups into requests. */
+export function requestsByNode(core: Core, job: Job, items: readonly Item[]): BatchRequest[] {
   if (job.read.isSnapshot) {
     // Each request reads its own snapshot.
     return [{ items, part: null, node: null }];
   }
   const groups = groupedByNode(core, items, job.read.anyReplica && job.toLeader !== true);
-  return groups.flatMap((group) => cut(group.items).map((chunk) => ({ items: chunk, part: null, node: group.node })));
+  return groups.flatMap((group) => cut(group.items).map((chunk) => ({ items: chunk, part: "0", node: group.node })));
 }
 
 /** Cut writes by size only, so that a repeated batch has the same requests under any topology. */
-export function writeRequests(items: readonly Item[]): BatchRequest[] {
+export function requestsInOrder(items: readonly Item[]): BatchRequest[] {
   const chunks = cut(items);
   return chunks.map((chunk) => ({ items: chunk, part: chunks.length > 1 ? "0" : null, node: null }));
 }

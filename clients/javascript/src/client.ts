@@ -11,7 +11,7 @@ import * as entities from "./entities.js";
 import type { ChangeOptions, Document, Entity, GetEntityOptions, PutOptions, WriteResult } from "./entities.js";
 import { ConfigurationError } from "./errors.js";
 import { PasswordLogin } from "./login.js";
-import { type ClientOptions, checkOptions, gathered, usualToken } from "./options.js";
+import { type BatchPutOptions, type ClientOptions, checkOptions, gathered, usualToken } from "./options.js";
 import type { CallOptions, NamespaceOption, ReadOptions, WriteOptions } from "./options.js";
 import { defaultTransport } from "./platform.js";
 import { QueryMethods } from "./query_methods.js";
@@ -282,7 +282,7 @@ export class ThemisClient extends QueryMethods {
     model: Model,
     collection: string,
     items: batch.PutItems,
-    options: WriteOptions & NamespaceOption = {},
+    options: BatchPutOptions & NamespaceOption = {},
   ): Promise<BatchResult<WriteResult>> {
     const locate = this.#in(model, collection, options);
     return batch.batchPut(this.#core, () => locate, items, options);

@@ -20,7 +20,7 @@ import type {
 import { CollectionNotFoundError, ModelMismatchError, NamespaceNotFoundError } from "./errors.js";
 import type { EntityIterator, ListOptions } from "./listing.js";
 import { asDuplicateKey } from "./named_errors.js";
-import type { CallOptions, NamespaceOption, ReadOptions, WriteOptions } from "./options.js";
+import type { BatchPutOptions, CallOptions, NamespaceOption, ReadOptions, WriteOptions } from "./options.js";
 import type { AppendPointsOptions, PointColumns, SeriesPoint } from "./points.js";
 import { type Documents, putMany } from "./put_many.js";
 import type { TypeOption } from "./schema.js";
@@ -146,7 +146,7 @@ export class CollectionHandle<T extends object = Document> extends HandleOperati
   }
 
   /** Create or replace many documents, given as to the client's `batchPut`. No item's failure is thrown. */
-  async batchPut(items: PutItems, options: WriteOptions = {}): Promise<BatchResult<WriteResult>> {
+  async batchPut(items: PutItems, options: BatchPutOptions = {}): Promise<BatchResult<WriteResult>> {
     const [asked, first] = repeatable(items);
     return this.#run(options, first, (model) => this.client.batchPut(model, this.name, asked, this.#here(options)));
   }
@@ -194,7 +194,7 @@ export class CollectionHandle<T extends object = Document> extends HandleOperati
       keys: this.#keys,
       parallel: this.client.parallel,
       maxFailures,
-      write: (items) => this.batchPut(items, limits),
+      write: (items, ordered) => this.batchPut(items, { ...limits, ordered }),
       schema: () => this.getSchema(limits),
     });
   }

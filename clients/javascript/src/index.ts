@@ -128,6 +128,7 @@ export type { AppendPointsOptions, PointColumns, PointValue, SeriesPoint, Time }
 export { type Change, ChangeFeed, type ChangeFeedOptions } from "./changes.js";
 export { EntityIterator, type ListedEntity, type ListOptions } from "./listing.js";
 export type {
+  BatchPutOptions,
   CallOptions,
   ClientOptions,
   IdempotencyKey,

@@ -142,6 +142,15 @@ export interface WriteOptions extends CallOptions {
   readonly idempotencyKey?: IdempotencyKey;
 }
 
+/** What `batchPut` takes. */
+export interface BatchPutOptions extends WriteOptions {
+  /**
+   * With false the items go straight to their leaders, which is faster in a cluster, and constraints see them in any
+   * order. It has no effect with an `idempotencyKey`.
+   */
+  readonly ordered?: boolean;
+}
+
 /** The options of a client, checked and complete. The token is kept elsewhere. */
 export interface Options {
   readonly endpoints: readonly Endpoint[];

@@ -51,7 +51,7 @@ export interface Writing {
   /** How many documents may fail before no more are taken. */
   readonly maxFailures: number;
   /** Writes a batch. */
-  readonly write: (items: readonly PutItem[]) => Promise<BatchResult<WriteResult>>;
+  readonly write: (items: readonly PutItem[], ordered: boolean) => Promise<BatchResult<WriteResult>>;
   /** Fetches the schema of the collection. */
   readonly schema: () => Promise<CollectionSchema>;
 }
@@ -287,7 +287,10 @@ class BulkLoad {
     let cause = this.#cause;
     if (cause === undefined) {
       try {
-        const { failed, ordered } = await this.#writing.write(entries.map(({ key, document }) => [key, document]));
+        const { failed, ordered } = await this.#writing.write(
+          entries.map(({ key, document }) => [key, document]),
+          this.#isOrdered,
+        );
         this.#isOrdered = ordered;
         return new Map(failed.map(({ index, error }) => [entries[index] as Entry, error]));
       } catch (error) {

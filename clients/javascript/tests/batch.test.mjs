@@ -39,6 +39,15 @@ test("only reads are grouped by leader, and all are answered in the order asked"
   assert.equal(got.entities().get(uuids[3]).version, put.ok[3].version);
 });
 
+test("unordered writes are grouped by leader unless they may be repeated", async (t) => {
+  const cluster = await serve(t, 3);
+  const users = connect(t, cluster.urls).collection("users");
+  await users.batchPut(empty(newUuids(60)), { ordered: false, idempotencyKey: "mine" });
+  assert.equal((await users.putMany(empty(newUuids(1200)))).written, 1200);
+  const [, , ...grouped] = cluster.requests();
+  assert.deepEqual(grouped.map(({ node }) => node).sort(), [0, 1, 2]);
+});
+
 test("an item that fails is reported and the others are done", async (t) => {
   const server = await serve(t);
   const client = connect(t, server.urls);

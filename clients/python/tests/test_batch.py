@@ -53,6 +53,16 @@ def test_only_reads_are_grouped_by_leader_and_returned_in_input_order(
     assert got.entities()[uuids[3]].version == put.ok[3].version
 
 
+def test_unordered_writes_are_grouped_by_leader_unless_they_may_be_repeated(
+    cluster: ScriptedServer, connect: Connect
+) -> None:
+    users = connect(cluster.urls).collection("users")
+    assert users.batch_put({uuid: {} for uuid in new_uuids(60)}, ordered=False, idempotency_key="mine")
+    assert len(cluster.entity_requests()) == 1
+    assert users.put_many({"n": n} for n in range(1200)).written == 1200
+    assert sorted(seen.node for seen in cluster.entity_requests()[2:]) == [0, 1, 2]
+
+
 def test_an_item_that_fails_is_reported_and_the_others_are_done(server: ScriptedServer, connect: Connect) -> None:
     client, uuids = connect(server.urls), new_uuids(4)
     client.put("document", "users", uuids[0], {})

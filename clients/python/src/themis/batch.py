@@ -5,7 +5,8 @@ a transaction: each item succeeds or fails independently, and item failures are 
 
 Reads are grouped by the leader of their shard (or by a nearby replica) and sent concurrently. Writes are split by size
 only, so that a repeated batch has the same requests under any topology. They are sent one request at a time, until a
-response shows that no constraint makes their order matter.
+response shows that no constraint makes their order matter. Writes that the caller declares unordered are grouped like
+reads, which saves forwarding them, unless they have the caller's key.
 
 Items that failed transiently (no leader, moved to another shard, response too large) are retried within the same
 deadline. If their request's idempotency key may be used more than once, the whole request is resent under it: an item
@@ -105,6 +106,7 @@ class _Job(msgspec.Struct, frozen=True):
     to_leader: bool = False
     exact_numbers: bool = False
     has_callers_key: bool = False
+    ordered: bool = True
 
 
 class _Request(msgspec.Struct, frozen=True):
@@ -226,6 +228,8 @@ def batch_put(
     entries: Sequence[tuple[Any, Document, int | None]],
     key: IdempotencyKey,
     timeout_s: float | None,
+    *,
+    ordered: bool = True,
 ) -> Flow[BatchResult[WriteResult]]:
     """Write many; each entry is (key, document, if_match)."""
 
@@ -235,7 +239,7 @@ def batch_put(
         encoded = encode_document(document, formats=core.options.formats)
         return b'{"urn":"%b","doc":%b%b%b}' % (urn, encoded, named, _condition(if_match))
 
-    return _write(core, "batchPut", within, [entry[0] for entry in entries], encode, key, timeout_s)
+    return _write(core, "batchPut", within, [entry[0] for entry in entries], encode, key, timeout_s, ordered=ordered)
 
 
 def batch_delete(
@@ -261,6 +265,8 @@ def _write(
     encode: _Encode,
     key: IdempotencyKey,
     timeout_s: float | None,
+    *,
+    ordered: bool = True,
 ) -> Flow[BatchResult[WriteResult]]:
     deadline = core.clock() + timeout_of(core, timeout_s)
     headers = key_header(core, key)
@@ -281,6 +287,7 @@ def _write(
         # An item sent again could overtake another one with the same URN.
         independent=len({item.text for item in items}) == len(items),
         has_callers_key=isinstance(key, str),
+        ordered=ordered,
     )
     urn_at = {item.index: item.urn for item in items}
     yield from _run(core, job, items, tracker)
@@ -327,8 +334,8 @@ def _run(core: Core, job: _Job, items: list[_Item], tracker: _OutcomeTracker) ->
         yield LoadTopology(min(job.deadline - core.clock(), _TOPOLOGY_TIMEOUT_S), is_refresh=False)
     if not items:
         return
-    is_concurrent = job.operation.idempotent
-    requests = _read_requests(core, job, items) if is_concurrent else _write_requests(items)
+    is_concurrent = job.operation.idempotent or (job.independent and not job.ordered and not job.has_callers_key)
+    requests = _requests_by_node(core, job, items) if is_concurrent else _requests_in_order(items)
     while requests:
         count = len(requests) if is_concurrent else 1
         yield from _run_rounds(core, job, requests[:count], tracker)
@@ -350,7 +357,7 @@ def _run_rounds(core: Core, job: _Job, requests: list[_Request], tracker: _Outco
             if wait_s:
                 yield Sleep(wait_s)
             if job.to_leader:
-                requests = _read_requests(core, job, pending)
+                requests = _requests_by_node(core, job, pending)
             flows = [_send_sequentially(core, job, [request]) for request in requests]
             results: list[list[_RequestResult] | BaseException] = yield Gather(flows, core.options.parallel)
         except ClientClosed as error:
@@ -460,14 +467,14 @@ def _nearby_replica(core: Core, item: _Item, chosen: dict[Endpoint | None, list[
     return nearest[int(core.uniform() * len(nearest))] if nearest else core.router.leader(item.hash)
 
 
-def _read_requests(core: Core, job: _Job, items: list[_Item]) -> list[_Request]:
+def _requests_by_node(core: Core, job: _Job, items: list[_Item]) -> list[_Request]:
     if job.read.is_snapshot:
         return [_Request(items)]
     groups = _by_node(core, items, near=job.read.any_replica and not job.to_leader)
-    return [_Request(chunk, node=node) for node, group in groups.items() for chunk in _chunks(group)]
+    return [_Request(chunk, "0", node) for node, group in groups.items() for chunk in _chunks(group)]
 
 
-def _write_requests(items: list[_Item]) -> list[_Request]:
+def _requests_in_order(items: list[_Item]) -> list[_Request]:
     chunks = _chunks(items)
     return [_Request(chunk, "0" if len(chunks) > 1 else None) for chunk in chunks]
 

@@ -59,13 +59,17 @@ class BatchMethods(Methods):
         idempotency_key: IdempotencyKey = None,
         namespace: str | None = None,
         timeout: float | None = None,
+        ordered: bool = True,
     ) -> BatchResult[WriteResult]:
         """Create or replace many entities of a collection: {key: document}, or (key, document[, if_match]) tuples.
 
-        As an `if_match`, 0 says "must not exist".
+        As an `if_match`, 0 says "must not exist". With `ordered=False` the items go straight to their leaders, which is
+        faster in a cluster, and constraints see them in any order. It has no effect with an `idempotency_key`.
         """
         keys = keys_in(model, namespace_of(self._core, namespace), collection)
-        return self._run(batch.batch_put(self._core, keys, put_entries(items), idempotency_key, timeout))
+        return self._run(
+            batch.batch_put(self._core, keys, put_entries(items), idempotency_key, timeout, ordered=ordered)
+        )
 
     def batch_put_by_urn(
         self,

@@ -58,7 +58,7 @@ class CollectionHandle(CollectionMethods, HandleOperations):
 
         def send(batch: Batch) -> Outcome:
             try:
-                return self.batch_put(batch.items, timeout=timeout)
+                return self.batch_put(batch.items, timeout=timeout, ordered=loader.is_ordered)
             except ThemisError as error:
                 return error
 
@@ -194,7 +194,7 @@ class AsyncCollectionHandle(AsyncCollectionMethods, AsyncHandleOperations):
 
         async def send(batch: Batch) -> Outcome:
             try:
-                return await self.batch_put(batch.items, timeout=timeout)
+                return await self.batch_put(batch.items, timeout=timeout, ordered=loader.is_ordered)
             except ThemisError as error:
                 return error
 

@@ -292,13 +292,24 @@ class CollectionMethods(HandleMethods):
         )
 
     def batch_put(
-        self, items: PutItems, *, idempotency_key: IdempotencyKey = None, timeout: float | None = None
+        self,
+        items: PutItems,
+        *,
+        idempotency_key: IdempotencyKey = None,
+        timeout: float | None = None,
+        ordered: bool = True,
     ) -> BatchResult[WriteResult]:
         """Create or replace many: {key: document}, or (key, document[, if_match]). No item's failure is raised."""
         entries = put_entries(items)
         return self._run(
             lambda client, model: client.batch_put(
-                model, self.name, entries, idempotency_key=idempotency_key, namespace=self.namespace, timeout=timeout
+                model,
+                self.name,
+                entries,
+                idempotency_key=idempotency_key,
+                namespace=self.namespace,
+                timeout=timeout,
+                ordered=ordered,
             ),
             entries[0][0] if entries else None,
         )

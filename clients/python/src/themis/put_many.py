@@ -91,6 +91,7 @@ class BulkLoader:
 
     Attributes:
         cause: The error that failed a whole batch, after which nothing more is sent.
+        is_ordered: Whether the order of documents may matter, by the latest response.
         schema: The collection's schema, once `needs_schema` has requested it.
     """
 
@@ -103,7 +104,7 @@ class BulkLoader:
         self.schema: CollectionSchema | None = None
         self._max_failures = max_failures
         self._batch = Batch()
-        self._is_ordered = True
+        self.is_ordered = True
         self._first_unkeyed: int | None = None
         self._consumed = 0
         self._written = 0
@@ -152,7 +153,7 @@ class BulkLoader:
                 if not batch.keys[index] and (own := self._derive_address(document)) is not None:
                     batch.items[index], batch.keys[index] = (own, document), own.key
                     batch.keyed_uuids.add(own.urn.uuid)
-        return bool(in_flight) and (self._is_ordered or batch.may_overtake(in_flight))
+        return bool(in_flight) and (self.is_ordered or batch.may_overtake(in_flight))
 
     def _read(self, item: Any) -> tuple[Address | None, Document]:
         """Return an item's address (None if it has no key) and its document."""
@@ -202,7 +203,7 @@ class BulkLoader:
             for position, given_key in zip(batch.indexes, batch.keys, strict=True):
                 self._fail(position, given_key, outcome)
             return None
-        self._is_ordered = outcome.ordered
+        self.is_ordered = outcome.ordered
         errors = {failure.index: failure.error for failure in outcome.failed}
         retry = Batch(is_repeat=True)
         for index, (where, document) in enumerate(batch.items):

@@ -218,7 +218,10 @@ class BatchWriter:
             return [], []
         indexes = list(items)
         result = self._client.batch_put(
-            self._model, self._collection, [(*items[index], versions[index]) for index in indexes]
+            self._model,
+            self._collection,
+            [(*items[index], versions[index]) for index in indexes],
+            ordered=self.constraints.is_ordered,
         )
         conflicts: list[int] = []
         rejected: list[Rejection] = []

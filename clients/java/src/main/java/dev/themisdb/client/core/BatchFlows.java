@@ -75,6 +75,7 @@ public final class BatchFlows {
             asked.began() + core.timeoutNanos(asked.timeout()),
             headers,
             false,
+            false,
             freshness,
             items,
             board);
@@ -115,6 +116,15 @@ public final class BatchFlows {
    */
   public static Step<BatchResult<WriteResult>> put(
       Core core, BatchAddressing places, List<PutEntry> entries, CallOptions options) {
+    return put(core, places, entries, options, true);
+  }
+
+  static Step<BatchResult<WriteResult>> put(
+      Core core,
+      BatchAddressing places,
+      List<PutEntry> entries,
+      CallOptions options,
+      boolean ordered) {
     Json json = core.options.json();
     return write(
         core,
@@ -128,7 +138,8 @@ public final class BatchFlows {
               + new String(document, StandardCharsets.UTF_8)
               + condition(entry.ifMatch());
         },
-        options);
+        options,
+        ordered);
   }
 
   /**
@@ -148,7 +159,8 @@ public final class BatchFlows {
         places,
         entries.stream().map(DeleteEntry::name).toList(),
         index -> condition(entries.get(index).ifMatch()),
-        options);
+        options,
+        true);
   }
 
   private static Step<BatchResult<WriteResult>> write(
@@ -157,7 +169,8 @@ public final class BatchFlows {
       BatchAddressing places,
       List<CharSequence> names,
       IntFunction<String> rest,
-      CallOptions options) {
+      CallOptions options,
+      boolean ordered) {
     EntityLocator.Asked asked =
         new EntityLocator.Asked(options.namespace(), options.timeout(), core.clock.getAsLong());
     Map<String, String> headers = new LinkedHashMap<>();
@@ -180,6 +193,7 @@ public final class BatchFlows {
                   asked.began() + core.timeoutNanos(asked.timeout()),
                   headers,
                   options.idempotencyKey() != null,
+                  ordered,
                   Freshness.UNSAID,
                   items,
                   board);

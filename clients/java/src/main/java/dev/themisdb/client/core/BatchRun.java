@@ -97,6 +97,7 @@ final class BatchRun {
   private final Executor context;
   private final boolean hasCallersKey;
   private final List<ThemisException> errors = new ArrayList<>();
+  private final boolean ordered;
   private boolean hasResponse;
   private int retries;
   private int round;
@@ -105,6 +106,7 @@ final class BatchRun {
    * A batch.
    *
    * @param headers the key among them, if there is one
+   * @param ordered false if writes may be grouped by leader, which saves forwarding them
    * @param items what is to be sent
    * @param board where it is noted what became of them
    */
@@ -116,6 +118,7 @@ final class BatchRun {
       long deadline,
       Map<String, String> headers,
       boolean hasCallersKey,
+      boolean ordered,
       Freshness freshness,
       List<Item> items,
       BatchItems board) {
@@ -128,6 +131,7 @@ final class BatchRun {
     this.freshness = freshness;
     this.repeatable = operation.idempotent() || headers.containsKey(Headers.IDEMPOTENCY_KEY);
     this.hasCallersKey = hasCallersKey && repeatable;
+    this.ordered = ordered;
     this.board = board;
     this.context = core.hooks.callerContext();
     // An item sent again could overtake another one with the same URN, or read another snapshot.
@@ -166,7 +170,8 @@ final class BatchRun {
     if (items.isEmpty()) {
       return Step.done(board);
     }
-    return operation.idempotent() ? proceed(reads(items), true) : proceed(writes(items), false);
+    boolean grouped = operation.idempotent() || (independent && !ordered && !hasCallersKey);
+    return proceed(grouped ? partsByNode(items) : partsInOrder(items), grouped);
   }
 
   private Step<BatchItems> proceed(List<Part> parts, boolean concurrently) {
@@ -237,7 +242,7 @@ final class BatchRun {
         pending.stream().allMatch(item -> board.code(item.index()).equals(NO_FAULT));
     if (pending.size() < asked && answerWasFull) {
       // What is left is asked for at once, and is no retry.
-      return round(operation.idempotent() ? reads(pending) : next);
+      return round(operation.idempotent() ? partsByNode(pending) : next);
     }
     retries++;
     long wait = RetryLoop.waitNanos(core, retries, board.retryAfterNanos(pending));
@@ -256,7 +261,7 @@ final class BatchRun {
             return Step.done(board);
           }
           Step.orThrow(value, failure);
-          return round(operation.idempotent() ? reads(pending) : next);
+          return round(operation.idempotent() ? partsByNode(pending) : next);
         });
   }
 
@@ -312,7 +317,7 @@ final class BatchRun {
 
   // Requests
 
-  private List<Part> reads(List<Item> items) {
+  private List<Part> partsByNode(List<Item> items) {
     if (freshness.isSnapshot()) {
       // Each request reads its own snapshot.
       return List.of(new Part(items, null, null, false, false));
@@ -322,13 +327,13 @@ final class BatchRun {
     List<Part> parts = new ArrayList<>();
     for (Group group : byNode(items, near)) {
       for (List<Item> chunk : chunks(group.items)) {
-        parts.add(new Part(chunk, null, near ? group.node : null, near, false));
+        parts.add(new Part(chunk, "0", near ? group.node : null, near, false));
       }
     }
     return parts;
   }
 
-  private static List<Part> writes(List<Item> items) {
+  private static List<Part> partsInOrder(List<Item> items) {
     List<List<Item>> chunks = chunks(items);
     String name = chunks.size() > 1 ? "0" : null;
     return chunks.stream().map(chunk -> new Part(chunk, name, null, false, false)).toList();

@@ -119,7 +119,7 @@ public final class PutMany {
   private @Nullable Batch waiting;
   private @Nullable Throwable broken;
   private boolean hasUnkeyed;
-  private boolean ordered = true;
+  private volatile boolean ordered = true;
   private boolean unanswered;
   private boolean read;
   private long taken;
@@ -360,7 +360,7 @@ public final class PutMany {
 
   private Step<BatchResult<WriteResult>> put(String model, Batch batch) {
     return BatchFlows.put(
-        core, new BatchAddressing(model, collection.name()), batch.entries, options);
+        core, new BatchAddressing(model, collection.name()), batch.entries, options, ordered);
   }
 
   // Settling
