@@ -55,6 +55,10 @@ class Encryption(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
             "builds fail. 0: half of the memory of the machine or container.",
         ),
     ] = 0
+    allow_plaintext: Annotated[
+        bool,
+        Meta(description="Lets this node join an encrypted cluster without a key, and store its data in plaintext."),
+    ] = False
 
     @property
     def enabled(self) -> bool:

@@ -36,12 +36,16 @@ class JoinRequest(msgspec.Struct, frozen=True):
         cluster: The name of the cluster to join.
         node: The node's topology entry.
         metadata: The kind of metadata store it is configured for.
+        is_plaintext: Whether it has no master key. Releases before 0.5 do not tell.
+        allows_plaintext: Its `encryption.allow_plaintext`.
     """
 
     token: str
     cluster: str
     node: Node
     metadata: StoreKind = "embedded"
+    is_plaintext: bool = False
+    allows_plaintext: bool = False
 
     def encoded(self) -> bytes:
         """Return the wire encoding."""
@@ -75,6 +79,7 @@ class JoinService:
         release: The release of this node.
         metadata: The kind of metadata store that the cluster uses.
         check: Validates a join token; raises join_token_invalid.
+        check_encryption: Raises if the node would weaken encryption at rest.
     """
 
     def __init__(
@@ -84,12 +89,14 @@ class JoinService:
         release: str,
         metadata: StoreKind,
         check: Callable[[str], Awaitable[None]],
+        check_encryption: Callable[[JoinRequest], Awaitable[None]],
     ) -> None:
         self._topology_manager = topology_manager
         self._cluster = cluster
         self._release = release
         self._metadata = metadata
         self._check = check
+        self._check_encryption = check_encryption
 
     async def handle(self, caller: Identity, payload: bytes) -> bytes:
         """Admit the caller and return an encoded `JoinResponse`.
@@ -104,6 +111,7 @@ class JoinService:
             raise ThemisServerError(ErrorCode.BAD_REQUEST, f"cannot decode the join request: {error}") from error
         self._validate(caller, request)
         await self._check(request.token)
+        await self._check_encryption(request)
         topology = await self._topology_manager.change(lambda current: transitions.admit(current, request.node))
         return JoinResponse(topologies.encode(topology)).encoded()
 

@@ -1,16 +1,24 @@
-"""The joiner's side of the join protocol: calls the seeds until one admits the node, then waits for the metadata."""
+"""A node's part in the join protocol: it calls the seeds until one admits it, and later serves as a seed itself."""
 
 from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable
+from functools import partial
 from pathlib import Path
 from typing import Final
 
+from themis_server import __version__
+from themis_server.admin.encryption.admission import PlaintextGuard
+from themis_server.admin.encryption.cluster import remote_status
+from themis_server.admin.join_tokens import JoinTokens
 from themis_server.config import Config
 from themis_server.errors import StartRefusedError
-from themis_server.metadata.join import METHOD, JoinRequest, JoinResponse, decode_response
-from themis_server.metadata.topology import Node
+from themis_server.gateway.node_calls import NodeCalls
+from themis_server.metadata.join import METHOD, JoinRequest, JoinResponse, JoinService, decode_response
+from themis_server.metadata.store import MetadataStore
+from themis_server.metadata.topology import Node, TopologyView
+from themis_server.metadata.topology_manager import TopologyManager
 from themis_server.node.peer_port import seeds
 from themis_server.observability.log import get_logger
 from themis_server.peer import PeerCalls, PeerFailed, PeerRefused
@@ -26,6 +34,20 @@ _log = get_logger(__name__)
 _waits = _log.limited(burst=1, interval_s=10.0)
 
 
+def build_join_service(
+    config: Config,
+    manager: TopologyManager,
+    view: TopologyView,
+    store: MetadataStore,
+    calls: NodeCalls,
+    tokens: JoinTokens,
+) -> JoinService:
+    """Build what admits other nodes."""
+    status_of = partial(remote_status, calls)
+    guard = PlaintextGuard(config.node.id, view, store, status_of, is_encrypted=config.encryption.enabled)
+    return JoinService(manager, config.node.cluster, __version__, config.metadata.store, tokens.check, guard.check)
+
+
 async def join(config: Config, calls: PeerCalls, me: Node) -> JoinResponse:
     """Call the seeds in turn until one admits this node.
 
@@ -34,7 +56,14 @@ async def join(config: Config, calls: PeerCalls, me: Node) -> JoinResponse:
     Raises:
         StartRefusedError: all seeds reject the node permanently, or none admits it within a minute.
     """
-    request = JoinRequest(_read_token(config), config.node.cluster, me, config.metadata.store).encoded()
+    request = JoinRequest(
+        _read_token(config),
+        config.node.cluster,
+        me,
+        config.metadata.store,
+        is_plaintext=not config.encryption.enabled,
+        allows_plaintext=config.encryption.allow_plaintext,
+    ).encoded()
     loop = asyncio.get_running_loop()
     deadline_s = loop.time() + _JOIN_TIMEOUT_S
     while True:

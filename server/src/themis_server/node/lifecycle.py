@@ -35,7 +35,6 @@ from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.embedded import EmbeddedStore
 from themis_server.metadata.fencing import Fence
 from themis_server.metadata.join import METHOD as JOIN
-from themis_server.metadata.join import JoinService
 from themis_server.metadata.local_cache import CachingStore
 from themis_server.metadata.placer.leaders import Transfer
 from themis_server.metadata.store import MetadataStore
@@ -55,7 +54,7 @@ from themis_server.node.group_stats import GroupStatsCollector
 from themis_server.node.health import HealthMonitor
 from themis_server.node.history_file import HistoryFile
 from themis_server.node.index_builder import build_indexes
-from themis_server.node.join import join, receive_metadata
+from themis_server.node.join import build_join_service, join, receive_metadata
 from themis_server.node.leaders import LeaderTracker
 from themis_server.node.maintenance import ShardMaintenance
 from themis_server.node.membership import MembershipMonitor
@@ -346,14 +345,10 @@ class Node:
                 self._node_calls.mark_reachable,
                 self._node_calls.mark_unreachable,
             )
-            join_service = JoinService(
-                self._metadata.topology_manager,
-                config.node.cluster,
-                __version__,
-                config.metadata.store,
-                self._tokens.check,
+            seed = build_join_service(
+                config, self._metadata.topology_manager, self._view, self._store, self._node_calls, self._tokens
             )
-            self._port.handlers |= {**service.handlers(host), **self._metadata.handlers, JOIN: join_service.handle}
+            self._port.handlers |= {**service.handlers(host), **self._metadata.handlers, JOIN: seed.handle}
             if self._replication.snapshots is not None:
                 self._port.handlers |= self._replication.snapshots.handlers()
                 self._replication.address = lambda node: addresses_of(self._view.current).get(node)

@@ -37,12 +37,17 @@ class Seed:
     async def start(self) -> None:
         self.view = TopologyView(await load_or_create(self.store, node(1), 2, 1, replicas=3, cluster="id"))
         manager = TopologyManager(self.store, self.view, Fence(), lambda: node(1))
-        self.joining = JoinService(manager, "themis", "0.1.0", "embedded", self._check)
+        self.joining = JoinService(manager, "themis", "0.1.0", "embedded", self._check, self._check_encryption)
 
     @staticmethod
     async def _check(token: str) -> None:
         if token != "the token":
             raise ThemisServerError(ErrorCode.JOIN_TOKEN_INVALID, "no such token")
+
+    @staticmethod
+    async def _check_encryption(request: JoinRequest) -> None:
+        if request.is_plaintext:
+            raise ThemisServerError(ErrorCode.WRONG_CLUSTER, "it has no key")
 
     async def ask(self, request: JoinRequest, who: Node | None = None) -> bytes:
         return await self.joining.handle(caller(who or request.node), request.encoded())
@@ -75,6 +80,7 @@ async def test_joining_is_idempotent(seed: Seed) -> None:
     [
         (replace(REQUEST, token="another"), ErrorCode.JOIN_TOKEN_INVALID),
         (replace(REQUEST, cluster="another"), ErrorCode.WRONG_CLUSTER),
+        (replace(REQUEST, is_plaintext=True), ErrorCode.WRONG_CLUSTER),
         (replace(REQUEST, metadata="etcd"), ErrorCode.WRONG_CLUSTER),
         (replace(REQUEST, node=replace(NEW, version="0.3.0")), ErrorCode.VERSION_UNSUPPORTED),
         (replace(REQUEST, node=replace(NEW, raft_id=5)), ErrorCode.BAD_REQUEST),

@@ -6,6 +6,7 @@ rotation     changes a node's keys, and retires old data keys
 rewriting    puts files under the newest data key
 checkpoints  keeps the keyrings of rollback checkpoints current
 cluster      asks all nodes
+admission    keeps new plaintext nodes out of an encrypted cluster
 
 Invariant: a file counts as encrypted only if its header proves it, and a data key leaves the keyring only when no
 header names it. No key material leaves the node.

@@ -65,17 +65,8 @@ class ClusterEncryption:
     async def status(self) -> models.EncryptionStatus:
         """Describe every node, also those that do not respond."""
         others = [node for node in self._topology.current.nodes if node.node_id != self._me]
-        nodes = await asyncio.gather(self._local.status(), *map(self._status_of, others))
+        nodes = await asyncio.gather(self._local.status(), *[remote_status(self._calls, node) for node in others])
         return cluster_status(sorted(nodes, key=lambda node: node.node_id))
-
-    async def _status_of(self, node: Node) -> models.NodeEncryption:
-        if problem := _why_unsupported(node):
-            return models.NodeEncryption(node_id=node.node_id, state="unsupported", problem=problem)
-        try:
-            response = await self._calls.read(node, STATUS, b"", timeout_s=_TIMEOUT_S)
-        except ThemisServerError as error:
-            return models.NodeEncryption(node_id=node.node_id, state="unreachable", problem=error.detail)
-        return msgspec.msgpack.decode(response, type=models.NodeEncryption)
 
     async def rotate(self, kind: models.EncryptionKeyKind, node_id: str | None) -> models.KeyRotationResult:
         """Rotate a key on one node, or on all; raises node_not_found."""
@@ -100,6 +91,17 @@ class ClusterEncryption:
             outcome: models.KeyRotationOutcome = "failed" if error.code == ErrorCode.NODE_UNREACHABLE else "unknown"
             return models.NodeKeyRotation(node_id=node.node_id, outcome=outcome, detail=error.detail)
         return msgspec.msgpack.decode(response, type=models.NodeKeyRotation)
+
+
+async def remote_status(calls: NodeCalls, node: Node) -> models.NodeEncryption:
+    """Describe another node, also if it does not respond."""
+    if problem := _why_unsupported(node):
+        return models.NodeEncryption(node_id=node.node_id, state="unsupported", problem=problem)
+    try:
+        response = await calls.read(node, STATUS, b"", timeout_s=_TIMEOUT_S)
+    except ThemisServerError as error:
+        return models.NodeEncryption(node_id=node.node_id, state="unreachable", problem=error.detail)
+    return msgspec.msgpack.decode(response, type=models.NodeEncryption)
 
 
 def _why_unsupported(node: Node) -> str | None:
