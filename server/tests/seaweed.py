@@ -34,14 +34,8 @@ def _program() -> Path:
     return conda.installed(_PROGRAMS, "seaweedfs", ["seaweedfs=4.18"]) / "weed"
 
 
-@contextlib.contextmanager
-def running(directory: Path, patch: pytest.MonkeyPatch) -> Iterator[None]:
-    """Run it with an empty bucket, and make it the only thing that this process and its children know of AWS."""
-    try:
-        program = _program()
-    except PeerMissingError as missing:
-        pytest.skip(str(missing))
-    port = ports.single()
+def use_only(port: int, patch: pytest.MonkeyPatch) -> None:
+    """Make a local port the only thing that this process and its children know of AWS."""
     for name in [name for name in os.environ if name.startswith("AWS_")]:
         patch.delenv(name)
     for name, value in {
@@ -56,6 +50,17 @@ def running(directory: Path, patch: pytest.MonkeyPatch) -> Iterator[None]:
         "no_proxy": _HOST,
     }.items():
         patch.setenv(name, value)
+
+
+@contextlib.contextmanager
+def running(directory: Path, patch: pytest.MonkeyPatch) -> Iterator[None]:
+    """Run it with an empty bucket, for `use_only`."""
+    try:
+        program = _program()
+    except PeerMissingError as missing:
+        pytest.skip(str(missing))
+    port = ports.single()
+    use_only(port, patch)
     directory.mkdir()
     identity = {"name": _KEY, "credentials": [{"accessKey": _KEY, "secretKey": SECRET}], "actions": ["Admin"]}
     (directory / "s3.json").write_text(json.dumps({"identities": [identity]}))

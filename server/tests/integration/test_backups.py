@@ -235,13 +235,19 @@ def test_a_damaged_backup_is_reported_and_changes_nothing_until_it_is_repaired(
     assert "no complete backup" in admin.error(None, "verify", tmp_path / "nothing")
 
 
-def test_a_mistyped_folder_or_an_empty_newest_backup_is_an_error(
+def test_a_mistyped_folder_a_second_history_or_an_empty_backup_is_an_error(
     source: Source, fleet: Fleet, admin: Admin, tmp_path: Path
 ) -> None:
     assert "there is no backup at" in admin.error(None, "list", tmp_path / "mistyped")
     target, folder = fleet.start(), shutil.copytree(source.folder, tmp_path / "copy")
     assert "another cluster" in admin.run(target, "create", folder, "--incremental").err
-    assert "of an empty cluster" in admin.error(target, "restore", folder)
+    *_, shop, empty = admin.json(None, "list", folder)["items"]
+    assert "2 histories" in admin.error(target, "restore", folder)
+    assert "of an empty cluster" in admin.error(target, "restore", folder, "--history", empty["cluster"])
+    assert "confirm with --yes" in admin.error(None, "delete", folder, "--history", *empty["histories"])
+    deleted = admin.json(None, "delete", folder, "--history", *empty["histories"], "--yes")
+    assert [row["id"] for row in deleted["items"]] == [empty["id"]]
+    assert admin.json(target, "restore", folder)["id"] == shop["id"]
 
 
 def _contains(found: Any, expected: Any) -> bool:

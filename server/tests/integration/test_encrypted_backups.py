@@ -134,3 +134,17 @@ def test_a_killed_backup_leaves_nothing_readable(source: Source, admin: Admin, t
     assert admin.json(source.node, "create", tmp_path, "--incremental", *key)["kind"] == "full"
     assert [row["state"] for row in admin.json(None, "list", tmp_path, *key)["items"]] == ["incomplete", "complete"]
     admin.json(None, "verify", tmp_path, *key)
+
+
+def test_a_copy_of_the_master_key_as_backup_key_is_warned_of(fleet: Fleet, admin: Admin, tmp_path: Path) -> None:
+    need_extension()
+    settings = node_keys.settings(tmp_path, "master")
+    command = shlex.join(["cat", settings["encryption.key_file"]])
+    node = fleet.start(
+        settings=settings | {"backup.destination": tmp_path / "scheduled", "backup.key_command": command}
+    )
+    wait_for(lambda: "backup.key.reused" in node.output(), "the schedule's warning")
+    create_key_file(own := tmp_path / "backup.key")
+    for flags, is_warned in ((("--backup-key-command", command), True), (("--backup-key-file", own), False)):
+        ended = admin.run(node, "create", tmp_path / "backups", *flags)
+        assert (ended.code, "is the node's master key" in ended.err) == (0, is_warned)

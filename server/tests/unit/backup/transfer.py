@@ -13,6 +13,7 @@ from themis_server.backup.repository import Repository
 from themis_server.backup.restore import Restorer
 from themis_server.backup.selection import Selection
 from themis_server.backup.stream import Begin, End, Frame
+from themis_server.backup.verification import verify_backups
 from themis_server.backup.writer import BackupWriter
 from themis_server.storage import values
 
@@ -80,6 +81,7 @@ async def restore(
         status = await restorer.advance(plan, overwrite=overwrite)
     if notes is not None:
         notes += status.notes
+    assert not verify_backups(repository, [manifest.backup_id])[manifest.id], "verify rejects what was restored"
     return sent
 
 
