@@ -293,3 +293,23 @@ def test_a_node_that_comes_back_with_another_address_is_taken_in(own_cluster: Cl
     until(entered, "its new address in the topology", 60)
     cluster.whole()
     until(lambda: cluster.admin("status").returncode == 0, "all to be well", 60)
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("encrypted_nodes")
+def test_a_node_without_a_key_joins_an_encrypted_cluster_only_if_it_is_allowed_to(tmp_path: Path) -> None:
+    with Cluster.formed(tmp_path / "cluster", nodes=2, shards=1) as cluster:
+
+        def without_key(name: str) -> NodeState:
+            node = newcomer(cluster, name, join_token(cluster))
+            del node.settings["encryption.key_file"]
+            return node
+
+        node = without_key("node-3")
+        assert "this cluster is encrypted" in _refused(node)
+        assert len(cluster.topology()["nodes"]) == 2
+        Path(node.log).unlink()
+        node.settings["encryption.allow_plaintext"] = "true"
+        cluster.nodes.append(node)
+        cluster.start(node)
+        assert "this cluster is encrypted" in _refused(without_key("node-4"))
