@@ -978,8 +978,8 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         status=409,
         title="Wrong cluster",
         meaning="The connecting node belongs to, or is joining, another cluster.",
-        cause="cluster.join or a certificate names a different cluster than node.cluster.",
-        remedy="Correct cluster.join, or issue the node a certificate from this cluster's CA.",
+        cause="cluster.join or a certificate names a different cluster than node.cluster; or the cluster is encrypted, and the node has no master key.",
+        remedy="Correct cluster.join, or issue the node a certificate from this cluster's CA, or give it a master key.",
         retryable="no",
     ),
     ErrorCode.VERSION_UNSUPPORTED: ErrorInfo(
