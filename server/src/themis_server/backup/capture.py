@@ -95,11 +95,8 @@ async def capture(
     async with _open(gateway, store, clock) as (snapshot, definitions):
         now_ms = clock.unix_ms()
         loss = await increments.lost_writes(snapshot, last.shards)
-        if (
-            why_full := ""
-            if basis is None
-            else loss or await increments.obstacle(snapshot, basis, last.lineage, now_ms)
-        ):
+        why_full = "" if basis is None else loss or await increments.obstacle(snapshot, basis, last.lineage, now_ms)
+        if why_full:
             basis = None
         manifest = await _outline(snapshot, definitions, basis, now_ms)
         if basis is not None and manifest.parent is None:

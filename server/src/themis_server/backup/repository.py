@@ -10,9 +10,9 @@ from __future__ import annotations
 
 import random
 from collections import deque
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Generator, Iterable, Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import closing, suppress
 from pathlib import Path
 from typing import Final, TypeVar
 
@@ -168,8 +168,11 @@ class Repository:
             raise self._fault(path, "is damaged: its checksum does not match")
         return data
 
-    def read_ahead(self, files: Iterable[tuple[str, File]]) -> Iterator[Future[bytes]]:
-        """Yield the results of `read` in order, while a few further files are being read."""
+    def read_ahead(self, files: Iterable[tuple[str, File]]) -> closing[Generator[Future[bytes]]]:
+        """Provide the results of `read` in order, while threads read a few further files until the block ends."""
+        return closing(self._reads(files))
+
+    def _reads(self, files: Iterable[tuple[str, File]]) -> Generator[Future[bytes]]:
         pending: deque[Future[bytes]] = deque()
         with ThreadPoolExecutor(TRANSFERS) as pool:
             for backup, file in files:
@@ -222,8 +225,9 @@ class Repository:
             self._check([(manifest.id, file) for file in _sample(manifest.files)])
 
     def _check(self, files: Iterable[tuple[str, File]]) -> None:
-        for read in self.read_ahead(files):
-            read.result()
+        with self.read_ahead(files) as reads:
+            for read in reads:
+                read.result()
 
     def _fault(self, path: str, predicate: str) -> DamagedBackupError:
         return DamagedBackupError(f"{self.storage.location}/{path} {predicate}")

@@ -55,8 +55,9 @@ def _verify_chain(repository: Repository, chain: Iterable[BackupId]) -> Iterator
             states[backup] = manifest
             yield backup, [manifest]
             continue
-        replay = _Replay(repository, manifest, keeps_keys=backup in children)
-        states[backup] = replay.run(states.get(manifest.parent, {}))
+        with repository.read_ahead([(backup, file) for file in manifest.files]) as reads:
+            replay = _Replay(repository.storage.location, manifest, reads, keeps_keys=backup in children)
+            states[backup] = replay.run(states.get(manifest.parent, {}))
         children[manifest.parent] -= 1
         states = {one: state for one, state in states.items() if children[one]}
         yield backup, replay.faults
@@ -82,11 +83,11 @@ def _manifests(repository: Repository, backups: Iterable[BackupId]) -> dict[str,
 class _Replay:
     """Applies one backup to the keys of its parent, and collects its `faults`."""
 
-    def __init__(self, repository: Repository, manifest: Manifest, *, keeps_keys: bool) -> None:
+    def __init__(self, location: str, manifest: Manifest, reads: Iterator[Future[bytes]], *, keeps_keys: bool) -> None:
         self._manifest = manifest
-        self._location = repository.storage.location
+        self._location = location
         self._keeps_keys = keeps_keys
-        self._reads: Iterator[Future[bytes]] = repository.read_ahead([(manifest.id, file) for file in manifest.files])
+        self._reads = reads
         self.faults: list[BackupError] = []
 
     def run(self, parent: _Collections | BackupError) -> _Collections | BackupError:

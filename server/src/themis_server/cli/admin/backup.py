@@ -239,12 +239,14 @@ def restore(client: Client, options: argparse.Namespace) -> int:
                 for number in range(loaded, len(files))
             ]
             left = sum([file.size_bytes for _, _, (_, file) in missing])
-            reads = repository.read_ahead([source for _, _, source in missing])
-            for (position, number, (_, file)), read in zip(missing, reads, strict=True):
-                target = f"/api/admin/restores/{status['restore_id']}/chunks?position={position}&number={number}"
-                _send(client, target, read.result())
-                left -= file.size_bytes
-                progress.show(f"loading {plan.definitions.collections[position].label}: {1 - left / total:.0%} in all")
+            with repository.read_ahead([source for _, _, source in missing]) as reads:
+                for (position, number, (_, file)), read in zip(missing, reads, strict=True):
+                    target = f"/api/admin/restores/{status['restore_id']}/chunks?position={position}&number={number}"
+                    _send(client, target, read.result())
+                    left -= file.size_bytes
+                    progress.show(
+                        f"loading {plan.definitions.collections[position].label}: {1 - left / total:.0%} in all"
+                    )
             if not missing:
                 progress.show(f"building indexes: {status['indexed']:.0%}")
                 time.sleep(poll_s)
@@ -307,9 +309,10 @@ def _lineage_ends(client: Client) -> list[BackupId]:
 def _check_files(repository: Repository, files: Sequence[tuple[str, File]]) -> None:
     """Read all files of a restore, so that damage is found before the cluster is changed."""
     progress = _Progress()
-    for count, read in enumerate(repository.read_ahead(files), 1):
-        read.result()
-        progress.show(f"checked {count:,} of {len(files):,} files")
+    with repository.read_ahead(files) as reads:
+        for count, read in enumerate(reads, 1):
+            read.result()
+            progress.show(f"checked {count:,} of {len(files):,} files")
 
 
 def _send(client: Client, path: str, body: bytes) -> Any:
