@@ -7,7 +7,8 @@ Real nodes and a model in plain Python get the same random writes, and must give
     builder.py     random expressions; queries.py and searches.py make queries of them, writes.py writes
     related.py     the collections with constraints; catalog.py changes those, scenario.py has their steps
     transactions.py  writes to several collections; feed.py follows the change feed
-    oracle.py      whether the model allows a result
+    statements.py  writes whose rows depend on each other; thresholds.py makes them large for the nodes
+    oracle.py      whether the model allows a result; parts.py, what a large statement leaves behind
     nodes.py       the cluster and its faults; client.py speaks to it
     session.py     carries out one read or write on both sides; run.py schedules them
     coverage.py    which fast paths the nodes took, as reported by probes/ inside them

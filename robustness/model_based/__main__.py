@@ -17,12 +17,13 @@ def main() -> int:
     parser.add_argument("--seed", metavar="N", type=int, default=1, help="decides all requests (default: 1)")
     parser.add_argument("--nodes", type=int, choices=(1, 3), default=1, help="size of the cluster (default: 1)")
     parser.add_argument("--length", choices=LENGTHS, default="short", help="how much is done (default: short)")
+    parser.add_argument("--low-thresholds", action="store_true", help="lower all size thresholds to a few rows")
     server = parser.add_mutually_exclusive_group()
     server.add_argument("--program", type=Path, help="another themis-server to test; coverage is then not measured")
     server.add_argument("--plant", choices=ALL_FAULTS, help="plant a fault in the nodes, which must be found")
     given = parser.parse_args()
     try:
-        print(run(Options(given.seed, given.nodes, given.length, given.program, given.plant)))
+        print(run(Options(given.seed, given.nodes, given.length, given.program, given.plant, given.low_thresholds)))
     except (Failure, ClusterError) as failure:
         print(failure, file=sys.stderr)
         return 1

@@ -45,22 +45,24 @@ class Catalog:
         )
         wait_for(lambda: describe().body.get("created_at") == created_at, f"the index {index.name}", PATIENCE_S)
         request, found = self._settled(f"{path}/{index.name}")
-        duplicates = index.duplicates(self._database.documents(index.collection))
+        duplicates = index.duplicates(self._database.documents(index.collection), self._database.foreign_keys)
         listed = found.get("duplicates", [])
         are_real = all(
             len(set(one["keys"])) > 1
             and any(
-                is_reported_as(value, one["values"]) and {*one["keys"]} <= {*keys} for value, keys in duplicates.items()
+                is_reported_as(value, one["values"]) and {*one["keys"]} <= {*keys}
+                for keys in duplicates
+                for value in keys.values()
             )
             for one in listed
         )
         is_complete = len(listed) == min(len(duplicates), _LISTED_MAX)
         if found["state"] != ("failed" if duplicates else "ready") or not are_real or not is_complete:
-            raise Mismatch("the build has another result", request, found, list(duplicates.values()))
+            raise Mismatch("the build has another result", request, found, list(map(list, duplicates)))
         self._session.note(f"unique build: {found['state']}")
         if not duplicates:
             self._database.unique_indexes.append(index)
-        return list(dict.fromkeys(key for keys in duplicates.values() for key in keys[1:]))
+        return list(dict.fromkeys(key for keys in duplicates for key in list(keys)[1:]))
 
     def verify(self, index: UniqueIndex) -> None:
         """Have the nodes compare a unique index with the documents: a claim too many shows only by chance otherwise."""
@@ -125,7 +127,8 @@ class Catalog:
 
     def _check_validation(self, what: str, path: str, collection: Collection, keys: Sequence[ForeignKey]) -> None:
         request, found = self._settled(path)
-        orphans = {child for key in keys for child in Draft(self._database).orphans(key)}
+        model = Draft(self._database)
+        orphans = {child for key in keys for child in (*model.orphans(key), *model.rivals(key))}
         judge(request, found.get("violating", []), Rows([[collection.urn(one.partition("/")[2]) for one in orphans]]))
         summary = ["violated" if orphans else "valid", len(orphans)]
         judge(request, [[found["state"], found.get("violations", 0)]], Rows([[summary]]))

@@ -34,6 +34,11 @@ class Response(NamedTuple):
     etag: str | None = None
 
     @property
+    def code(self) -> str:
+        """The code of its error; empty without one."""
+        return str(self.body["code"]) if self.status >= http.client.BAD_REQUEST else ""
+
+    @property
     def is_transient(self) -> bool:
         """Whether the request, or an item of a batch, failed in a way that a fault of a node explains."""
         if not self.status:

@@ -15,6 +15,7 @@ from itertools import product
 from pathlib import Path
 from typing import Any, Final, Literal, NamedTuple
 
+from robustness.model_based import thresholds
 from tools import tree
 
 
@@ -115,6 +116,14 @@ OUTCOMES: Final = (
     *("drop: done", "drop: required_by_constraint", "snapshot: query", "snapshot: cursor"),
     *("feed: put", "feed: delete", "feed: leave", "feed: position_expired"),
 )
+LARGE_OUTCOMES: Final = (
+    *product(("aql_move", "aql_shift", "aql_edits"), ("done", "unique_violation")),
+    *product(("aql_move", "aql_purge"), ("cascade", "cascade in one collection", "set_null", "foreign_key_violation")),
+    *product(("aql_tree", "aql_edits"), ["foreign_key_violation"]),
+    ("aql_tree", "done"),
+    ("aql_failing_late", "query_failed"),
+)
+"""What statements that exceed one transaction must have met in a run with low thresholds."""
 
 PLANTED_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
     "stale-files": {"themis_server.storage.watch:WriteWatch.between": []},
@@ -129,7 +138,12 @@ PLANTED_WRITE_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
     "moving-snapshot": {"themis_server.api.consistency:level_of": 0},
 }
 """Those that a run without the families of queries finds."""
-ALL_FAULTS: Final = {**PLANTED_FAULTS, **PLANTED_WRITE_FAULTS}
+PLANTED_LARGE_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
+    "unstaged-writes": {"themis_server.query.parts.executor:PartsExecutor.is_needed": False},
+    "unordered-parts": {"themis_server.query.parts.dependencies:Dependencies._order": None},
+}
+"""Those that only a run with low thresholds finds."""
+ALL_FAULTS: Final = {**PLANTED_FAULTS, **PLANTED_WRITE_FAULTS, **PLANTED_LARGE_FAULTS}
 
 
 class Coverage:
@@ -141,15 +155,21 @@ class Coverage:
         self._paths = [path for path in PATHS if path.nodes in (None, "one" if nodes == 1 else "several")]
         self._seen: set[str] = set()
 
-    def instrumented_server(self, planted: str | None) -> Path:
-        """Write a program that runs this tree's server with the probes, and with a fault if one is named."""
+    def instrumented_server(
+        self, planted: str | None, other: Path | None = None, *, low_thresholds: bool = False
+    ) -> Path:
+        """Write a program that runs this tree's server with the probes and a named fault, or another without them."""
         self._hits.touch()
         settings, program = self._directory / "probes.json", self._directory / "themis-server"
-        probes = [path.evidence for path in PATHS if path.kind == "probe"]
+        probes = [path.evidence for path in PATHS if path.kind == "probe" and other is None]
         faults = ALL_FAULTS[planted] if planted else {}
-        settings.write_text(json.dumps({"hits": str(self._hits), "probes": probes, "faults": faults}), encoding="utf-8")
+        constants = thresholds.CONSTANTS if low_thresholds else {}
+        content = {"hits": str(self._hits), "probes": probes, "faults": faults, "constants": constants}
+        settings.write_text(json.dumps(content), encoding="utf-8")
         variables = (f"PYTHONPATH={Path(__file__).parent / 'probes'}", f"ROBUSTNESS_PROBES={settings}")
-        command = shlex.join(["env", *variables, str(tree.VENV / "bin" / "themis-server")])
+        command = shlex.join(
+            ["env", *variables, str(other.absolute() if other else tree.VENV / "bin" / "themis-server")]
+        )
         program.write_text(f'#!/bin/sh\nexec {command} "$@"\n', encoding="utf-8")
         program.chmod(0o755)
         return program
@@ -165,6 +185,10 @@ class Coverage:
     def missing_outcomes(self) -> list[str]:
         """Return the outcomes that have not occurred so far."""
         return [outcome for outcome in OUTCOMES if outcome not in self._seen]
+
+    def missing_large_outcomes(self) -> list[tuple[str, str]]:
+        """Return those of `LARGE_OUTCOMES` that have not occurred so far."""
+        return [(kind, outcome) for kind, outcome in LARGE_OUTCOMES if f"large {kind}: {outcome}" not in self._seen]
 
     def add_metrics(self, exposition: str) -> None:
         """Note the counters of a node that are above zero."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import threading
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Final, Literal
 
@@ -95,14 +95,16 @@ class SharedNodes(Nodes):
 
 
 @contextlib.contextmanager
-def started(directory: Path, count: int, program: Path, coverage: Coverage, *, lease_reads: bool) -> Iterator[Nodes]:
+def started(
+    directory: Path, count: int, program: Path, coverage: Coverage, settings: Mapping[str, str]
+) -> Iterator[Nodes]:
     """Form a cluster, and kill its nodes afterwards."""
     plan = forming.Plan(
         directory=directory,
         nodes=count,
         shards=_SHARDS,
         base_port=ports.block(),
-        settings=_SETTINGS | {"raft.lease_reads": str(lease_reads).lower()},
+        settings={**_SETTINGS, **settings},
         program=str(program),
     )
     with Undo() as undo:

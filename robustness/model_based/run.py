@@ -19,6 +19,7 @@ from typing import Any, Final, NamedTuple
 from robustness.checkers import logs
 from robustness.cluster import StartFailed
 from robustness.model_based import nodes as cluster
+from robustness.model_based import thresholds
 from robustness.model_based.builder import AQL, Builder, Query
 from robustness.model_based.coverage import PATHS, Coverage
 from robustness.model_based.data import ITEMS, LABELS, LINKS, NOTES, TABLE, Collection, Index
@@ -52,8 +53,9 @@ LENGTHS: Final = {
     "short": Length(2, LARGE_FAMILIES, 2),
     "long": Length(10, {**LARGE_FAMILIES, **LONG_RUN_FAMILIES}, 4),
     "writes": Length(10, {}, small_families={}),
+    "brief": Length(1, {}, small_families={}),
 }
-"""`small` has no large collections, so it cannot reach every path. `writes` has no families of queries."""
+"""`small` has no large collections, so it cannot reach every path. `writes` and `brief` have no query families."""
 
 
 @dataclass(frozen=True)
@@ -65,11 +67,13 @@ class Options:
     length: str = "short"
     program: Path | None = None
     planted: str | None = None
+    low_thresholds: bool = False
 
     @property
     def command(self) -> str:
         """The command that replays it."""
         text = f"python -m robustness.model_based --seed {self.seed} --nodes {self.nodes} --length {self.length}"
+        text += " --low-thresholds" * self.low_thresholds
         return (
             text + f" --program {self.program}" * bool(self.program) + f" --plant {self.planted}" * bool(self.planted)
         )
@@ -102,6 +106,8 @@ class Run:
         queried = [one for family in self._families.values() for one in family.collections]
         self._collections = list(dict.fromkeys([*_SMALL, *queried, *RELATED]))
         self.session = Session(nodes, coverage, self._collections)
+        if options.low_thresholds:
+            self.session.database.writes_max = thresholds.WRITES_MAX
         self._scenario = Scenario(self.session)
         self._followers = [
             Follower(self.session, collection, is_filtered=is_filtered)
@@ -143,6 +149,14 @@ class Run:
             if not (missing := self._coverage.missing_outcomes()):
                 return
             for step in (*self._scenario.reach(missing), self._follow):
+                self._do(step)
+
+    def reach_missing_large_outcomes(self) -> None:
+        """Do the same for statements that exceed one transaction."""
+        for _ in range(_EXTRA_ROUNDS_MAX):
+            if not (missing := self._coverage.missing_large_outcomes()):
+                return
+            for step in self._scenario.reach_large(missing):
                 self._do(step)
 
     def reach_missing_paths(self) -> None:
@@ -372,11 +386,12 @@ def run(options: Options) -> str:
     tree.CACHE.mkdir(exist_ok=True)
     with tempfile.TemporaryDirectory(prefix="model-based-", dir=tree.CACHE) as name:
         coverage = Coverage(Path(name), options.nodes)
-        program = options.program or coverage.instrumented_server(options.planted)
-        is_covered = options.program is None and bool(LENGTHS[options.length].large_families)
+        program = coverage.instrumented_server(options.planted, options.program, low_thresholds=options.low_thresholds)
+        is_covered = not (options.program or options.low_thresholds) and bool(LENGTHS[options.length].large_families)
         needs_outcomes = is_covered and (options.nodes == 1 or options.length == "long")  # Too slow for CI otherwise.
-        directory, lease_reads = Path(name) / "cluster", options.seed % 2 == 1
-        with cluster.started(directory, options.nodes, program, coverage, lease_reads=lease_reads) as nodes:
+        settings = {"raft.lease_reads": str(options.seed % 2 == 1).lower()}
+        settings |= thresholds.SETTINGS if options.low_thresholds else {}
+        with cluster.started(Path(name) / "cluster", options.nodes, program, coverage, settings) as nodes:
             steps = Run(options, nodes, coverage)
             try:
                 steps.rounds()
@@ -384,6 +399,8 @@ def run(options: Options) -> str:
                     steps.reach_missing_paths()
                 if needs_outcomes:
                     steps.reach_missing_outcomes()
+                if options.low_thresholds:
+                    steps.reach_missing_large_outcomes()
                 steps.compare_contents()
             except (Mismatch, StartFailed, TimeoutError) as error:
                 raise _failure(options, steps.steps_done, str(error)) from error
@@ -392,6 +409,8 @@ def run(options: Options) -> str:
         if errors:
             raise _failure(options, steps.steps_done, "\n".join(["the nodes have logged errors:", *errors]))
         report = ", ".join(f"{what}: {count}" for what, count in sorted(steps.session.counts.items()))
+        if options.low_thresholds and (unmet := coverage.missing_large_outcomes()):
+            raise _failure(options, steps.steps_done, f"not every outcome has occurred in a large statement: {unmet}")
         if not is_covered:
             return report
         if coverage.missing():

@@ -12,15 +12,17 @@ from robustness.model_based import queries
 from robustness.model_based.builder import AQL, Builder, Query
 from robustness.model_based.catalog import Catalog
 from robustness.model_based.client import Request
-from robustness.model_based.coverage import WRITE_OUTCOMES
+from robustness.model_based.coverage import LARGE_OUTCOMES, WRITE_OUTCOMES
 from robustness.model_based.data import Collection
 from robustness.model_based.model.constraints import UniqueIndex
 from robustness.model_based.model.draft import Draft
 from robustness.model_based.model.values import Document, merged
 from robustness.model_based.oracle import Rows
+from robustness.model_based.parts import Oversized
 from robustness.model_based.related import FOREIGN_KEYS, KNOWS, ORDERS, RELATED, UNIQUE_INDEXES, USERS, fresh
 from robustness.model_based.session import Session
-from robustness.model_based.transactions import TRANSACTIONS, Transactions
+from robustness.model_based.statements import Statements
+from robustness.model_based.transactions import TRANSACTIONS
 from robustness.model_based.writes import Write, put_many
 
 Step = Callable[[Random], None]
@@ -52,7 +54,10 @@ class Scenario:
             + [self._toggle_graph, self._recreate, self._remove_orphans]
         )
         reads = [self._query_around_write] * 6 + [self._snapshot_around_writes]
-        return [*changes, *reads, *[self.write] * 50, *[self._refill] * 6, *[self._session.replay] * 8]
+        writes: list[Step] = [*[self.write] * 50, *[self._write_in_order] * 5]
+        if self._database.writes_max < USERS.size:
+            writes += [partial(self._aim_large, *aim) for aim in LARGE_OUTCOMES]
+        return [*changes, *reads, *writes, *[self._refill] * 6, *[self._session.replay] * 8]
 
     def verify(self) -> None:
         """Verify all unique indexes."""
@@ -70,6 +75,10 @@ class Scenario:
             steps += [*[self.write] * 10, *[self._session.replay] * 10]
         return [*steps, *[partial(self._aim, *aim) for aim in dict.fromkeys(aims)]]
 
+    def reach_large(self, aims: Sequence[tuple[str, str]]) -> list[Step]:
+        """Return steps that make some outcomes of large statements likely."""
+        return [*self.reach([]), *[partial(self._aim_large, *aim) for aim in aims]]
+
     # Writes
 
     def write(self, random: Random) -> None:
@@ -86,6 +95,22 @@ class Scenario:
     def _aim(self, kind: str, outcome: str, random: Random) -> None:
         write = self._aimed(kind, outcome, random, drafts=100)
         if outcome in write.predict(self._database).outcomes:
+            self._write_and_compare(write)
+
+    def _aim_large(self, kind: str, outcome: str, random: Random) -> None:
+        for _ in range(30):
+            write = self._aimed(kind, outcome, random, drafts=1)
+            prediction = write.predict(self._database)
+            if outcome in prediction.outcomes and Oversized(self._database, write, prediction).applies:
+                self._write_and_compare(write)
+                if None in prediction.edits.values():
+                    self._refill(random)
+                return
+
+    def _write_in_order(self, random: Random) -> None:
+        write = self._writes(USERS, random).sequential_transaction()
+        release = self._session.demand(Request("GET", "/version")).body["server"].split(".")
+        if write.steps and (int(release[0]), int(release[1])) >= (0, 5):
             self._write_and_compare(write)
 
     def _aimed(self, kind: str, outcome: str, random: Random, drafts: int = 20) -> Write:
@@ -108,8 +133,8 @@ class Scenario:
                 writes = self._writes(collection, random)
                 self._session.write(writes.with_key(writes.batch_put(keys * 3)))
 
-    def _writes(self, collection: Collection, random: Random) -> Transactions:
-        return Transactions(self._builder(collection, random), self._session.etag, RELATED)
+    def _writes(self, collection: Collection, random: Random) -> Statements:
+        return Statements(self._builder(collection, random), self._session.etag, RELATED)
 
     def _builder(self, collection: Collection, random: Random) -> Builder:
         return Builder(self._database, collection, Random(random.random()), Random(random.random()))

@@ -19,6 +19,7 @@ from robustness.model_based.model.draft import Draft, Edits
 from robustness.model_based.model.values import Document, identity
 from robustness.model_based.nodes import Nodes
 from robustness.model_based.oracle import Expectation, Rows, names_violation, shown
+from robustness.model_based.parts import Oversized
 from robustness.model_based.related import related_ids
 from robustness.model_based.transactions import TRANSACTIONS
 from robustness.model_based.writes import Prediction, Write
@@ -59,7 +60,7 @@ class Session:
         self._nodes = nodes
         self._coverage = coverage
         self._collections = {collection.name: collection for collection in collections}
-        self._replayable: deque[tuple[Write, Response, set[str]]] = deque(maxlen=_REPLAYABLE_MAX)
+        self._replayable: deque[tuple[Write, Response]] = deque(maxlen=_REPLAYABLE_MAX)
 
     def note(self, outcome: str) -> None:
         """Add to the coverage something that the nodes have done as the model has."""
@@ -154,29 +155,56 @@ class Session:
 
     # Writes
 
-    def write(self, write: Write, meanwhile: Callable[[], None] = lambda: None) -> None:
+    def write(self, write: Write, fault: Callable[[], None] | None = None) -> None:
         """Send a write. If its outcome is unknown, heal the cluster; then retry it under its key, or read."""
         prediction, has_key = write.predict(self.database), IDEMPOTENCY_KEY in write.request.headers
-        status = HTTPStatus.CONFLICT if prediction.violations else write.status
-        response = self._send(write.request, self.node, meanwhile)
+        oversized = Oversized(self.database, write, prediction) if write.is_atomic else None
+        response = self._send(write.request, self.node, fault or (lambda: None))
         self.counts["writes"] += 1
         if response.is_transient:
             self.counts["writes with an unknown outcome"] += 1
             self._nodes.heal()
-            if not has_key:
-                self._resolve(write, prediction)
-                return
-            response = self.demand(write.request, status)
-        if response.status != status:
+        if oversized is not None and oversized.applies:
+            self._finish_oversized(write, prediction, oversized, response, had_fault=fault is not None)
+        elif response.is_transient and not has_key:
+            self._resolve(write, prediction)
+        else:
+            self._finish(write, prediction, self._retry(write.request) if response.is_transient else response)
+
+    def _finish(self, write: Write, prediction: Prediction, response: Response, size: str = "") -> None:
+        status = HTTPStatus.CONFLICT if prediction.violations else write.status
+        if response.status != status or response.is_transient:
             raise Mismatch(
                 f"the status is {response.status}", write.request, response.body, [status, *prediction.violations]
             )
         self._judge_answer(write, prediction, response)
         self._apply(prediction.edits)
         for outcome in prediction.outcomes & {response.body["code"]} if prediction.violations else prediction.outcomes:
-            self.note(f"{write.kind}: {outcome}")
-        if has_key and (status < HTTPStatus.BAD_REQUEST or write.request.path == TRANSACTIONS):
-            self._replayable.append((write, response, self.database.constrained))
+            self.note(f"{size}{write.kind}: {outcome}")
+        is_recorded = status < HTTPStatus.BAD_REQUEST or write.request.path == TRANSACTIONS
+        if is_recorded and IDEMPOTENCY_KEY in write.request.headers:
+            self._replayable.append((write, response))
+
+    def _finish_oversized(
+        self, write: Write, prediction: Prediction, oversized: Oversized, response: Response, *, had_fault: bool
+    ) -> None:
+        """A statement has the result of one transaction, or its error tells which of its source rows are written."""
+        if response.is_transient and IDEMPOTENCY_KEY in write.request.headers:
+            response = self._retry(write.request, final="outcome_unknown")
+        if response.is_transient or response.status >= HTTPStatus.BAD_REQUEST:
+            found = self._read(oversized.ids)[1]
+            if objection := oversized.objection(found, None if response.is_transient else response.body):
+                raise Mismatch(objection, write.request, [response.body, found], write.source_rows)
+            is_refused = response.code == "transaction_too_large" and oversized.may_be_refused
+            self._apply(found)
+            self.counts[f"large writes {'refused' if is_refused else 'failed'}"] += 1
+            if is_refused or response.is_transient or (had_fault and response.code == "query_failed"):
+                return
+        else:
+            self.counts["statements in parts"] += bool(
+                response.body.get("extra", {}).get("stats", {}).get("writes_in_parts")
+            )
+        self._finish(write, prediction, response, "large ")
 
     def _judge_answer(self, write: Write, prediction: Prediction, response: Response) -> None:
         if prediction.violations:
@@ -192,9 +220,7 @@ class Session:
         """Repeat an earlier write under its key, whatever has happened since: it must only give its first answer."""
         if not self._replayable:
             return
-        write, first, constrained = random.choice(self._replayable)
-        if not write.is_atomic and constrained != self.database.constrained:
-            return  # The manual excludes this.
+        write, first = random.choice(self._replayable)
         again = self.demand(write.request, first.status)
         judge(write.request, [_replayed_part(again.body)], Rows([[_replayed_part(first.body)]]))
         if ids := list(dict.fromkeys(one for edits in write.transactions for one in edits)):
@@ -277,16 +303,20 @@ class Session:
         self, request: Request, *statuses: int, node: int | None = None, origin: Request | None = None
     ) -> Response:
         """Send a request until its answer is definite, which must have one of some statuses: by default 200."""
-        deadline_s, allowed = time.monotonic() + PATIENCE_S, statuses or (HTTPStatus.OK,)
-        while True:
-            response = self._send(request, self.node if node is None else node)
-            if not response.is_transient or time.monotonic() > deadline_s:
-                break
-            self.counts["retries"] += 1
-            time.sleep(_RETRY_S)
+        response, allowed = self._retry(request, node), statuses or (HTTPStatus.OK,)
         if response.is_transient or response.status not in allowed:
             raise Mismatch(f"{request.path} answers {response.status}", origin or request, response.body, allowed)
         return response
+
+    def _retry(self, request: Request, node: int | None = None, final: str | None = None) -> Response:
+        """Send a request until its answer is definite or has the `final` code, or time runs out."""
+        deadline_s = time.monotonic() + PATIENCE_S
+        while True:
+            response = self._send(request, self.node if node is None else node)
+            if not response.is_transient or response.code == final or time.monotonic() > deadline_s:
+                return response
+            self.counts["retries"] += 1
+            time.sleep(_RETRY_S)
 
     def _send(self, request: Request, node: int, meanwhile: Callable[[], None] = lambda: None) -> Response:
         response = send(self._nodes.endpoint(node), request, meanwhile)
@@ -301,8 +331,8 @@ def _indexes(collection: Collection) -> str:
 
 
 def _replayed_part(body: Any) -> Any:
-    """Return what a replay must repeat: not the ids of the request, nor the statistics of a query."""
-    return {name: value for name, value in body.items() if name not in ("request_id", "query_id", "extra")}
+    """Return what a replay must repeat: not the ids of the request, statistics, or advice for the next batch."""
+    return {name: value for name, value in body.items() if name not in ("request_id", "query_id", "extra", "ordered")}
 
 
 def judge(request: Request, rows: Sequence[Any], expected: Expectation) -> None:

@@ -50,7 +50,7 @@ class Transactions(Writes):
         for key, other in zip(pair, pair[::-1], strict=True):
             own, taken = self._current(key) or {}, self._current(other) or {}
             document = taken | {name: own[name] for name in collection.primary_key}
-            operations.append(_operation("put", collection, key, document))
+            operations.append(operation_of("put", collection, key, document))
             self._changes.append((key, document))
         return Write(collection, Request("POST", TRANSACTIONS, {"operations": operations}), self._changes)
 
@@ -90,7 +90,8 @@ class Transactions(Writes):
             parts.append(f"LET in_{collection.name} = (FOR x IN {given.text} {change})")
             edits |= {f"{collection.name}/{key}": document for key, document in documents.items()}
         request = Request("POST", AQL, self._build.body(f"{' '.join(parts)} RETURN 1"))
-        return Write(self._collection, request, [], expected=Rows([[1]]), further=edits)
+        rows = [dict([edit]) for edit in edits.items()]
+        return Write(self._collection, request, [], expected=Rows([[1]]), further=edits, source_rows=rows)
 
     def aql_upsert_by_value(self) -> Write:
         """UPSERT on an attribute that may have a unique index, of values that recur."""
@@ -121,7 +122,7 @@ class Transactions(Writes):
             old, is_conditional = self._build.database.stored(collection.name, key), has_condition()
             op = random.choice(("put", "put", "patch", "delete", *["check"] * is_conditional))
             given = collection.some_attributes(random) if op == "patch" else collection.document(random, key)
-            operation, version = _operation(op, collection, key, given), 0
+            operation, version = operation_of(op, collection, key, given), 0
             if is_conditional:
                 version = int((self._etags(collection, key) or "0").strip('"'))
                 operation["if_match"] = version
@@ -138,7 +139,7 @@ class Transactions(Writes):
         request = Request("POST", TRANSACTIONS, {"operations": operations})
         if "transaction_conflict" in errors:
             return Write(self._collection, request, [], HTTPStatus.CONFLICT, errors=["transaction_conflict"])
-        if errors and self._draft.violations(edits):  # Either may be reported.
+        if errors and (self._draft.violations(edits) or self._draft.is_too_large(edits)):  # Either may be reported.
             return self._transaction(has_condition)
         if errors:
             return Write(self._collection, request, [], HTTPStatus.NOT_FOUND, errors=["entity_not_found"])
@@ -153,7 +154,8 @@ class Transactions(Writes):
         return Write(self._collection, request, [], expected=expected, rows=rows, further=edits)
 
 
-def _operation(op: str, collection: Collection, key: str, document: Document) -> dict[str, Any]:
+def operation_of(op: str, collection: Collection, key: str, document: Document) -> dict[str, Any]:
+    """Return an operation of a transaction."""
     operation: dict[str, Any] = {"op": op, "urn": collection.urn(key)}
     if op in ("put", "patch"):
         operation["doc"] = document

@@ -47,6 +47,8 @@ class Write:
         expected: The rows of the answer, where it has any; `rows` takes them from its body.
         further: Its changes in any collection, besides `changes`.
         errors: The code of its error, or those of the items that fail, which are not among the changes.
+        source_rows: Of a statement, the changes that follow from each row, even if it fails.
+        steps: Of a sequential transaction, which has no other changes.
     """
 
     collection: Collection
@@ -59,10 +61,14 @@ class Write:
     errors: Sequence[str] = ()
     is_atomic: bool = True
     kind: str = "fill"
+    source_rows: Sequence[Edits] = ()
+    steps: Sequence[Edits] = ()
 
     @property
     def transactions(self) -> list[Edits]:
         """The changes that are made together."""
+        if self.steps:
+            return list(self.steps)
         edits = [(f"{self.collection.name}/{key}", document) for key, document in self.changes]
         edits += (self.further or {}).items()
         return [dict(edits)] if self.is_atomic else [dict([edit]) for edit in edits]
@@ -220,10 +226,13 @@ class Writes:
         """Make one of some changes that fail on their own, and return "ok" or the code of its error.
 
         None means that the manual leaves this open, so the change must not be sent: it has two reasons to fail, or its
-        error is one that may be `deferred`, and the later changes would remove the reason.
+        error is one that may be `deferred`, and the later changes would remove the reason. Nor is one sent whose
+        cascades exceed a transaction.
         """
         key, document = changes[at]
         edit = {f"{self._name}/{key}": document}
+        if document is None and self._draft.is_too_large(edit):
+            return None
         violations = self._draft.commit(edit)
         if not violations:
             self._changes.append((key, document))
@@ -320,7 +329,11 @@ class Writes:
 
     def _aql(self, text: str, rows: Sequence[Any] = ()) -> Write:
         request = Request("POST", AQL, self._build.body(text))
-        return Write(self._collection, request, self._changes, expected=Rows([rows]))
+        source_rows = [{f"{self._name}/{key}": document} for key, document in self._changes]
+        return Write(self._collection, request, self._changes, expected=Rows([rows]), source_rows=source_rows)
+
+    def _failing(self, text: str) -> Write:
+        return replace(self._aql(text), changes=[], status=HTTPStatus.BAD_REQUEST, errors=["query_failed"])
 
     # What all kinds share
 

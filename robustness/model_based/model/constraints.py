@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import unicodedata
 from collections import defaultdict
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import product
 from typing import Any, Final, NamedTuple
@@ -53,13 +53,19 @@ class UniqueIndex:
         found = product(*[_field_values(document, path) for path in self.fields])
         return {tuple(map(order_key, value)) for value in found if not (self.sparse and None in value)}
 
-    def duplicates(self, documents: Mapping[str, Document]) -> dict[Key, list[str]]:
-        """Return the values that several documents hold, with their keys."""
-        holders = defaultdict(list)
-        for key, document in documents.items():
+    def duplicates(self, documents: Mapping[str, Document], keys: Sequence[ForeignKey]) -> list[dict[str, Key]]:
+        """Return the groups of documents that share a value, with each one's spelling. References count by parent."""
+        holders, within = defaultdict[Any, dict[str, Key]](dict), list(filter(self.includes, keys))
+        for name, document in documents.items():
+            parents = {field: key.parent(document) for key in within for field in key.fields}
             for value in self.values(document):
-                holders[value].append(key)
-        return {value: keys for value, keys in holders.items() if len(keys) > 1}
+                meant = tuple(parents.get(field) or part for field, part in zip(self.fields, value, strict=True))
+                holders[meant][name] = value
+        return [group for group in holders.values() if len(group) > 1]
+
+    def includes(self, key: ForeignKey) -> bool:
+        """Whether it has all fields of a foreign key."""
+        return key.collection == self.collection and {*key.fields} <= {*self.fields}
 
 
 def _field_values(document: Document, path: str) -> list[Any]:

@@ -30,6 +30,8 @@ class Database:
         self._ids = ids
         self._collections: defaultdict[str, dict[str, Document]] = defaultdict(dict)
         self.version = 0
+        self.writes_max = 10_000
+        """Of a transaction, cascades included."""
         self.drops: Counter[str] = Counter()
         self.unique_indexes: list[UniqueIndex] = []
         self.foreign_keys: list[ForeignKey] = []

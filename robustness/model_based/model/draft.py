@@ -38,6 +38,20 @@ class Draft:
         """Return what `commit` would, and change nothing."""
         return self._transaction(edits)._violations()
 
+    def with_cascades(self, edits: Edits) -> dict[str, Document | None]:
+        """Return some edits and those that follow from them, whatever they violate."""
+        return self._transaction(edits).edits
+
+    def is_too_large(self, edits: Edits) -> bool:
+        """Whether some edits exceed a transaction."""
+        return len(self.with_cascades(edits)) > self._database.writes_max
+
+    def rivals(self, key: ForeignKey) -> list[str]:
+        """Return the `_id` of each child that shares its parent against a unique index."""
+        documents, keys = self._documents(key.collection), self._database.foreign_keys
+        indexes = [index for index in self._database.unique_indexes if index.includes(key)]
+        return [child for index in indexes for group in index.duplicates(documents, keys) for child in group]
+
     def orphans(self, key: ForeignKey) -> list[str]:
         """Return the `_id` of each child that lacks its parent."""
         parents = {child: key.parent(document) for child, document in self._documents(key.collection).items()}
@@ -112,8 +126,8 @@ class Draft:
         edited = {identifier.partition("/")[0] for identifier in self.edits}
         for index in self._database.unique_indexes:
             if index.collection in edited:
-                for value, holders in index.duplicates(self._documents(index.collection)).items():
-                    for holder in holders:
+                for holders in index.duplicates(self._documents(index.collection), self._database.foreign_keys):
+                    for holder, value in holders.items():
                         if (before := self._before(holder)) is None or value not in index.values(before):
                             others = [other.partition("/")[2] for other in holders if other != holder]
                             yield from (Violation(UNIQUE, index.name, holder, other, value) for other in others)

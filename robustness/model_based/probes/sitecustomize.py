@@ -5,6 +5,8 @@ The JSON file that `ROBUSTNESS_PROBES` names lists functions as `module:qualifie
     "probes"    the first time in a process that one returns something, its name is appended to the file "hits"
     "faults"    one is replaced by a function that returns the given value
 
+Its "constants" are values by module and name. They apply as the module runs, so that derived constants follow them.
+
 A hit is written at once, because nodes and query workers are killed without notice.
 """
 
@@ -15,6 +17,7 @@ import importlib.machinery
 import json
 import os
 import sys
+from collections import UserDict
 from collections.abc import Callable, Sequence
 from pathlib import Path
 from types import ModuleType
@@ -33,7 +36,8 @@ class Instrumentation:
             **{target: functools.partial(self._probed, target) for target in given["probes"]},
             **{target: functools.partial(_constant, value) for target, value in given["faults"].items()},
         }
-        self._modules = {target.partition(":")[0] for target in self._replacements}
+        self._constants: dict[str, dict[str, Any]] = given["constants"]
+        self._modules = {target.partition(":")[0] for target in self._replacements} | self._constants.keys()
 
     def find_spec(
         self, name: str, path: Sequence[str] | None, target: ModuleType | None = None
@@ -41,7 +45,7 @@ class Instrumentation:
         """Find a module as Python would, and have it instrumented when it is loaded."""
         spec = importlib.machinery.PathFinder.find_spec(name, path, target) if name in self._modules else None
         if spec is not None and spec.origin is not None:
-            spec.loader = _Loader(name, spec.origin, self._instrument)
+            spec.loader = _Loader(name, spec.origin, self._constants.get(name, {}), self._instrument)
         return spec
 
     def _instrument(self, module: ModuleType) -> None:
@@ -68,13 +72,29 @@ class Instrumentation:
         return probed
 
 
+class _Namespace(UserDict[str, Any]):
+    """The globals of a module, in which assignments to some names store other values."""
+
+    def __init__(self, module_globals: dict[str, Any], constants: dict[str, Any]) -> None:
+        self.data = module_globals
+        self._constants = constants
+
+    def __setitem__(self, name: str, value: Any) -> None:
+        self.data[name] = self._constants.get(name, value)
+
+
 class _Loader(importlib.machinery.SourceFileLoader):
-    def __init__(self, name: str, path: str, instrument: Callable[[ModuleType], None]) -> None:
+    def __init__(
+        self, name: str, path: str, constants: dict[str, Any], instrument: Callable[[ModuleType], None]
+    ) -> None:
         super().__init__(name, path)
+        self._constants = constants
         self._instrument = instrument
 
     def exec_module(self, module: ModuleType) -> None:
-        super().exec_module(module)
+        code = self.get_code(module.__name__)
+        assert code is not None
+        exec(code, vars(module), _Namespace(vars(module), self._constants))
         self._instrument(module)
 
 

@@ -1,0 +1,76 @@
+"""The size thresholds of the server, lowered so that a few rows take the paths that otherwise need thousands.
+
+probes/ sets the constants in the node and its workers. One that another release lacks has no effect there.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+WRITES_MAX: Final = 8
+"""Of a transaction, cascades included. A larger statement writes in parts."""
+
+_WRITES: Final[Mapping[str, Mapping[str, float]]] = {
+    "gateway.transactions.transaction": {"WRITES_MAX": WRITES_MAX, "_YIELD_EVERY": 2},
+    "gateway.transactions.service": {"_CHUNK_ITEMS": 4},
+    "gateway.batch": {"SLICE": 3},
+    "gateway.foreign_keys.children": {"_SPANS_MAX": 3, "_ENTRIES_MAX": 6, "_FIRST_COUNT": 1, "_CANDIDATES_MAX": 2},
+    "gateway.foreign_keys.validation": {"_ENTITIES": 2},
+    "gateway.unique.aliases": {"_UNFILTERED_MAX": 3, "_READ_MAX": 3},
+    "gateway.unique.builder": {"STEP_DOCUMENTS": 5, "_STEP_VALUES": 4},
+    "shard.schema_validation": {"_ENTITIES": 3},
+    "query.execution.write_log": {"BATCH_MAX": 3},
+    "query.execution.journal": {"_BATCHES_MAX": 3},
+    "query.execution.read_set": {"_RECENT_MAX": 4},
+    "query.execution.tracking_store": {"_FETCHED_MAX": 2},
+    "query.parts.committer": {"PART_WRITES_MAX": 4},
+    "query.parts.compact": {"_FIRST_SLOTS": 2},
+    "query.parts.dependencies": {"INSPECTED_MAX": 3},
+    "query.parts.staging": {"_BLOCK_BYTES": 512, "_CACHED_BLOCKS": 2, "_MEMORY_SHARE": 1 << 20},
+}
+_READS: Final[Mapping[str, Mapping[str, float]]] = {
+    "coordinator.data_service": {"_PAGE_ITEMS": 7, "_INDEX_ENTRIES_MAX": 7},
+    "coordinator.fragments": {"_BATCH_ROWS": 9},
+    "coordinator.inline_reader": {"DOCUMENTS_MAX": 6, "ENTRIES_MAX": 12},
+    "coordinator.inline_store": {"_CACHED_MATCHES_MAX": 2, "_SEARCH_PAGE_MAX": 4, "_POSTINGS_MAX": 20},
+    "coordinator.inline_vectors": {"_FILTERED_MAX": 20, "_CHANGED_MAX": 3},
+    "derived.feed_position": {"_PAGE_EVENTS": 5},
+    "derived.registry": {"_CHANGED_MIN": 5},
+    "derived.search_index": {"_INLINE_KEYS_MAX": 3},
+    "gateway.feed.reader": {"_SHARE_ITEMS_MIN": 1},
+    "gateway.scan": {"_SHARE_ITEMS_MIN": 1},
+    "gateway.snapshots.snapshot": {"_PAGE_ITEMS": 3},
+    "shard.feed_reads": {"_EVENTS_MAX": 9},
+    "query.codegen.joins": {"_PARTITIONED_MIN": 5},
+    "query.execution.aggregation": {"_ROWS_MAX": 12, "_BUFFER_MIN": 2, "_BUFFER_MAX": 4},
+    "query.execution.grouping": {"_PIECE_VALUES": 4, "_FEW_VALUES": 2, "_CACHED_GROUPS": 4},
+    "query.execution.hash_join": {"_PACKED_KEYS": 4},
+    "query.execution.incremental_sort": {"_FIRST_BATCH": 2, "_STREAMED_MIN": 5},
+    "query.execution.index_scan": {"_PROBES_MIN": 3},
+    "query.execution.operators": {"_LINEAR_SEARCH_MAX": 2, "_LINEAR_SEARCHES_MAX": 2},
+    "query.execution.row_batches": {"_BATCH_MAX": 5, "_SINGLE_ROWS": 4},
+    "query.execution.rows": {"TOP_K_SLACK": 2},
+    "query.execution.scan": {"_LOOKUPS_MIN": 3, "KEYS_FIRST": 2, "_KEYS_MAX": 5},
+    "query.execution.sorted_runs": {"_FAN_IN": 3},
+    "query.execution.spilled_table": {"_SLICE_ENTITIES": 3, "_CHUNK_ROWS": 9},
+    "query.graph.document_cache": {"_CACHE_ENTRIES_MAX": 8, "_LOOKUPS_MAX": 5},
+    "query.graph.edges": {"_FRONTIER_SEARCH_MIN": 5},
+    "query.graph.endpoints": {"_UNPACKED_MAX": 5},
+    "query.graph.frontier_search": {"_EDGES_MAX": 5},
+    "query.graph.indexed_edges": {"_EDGE_BUDGET_MIN": 5},
+    "query.graph.k_paths": {"_HUB_DEGREE": 4},
+    "query.graph.traversal": {"_BATCH_MAX": 4},
+    "query.spill.space": {"_SPILL_AT": -1, "_GROWTH_MIN": -1},  # every operator spills from its first check on
+    "worker.columns": {"_BATCH_ROWS": 9, "_LONG_SCAN_ROWS": 9, "_TESTED_VALUES_MAX": 5},
+    "worker.secondary_indexes": {
+        "_BATCH_MAX": 8,
+        "_FIRST_EQUAL_BATCH": 2,
+        "_TIES_MAX": 5,
+        "_MATCHES_ALWAYS_ALLOWED": 5,
+    },
+    "worker.store": {"_FETCH_BATCH": 3, "_SPANS_MAX": 2},
+}
+CONSTANTS: Final = {f"themis_server.{module}": values for module, values in {**_WRITES, **_READS}.items()}
+"""By module and name."""
+SETTINGS: Final = {"raft.entry_bytes_max": "8192"}
