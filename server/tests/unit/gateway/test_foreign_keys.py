@@ -219,6 +219,15 @@ async def test_a_wide_cascade_works_up_to_the_limit_of_writes(shop):
     assert list(await shop.rows("orders")) == ["o1"]
 
 
+async def test_a_cascade_that_fits_by_itself_fits_in_any_batch(shop, monkeypatch):
+    await orders_of_customers(shop, CASCADE)
+    monkeypatch.setattr(transaction, "WRITES_MAX", 2)
+    assert await shop.batch({"customers/ann": None, "customers/eve": None}) == {
+        "customers/eve": ErrorCode.ENTITY_NOT_FOUND
+    }
+    assert not await shop.rows("orders")
+
+
 async def test_a_batch_whose_cascades_are_too_large_together_is_split_and_replayed_alike(shop, monkeypatch):
     await shop.define("orders", foreign_key("customer", "customers", CASCADE))
     sizes = {f"c{number}": 30 if number == 2 else 8 for number in range(7)}

@@ -375,8 +375,8 @@ class TransactionService:
         results = (await self.run(context, items, options, provenance)).results
         failed = [(at, result) for at, result in enumerate(results) if isinstance(result, ThemisServerError)]
         large = [at for at, error in failed if error.code == ErrorCode.TRANSACTION_TOO_LARGE]
-        if len(large) > 1 and options.independent:
-            for half in (large[: len(large) // 2], large[len(large) // 2 :]):
+        if large and len(items) > 1 and options.independent:
+            for half in filter(None, (large[: len(large) // 2], large[len(large) // 2 :])):
                 subset, run = [items[at] for at in half], options._replace(part=next(parts))
                 try:
                     repeated = await self._run_or_split(context, subset, run, provenance, parts)
