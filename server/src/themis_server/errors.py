@@ -57,6 +57,10 @@ class ThemisServerError(Exception):
         self.replayed = False
         """Whether this is the stored outcome of an earlier request with the same idempotency key."""
 
+    def __reduce__(self) -> tuple[object, ...]:
+        """Include the slots, which the pickle of an exception omits."""
+        return type(self), self.args, {"fields": self.fields, "replayed": self.replayed}
+
     def __str__(self) -> str:
         """Return `code: detail`, for logs."""
         return f"{self.code}: {self.detail}"

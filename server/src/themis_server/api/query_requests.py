@@ -6,11 +6,14 @@ template, so that a repeated request only needs a shallow parse.
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from functools import partial
 from typing import Any, Final, TypeVar
 
 import msgspec
 
 from themis_server._generated import models
+from themis_server.api.call import Call
 from themis_server.api.codec import check_integers, decode_body
 from themis_server.api.consistency import MAX_LAG_MS_DEFAULT, level_of
 from themis_server.config import Query as Settings
@@ -20,6 +23,8 @@ from themis_server.coordinator.statements import StatementCache
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway import session
 from themis_server.shard.read_guard import Consistency
+from themis_server.storage.attributes import is_ordinary_document
+from themis_server.worker.offload import LimitExceeded, offload
 
 T = TypeVar("T")
 
@@ -32,6 +37,8 @@ RUNTIME_PER_WRITE_S: Final = 0.001
 _MS_PER_S: Final = 1000
 _NO_PARAMS: Final = msgspec.Raw(b"{}")
 
+_INLINE_BYTES_MAX: Final = 256 << 10
+_DEPTH_MAX: Final = 64
 _CACHEABLE_BYTES_MAX: Final = 4096
 """Longer requests are usually generated with inline values and rarely repeat."""
 
@@ -65,6 +72,18 @@ class QueryRequestParser:
         self._settings = settings
         self._strict_json = strict_json
         self._statements = statements
+
+    async def run(self, call: Call, raw: bytes, parse: Callable[[QueryRequestParser], QueryRequest]) -> QueryRequest:
+        """Apply a method to the body `raw`, in a helper process if that would build many values."""
+        if len(raw) <= _INLINE_BYTES_MAX or (not self._strict_json and is_ordinary_document(raw, _DEPTH_MAX)):
+            return parse(self)
+        try:
+            with call.reserve_body(raw):
+                work = partial(_parse_anew, self._settings, parse, strict=self._strict_json)
+                return await offload(f"user {call.principal.user}", work)
+        except LimitExceeded as error:
+            detail = f"parsing the body takes more than {error}; send fewer bind parameters"
+            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/params") from None
 
     def parse(self, raw: bytes, token: str | None) -> QueryRequest:
         """Parse a request body, using the template cache; `token` is the session token, if any.
@@ -137,11 +156,19 @@ class QueryRequestParser:
         )
 
 
+def _parse_anew(
+    settings: Settings, parse: Callable[[QueryRequestParser], QueryRequest], *, strict: bool
+) -> QueryRequest:
+    return parse(QueryRequestParser(settings, StatementCache(), strict_json=strict))
+
+
 def _params(given: msgspec.Raw, body: bytes) -> bytes:
     """Validate the bind parameters and return them as raw JSON, for the worker to decode."""
     raw = bytes(given)
     if not raw.startswith(b"{"):
         raise ThemisServerError(ErrorCode.INVALID_BODY, "params must be a JSON object", pointer="/params")
+    if is_ordinary_document(b'{"params":%b}' % raw, _DEPTH_MAX):
+        return raw
     try:
         _decode_params(raw)
     except _DECODE_ERRORS:

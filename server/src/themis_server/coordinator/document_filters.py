@@ -32,6 +32,11 @@ class Comparison(NamedTuple):
     value: Any
 
     @property
+    def values(self) -> Sequence[Any]:
+        """What the attribute is compared with."""
+        return list(self.value) if self.operator.endswith("IN") else [self.value]
+
+    @property
     def required_type(self) -> str | None:
         """The type that a range comparison requires; without it a missing year is below 2020, and a string above."""
         return _TYPES.get(type(self.value)) if self.operator in _RANGES else None
@@ -75,6 +80,18 @@ def as_predicate(conditions: Sequence[Condition]) -> Callable[[Any], bool]:
     return _predicate(Junction("&&", conditions))
 
 
+def compares_containers(conditions: Sequence[Condition]) -> bool:
+    """Whether `as_predicate` reads whole arrays or objects. Otherwise its time does not grow with the document."""
+    return any(
+        compares_containers(one.operands) if isinstance(one, Junction) else any(map(_is_container, one.values))
+        for one in conditions
+    )
+
+
+def _is_container(value: Any) -> bool:
+    return isinstance(value, list | dict)
+
+
 def _predicate(condition: Condition) -> Callable[[Any], bool]:
     if isinstance(condition, Junction):
         tests = [_predicate(operand) for operand in condition.operands]
@@ -91,8 +108,14 @@ def _predicate(condition: Condition) -> Callable[[Any], bool]:
             return (required is None or _TYPES.get(type(found)) == required) and holds(compare(found, value), 0)
 
         return is_in_range
-    members = set(map(sort_key, value if sign.endswith("IN") else [value]))
-    return lambda document: (sort_key(_member(document, names)) in members) == (sign in ("==", "IN"))
+    members, has_containers = set(map(sort_key, condition.values)), compares_containers([condition])
+
+    def is_wanted(document: Any) -> bool:
+        found = _member(document, names)
+        is_member = (has_containers or not _is_container(found)) and sort_key(found) in members
+        return is_member == (sign in ("==", "IN"))
+
+    return is_wanted
 
 
 def _member(value: Any, names: Sequence[str]) -> Any:

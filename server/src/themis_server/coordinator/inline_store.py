@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from functools import cached_property, partial
+from functools import cached_property
 from itertools import chain, islice
 from typing import Final, NamedTuple, NoReturn
 
@@ -339,8 +339,11 @@ class InlineStore:
         handle = self._sources.gateway.resolver.resolve_cached(self._reads.context, name, Action.WRITE)
         if handle is None:
             raise NeedsWorker
-        self._budget.values([put.document for put in puts])
-        return list(map(partial(self.transaction.with_defaults, handle.collection), puts))
+        documents = []
+        for put in puts:
+            self._budget.values([put.document])
+            documents.append(self.transaction.with_defaults(handle.collection, put))
+        return documents
 
     def _needs_worker(self, *args: object, **kwargs: object) -> NoReturn:
         raise NeedsWorker

@@ -13,6 +13,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
+from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.records import identity_of
 from themis_server.gateway.resolve import Action, CollectionHandle
@@ -22,7 +23,7 @@ from themis_server.gateway.transactions.transaction import WRITES_MAX, Item, Tra
 from themis_server.gateway.write import Applied, EntityWrite
 from themis_server.metadata.catalog import Collection
 from themis_server.query.store import CommitResult, CommitStatus, Mutation, Operation, TransactionLimits
-from themis_server.statemachine.command import SUCCEEDED, Outcome, Status, WriteOp
+from themis_server.statemachine.command import SUCCEEDED, Outcome, Status, Write, WriteOp
 from themis_server.worker.write_messages import ApplySchema, Commit, LockDocuments
 
 _OPS: Final = {"put": WriteOp.PUT, "delete": WriteOp.DELETE, "check": WriteOp.CHECK}
@@ -32,8 +33,6 @@ _RETRIED: Final = {
     ErrorCode.TRANSACTION_TOO_LARGE: CommitStatus.TOO_LARGE,
 }
 """Errors after which nothing is written, and the worker decides how to go on."""
-_SLICE: Final = 100
-"""Documents between yields to the event loop."""
 _LEASE_MS_PER_S: Final = 4000
 """Locks last four times as long as the previous evaluation took."""
 
@@ -86,20 +85,26 @@ class QueryTransaction:
     async def apply_schema(self, request: ApplySchema) -> list[bytes]:
         """Validate documents, and return each with its defaults; empty if it has none."""
         collection = (await self._writer.resolve(self._context, request.collection)).collection
-        documents = []
-        for count, change in enumerate(request.changes, 1):
-            if count % _SLICE == 0:
+        documents, pacer = [], Pacer()
+        for put in request.changes:
+            if pacer.is_due(put.document):
                 await asyncio.sleep(0)
-            documents.append(self.with_defaults(collection, change))
+            write = self._to_validate(collection, put)
+            completed = await self._gateway.writes.with_defaults(collection, write, is_update=put.is_update)
+            documents.append(b"" if completed == put.document else completed)
         return documents
 
     def with_defaults(self, collection: Collection, put: Mutation) -> bytes:
-        """Validate a document, and return it with its defaults; empty if it has none."""
+        """Like `apply_schema` for one document of an inline query; also raises `schema_calls.TooCostly`."""
+        write = self._to_validate(collection, put)
+        completed = self._gateway.writes.with_defaults_inline(collection, write, is_update=put.is_update)
+        return b"" if completed == put.document else completed
+
+    def _to_validate(self, collection: Collection, put: Mutation) -> Write:
         assert put.document is not None
         self._schemas.setdefault(collection.id, _enforced_revision(collection))
         self._writer.validate(put.document)
-        completed = self._gateway.writes.with_defaults(collection, put.uuid, put.document, is_update=put.is_update)
-        return b"" if completed == put.document else completed
+        return Write(WriteOp.PUT, collection.id, put.uuid, put.document)
 
     async def lock(self, request: LockDocuments) -> None:
         """Replace the locks. They only avoid conflicts, so the query goes on without them if they cannot be had."""
@@ -157,8 +162,9 @@ class QueryTransaction:
         return CommitResult(result.status, changed=[positions[at] for at in result.changed], refusals=refusals)
 
     async def _validate(self, request: Commit) -> None:
-        for count, operation in enumerate(request.operations, 1):
-            if count % _SLICE == 0:
+        pacer = Pacer()
+        for operation in request.operations:
+            if pacer.is_due(operation.document):
                 await asyncio.sleep(0)
             if operation.kind == "put":
                 self._writer.validate(operation.document)

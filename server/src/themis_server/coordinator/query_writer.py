@@ -10,6 +10,7 @@ from themis_server._generated.urn import UrnPrefix
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.quotas.storage import size_of_write
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
@@ -18,8 +19,6 @@ from themis_server.query.errors import Number
 from themis_server.query.store import Collection, Mutation, Refusal, WriteOutcome, WriteStatus
 from themis_server.statemachine.command import Status, WriteOp
 
-_SLICE: Final = 100
-"""Changes between yields to the event loop."""
 _STATUSES: Final = {
     Status.PRECONDITION_FAILED: WriteStatus.CONFLICT,
     Status.NOT_FOUND: WriteStatus.MISSING,
@@ -76,8 +75,9 @@ class QueryWriter:
         A collection with the id 0 does not exist yet, and is created if the namespace allows it.
         """
         mutations: dict[int, EntityWrite] = {}
+        pacer = Pacer()
         for position, change in enumerate(changes):
-            if position % _SLICE == _SLICE - 1:
+            if pacer.is_due(change.document):
                 await asyncio.sleep(0)
             if change.document is None:
                 mutations[position] = EntityWrite(WriteOp.DELETE, change.uuid, b"", change.versions, change.name)

@@ -203,10 +203,10 @@ class Entities:
         collection, commands = handle.collection, self._writes.commands
         bytes_max = commands.limits.document_bytes_max
         if requested.op == WriteOp.PUT:
-            write = validate_put(collection, requested, commands.now_ms(), bytes_max)
+            write = await validate_put(collection, requested, commands.now_ms(), bytes_max)
             return write, Validation(revision_of(collection), requested=(requested,))
         found = await self._read(handle, uuid, STRONG)
-        return validate_patch(collection, requested, found.stored, bytes_max)
+        return await validate_patch(collection, requested, found.stored, bytes_max)
 
 
 _Result = tuple[Written | ThemisServerError, ThemisServerError | None]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from typing import Any, Final, NamedTuple
@@ -51,7 +52,7 @@ async def _sample(scanner: Scanner, handle: CollectionHandle, count: int) -> tup
         wanted = (count - len(found)) // (_RANGES - place)
         if wanted:
             found |= (await scanner.page(handle, after, wanted)).entities
-    return len(found), fields_of([_document(values.document_of(stored)) for stored in found.values()])
+    return len(found), await asyncio.to_thread(fields_of, map(_document, map(values.document_of, found.values())))
 
 
 def fields_of(documents: Iterable[dict[str, Any]]) -> list[Field]:

@@ -2,18 +2,22 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from functools import partial
 from typing import Final, NamedTuple
 
 import msgspec
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.metadata import schema_calls
 from themis_server.metadata.catalog import Collection
-from themis_server.metadata.schemas import PRIMARY_KEY
+from themis_server.metadata.schemas import PRIMARY_KEY, PreparedDocument, Schema
 from themis_server.schema.defaults import TooLarge
 from themis_server.schema.validator import Violation
 from themis_server.statemachine.command import VIOLATED, Write, WriteOp
 from themis_server.storage import values
+from themis_server.worker.offload import LimitExceeded
 
 _REPORTED_MAX: Final = 3
 
@@ -35,7 +39,7 @@ def revision_of(collection: Collection) -> int:
     return 0 if collection.schema is None else collection.schema.revision
 
 
-def validate_put(
+async def validate_put(
     collection: Collection, write: Write, now_ms: int, bytes_max: int, *, is_update: bool = False, enforce: bool = True
 ) -> Write:
     """Validate a put, and return it with the schema's defaults. For `is_update` see `Schema.prepare_document`.
@@ -43,18 +47,47 @@ def validate_put(
     Without `enforce`, violations are ignored.
 
     Raises:
-        ThemisServerError: schema_violation; document_too_large, if the defaults take it over `bytes_max`.
+        ThemisServerError: schema_violation; document_too_large, if the defaults take it over `bytes_max`; not_ready.
     """
     schema = collection.schema
     if schema is None or not schema.is_enforced or write.op != WriteOp.PUT:
         return write
     try:
-        document, name, violations = schema.prepare_document(
-            write.document, uuid_from_bytes(write.uuid), now_ms, bytes_max, is_update=is_update
-        )
+        work = _preparation(write, now_ms, bytes_max, is_update=is_update)
+        prepared = await schema_calls.call(collection.namespace, schema, write.document, work)
     except TooLarge:
         raise _too_large(bytes_max) from None
-    violations = violations if enforce else []
+    except LimitExceeded as error:
+        prepared, enforce = PreparedDocument(write.document, "", [_over_limit(error)]), True  # it lacks its defaults
+    return _accept(collection, schema, write, prepared if enforce else prepared._replace(violations=[]))
+
+
+def validate_put_inline(collection: Collection, write: Write, now_ms: int, bytes_max: int, *, is_update: bool) -> Write:
+    """Like `validate_put`, for a caller that cannot wait; also raises `schema_calls.TooCostly`."""
+    schema = collection.schema
+    if schema is None or not schema.is_enforced:
+        return write
+    try:
+        work = _preparation(write, now_ms, bytes_max, is_update=is_update)
+        return _accept(collection, schema, write, schema_calls.call_inline(schema, write.document, work))
+    except TooLarge:
+        raise _too_large(bytes_max) from None
+
+
+def _preparation(write: Write, now_ms: int, bytes_max: int, *, is_update: bool) -> Callable[[Schema], PreparedDocument]:
+    uuid = uuid_from_bytes(write.uuid)
+    return partial(
+        Schema.prepare_document,
+        document=write.document,
+        uuid=uuid,
+        now_ms=now_ms,
+        bytes_max=bytes_max,
+        is_update=is_update,
+    )
+
+
+def _accept(collection: Collection, schema: Schema, write: Write, prepared: PreparedDocument) -> Write:
+    document, name, violations = prepared
     if len(violations) == 1 and violations[0].rule == PRIMARY_KEY and (key := schema.key(document)) is not None:
         _raise_violations(violations, collection, write.name, key=key.name or key.uuid)
     _raise_violations(violations, collection, write.name)
@@ -63,24 +96,27 @@ def validate_put(
     return msgspec.structs.replace(write, document=document, name=write.name or name)
 
 
-def validate_patch(
+async def validate_patch(
     collection: Collection, write: Write, stored: bytes | None, bytes_max: int, *, enforce: bool = True
 ) -> tuple[Write, Validation]:
     """Validate a patch against a stored entity, and return it with the defaults of the objects that it creates.
 
     Raises:
-        ThemisServerError: schema_violation, document_too_large.
+        ThemisServerError: schema_violation, document_too_large, not_ready.
     """
     schema = collection.schema
     if schema is None or not schema.is_enforced:
         return write, Validation(revision_of(collection))
     if stored is None:
         return write, Validation(schema.revision, 0)
-    uuid = uuid_from_bytes(write.uuid)
+    uuid, document = uuid_from_bytes(write.uuid), values.document_of(stored)
+    work = partial(Schema.prepare_patch, stored=document, changes=write.document, uuid=uuid, bytes_max=bytes_max)
     try:
-        changes, violations = schema.prepare_patch(values.document_of(stored), write.document, uuid, bytes_max)
+        changes, violations = await schema_calls.call(collection.namespace, schema, document + write.document, work)
     except TooLarge:
         raise _too_large(bytes_max) from None
+    except LimitExceeded as error:
+        changes, violations, enforce = write.document, [_over_limit(error)], True
     if enforce:
         _raise_violations(violations, collection, values.name_of(stored))
     validation = Validation(schema.revision, values.version_of(stored), requested=(write,))
@@ -90,6 +126,10 @@ def validate_patch(
 def replay_only(requested: Write) -> Validation:
     """Mark a write that violates the schema, so that a shard only replays it from its idempotency record."""
     return Validation(VIOLATED, requested=(requested,))
+
+
+def _over_limit(error: LimitExceeded) -> Violation:
+    return Violation("", "", "limit", f"validating it takes more than {error}; shorten it, or simplify the schema")
 
 
 def _too_large(bytes_max: int) -> ThemisServerError:

@@ -28,7 +28,7 @@ from themis_server.gateway.rerouting import has_moved
 from themis_server.gateway.resolve import CollectionHandle, Resolver
 from themis_server.gateway.router import Router
 from themis_server.gateway.shards import Shards
-from themis_server.gateway.validation import Validation, revision_of, validate_put
+from themis_server.gateway.validation import Validation, revision_of, validate_put, validate_put_inline
 from themis_server.metadata.catalog import Collection
 from themis_server.query.errors import Number
 from themis_server.statemachine.command import (
@@ -178,11 +178,15 @@ class WritePath:
             await self._resolver.await_revision(revision)
         return await self._resolver.refresh(handle)
 
-    def with_defaults(self, collection: Collection, uuid: bytes, document: bytes, *, is_update: bool) -> bytes:
-        """Return a document as a put would store it; raises schema_violation or document_too_large."""
-        write, commands = Write(WriteOp.PUT, collection.id, uuid, document), self.commands
-        bytes_max = commands.limits.document_bytes_max
-        return validate_put(collection, write, commands.now_ms(), bytes_max, is_update=is_update).document
+    async def with_defaults(self, collection: Collection, put: Write, *, is_update: bool) -> bytes:
+        """Return a document as a put would store it; raises as `validate_put`."""
+        now_ms, bytes_max = self.commands.now_ms(), self.commands.limits.document_bytes_max
+        return (await validate_put(collection, put, now_ms, bytes_max, is_update=is_update)).document
+
+    def with_defaults_inline(self, collection: Collection, put: Write, *, is_update: bool) -> bytes:
+        """Like `with_defaults`, without waiting; raises as `validate_put_inline`."""
+        now_ms, bytes_max = self.commands.now_ms(), self.commands.limits.document_bytes_max
+        return validate_put_inline(collection, put, now_ms, bytes_max, is_update=is_update).document
 
     async def propose_one(self, shard_id: str, command: Mutate) -> Proposed:
         """Propose a command to the leader of a shard."""
@@ -298,9 +302,9 @@ class WritePath:
                 requested = write = Write(WriteOp.CHECK, collection.id, uuid, b"")
             elif collection.schema is not None:
                 try:
-                    write = validate_put(collection, requested, self.commands.now_ms(), limits.document_bytes_max)
+                    write = await validate_put(collection, requested, self.commands.now_ms(), limits.document_bytes_max)
                 except ThemisServerError as error:
-                    if not options.independent:
+                    if not options.independent or error.code == ErrorCode.NOT_READY:
                         raise
                     results[position] = error
                     if not records_all:

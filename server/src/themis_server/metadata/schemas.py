@@ -20,10 +20,19 @@ import orjson
 
 from themis_server._generated.names import Key
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.query.check_constraints import Check, InvalidCheck, compile_check, referenced_attributes
+from themis_server.query.check_constraints import (
+    COMPILE_US,
+    Check,
+    InvalidCheck,
+    check_cost,
+    compile_check,
+    referenced_attributes,
+)
+from themis_server.schema.cost import SchemaCost, estimate, total
 from themis_server.schema.defaults import Defaults, TooLarge, without_default
 from themis_server.schema.generated import UUID, extend_patch, generate_attributes, with_additions
 from themis_server.schema.keys import InvalidPrimaryKey, row_key
+from themis_server.schema.patterns import Deadline
 from themis_server.schema.subschemas import InvalidSchema, pointer_of
 from themis_server.schema.validator import VIOLATIONS_MAX, CompiledSchema, Violation
 from themis_server.statemachine import patch
@@ -32,6 +41,7 @@ from themis_server.storage.references import EDGE_ENDPOINTS
 SCHEMAS: Final = "/catalog/schemas/"
 PRIMARY_KEY: Final = "primary_key"
 """The name of the constraint that a document's key matches its primary key values."""
+_COMPILE_US_MAX: Final = 150_000
 
 
 class OnDelete(StrEnum):
@@ -89,7 +99,7 @@ class PreparedDocument(NamedTuple):
 
 
 class Schema:
-    """Validates documents and fills in defaults and generated values."""
+    """Validates documents and fills in defaults and generated values. The node does so through `schema_calls`."""
 
     def __init__(self, record: SchemaRecord, revision: int) -> None:
         self.record = record
@@ -101,6 +111,7 @@ class Schema:
         """Whether every stored document is known to conform; once true, it stays true."""
         self.conformance_checked_s = -math.inf
         """When the shards were last polled for conformance."""
+        self.deadline = Deadline()
 
     @property
     def is_enforced(self) -> bool:
@@ -126,11 +137,25 @@ class Schema:
     # Compiled on first use: a node caches all schemas but writes to few collections.
 
     @cached_property
+    def encoded(self) -> bytes:
+        """The record as stored."""
+        return msgspec.json.encode(self.record)
+
+    @cached_property
+    def cost(self) -> SchemaCost | None:
+        """The longest time that validating takes; None if even compiling may take too long for the event loop."""
+        shape, checks = estimate(self.record.schema or {}), self.record.checks.values()
+        if shape.compile_us + sum(map(len, checks)) * COMPILE_US > _COMPILE_US_MAX:
+            return None
+        return shape._replace(root=total([shape.root, *map(check_cost, checks)]))
+
+    @cached_property
     def _shape(self) -> CompiledSchema:
         return CompiledSchema(
             self.record.schema or {},
             asserts_formats=self.record.asserts_formats,
             system=EDGE_ENDPOINTS if self.is_edge_schema else (),
+            deadline=self.deadline,
         )
 
     @cached_property
@@ -223,6 +248,10 @@ class Schema:
         if self.primary_key:
             found += self._key_violations(parsed, uuid, {violation.pointer for violation in found})
         return found[:VIOLATIONS_MAX]
+
+    def conforms(self, document: bytes, uuid: str) -> bool:
+        """Whether a stored document has no violations."""
+        return not self.violations(orjson.loads(document), uuid)
 
     def _key_violations(self, document: Mapping[str, Any], uuid: str, known: set[str]) -> list[Violation]:
         try:

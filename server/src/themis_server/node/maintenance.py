@@ -95,6 +95,9 @@ class ShardMaintenance:
 
     async def _conform(self) -> None:
         """Activate new schemas and validate existing documents."""
-        while True:
-            has_more = await self._conforming.run_once(self._clock.monotonic_s())
-            await asyncio.sleep(_PAUSE_S if has_more else _CONFORM_EVERY_S)
+        try:
+            while True:
+                has_more = await self._conforming.run_once(self._clock.monotonic_s())
+                await asyncio.sleep(_PAUSE_S if has_more else _CONFORM_EVERY_S)
+        finally:
+            self._conforming.cancel()

@@ -1,11 +1,12 @@
 """CHECK constraints: AQL conditions on the document being written, which they refer to as NEW.
 
-They are evaluated on the event loop for every write, so their cost must be linear in the document's size. Subqueries
-and pattern matching are not allowed, and only the functions listed below.
+They are evaluated for every write, so their cost must be predictable. Subqueries and pattern matching are not allowed,
+and only the functions listed below.
 """
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable, Mapping
 from random import Random
 from typing import Any, Final, cast
@@ -35,8 +36,13 @@ from themis_server.query.tree import (
 )
 from themis_server.query.values.casts import to_bool
 from themis_server.query.walk import children, map_children
+from themis_server.schema.cost import Cost
 
 TEXT_MAX: Final = 1000
+COMPILE_US: Final = 20.0
+"""Per character."""
+_VALUE_US: Final = 2.0
+_BYTE_US: Final = 0.03
 _DOCUMENT: Final = "NEW"
 _EXPRESSIONS: Final = (Literal, Array, Object, Member, Attribute, Index, Unary, Ternary)
 _SLOW_OPERATORS: Final = frozenset({"..", "LIKE", "NOT LIKE", "=~", "!~"})
@@ -105,6 +111,31 @@ def _validate(node: Node) -> Node:
     elif not isinstance(node, _EXPRESSIONS):
         raise InvalidCheck("a check cannot contain subqueries, bind parameters or array expansions")
     return map_children(node, _validate)
+
+
+def check_cost(text: str) -> Cost:
+    """Estimate the longest time that a constraint takes (see `schema.cost`)."""
+    try:
+        _, passes = _copies_and_passes(parse(f"RETURN ({text})"))
+    except QueryError:
+        return Cost()  # compiling it fails as quickly
+    except RecursionError:
+        passes = math.inf
+    return Cost(passes * (_VALUE_US + len(text) * _BYTE_US), passes * _VALUE_US, per_byte=passes * _BYTE_US)
+
+
+def _copies_and_passes(node: Node) -> tuple[float, float]:
+    """Return how many copies of the document or the text a value may hold, and how many are read to compute it."""
+    operands = list(children(node))
+    counts = list(map(_copies_and_passes, operands))
+    copies, passes = max(sum([one for one, _ in counts]), 1), sum([one for _, one in counts])
+    if isinstance(node, Binary | Unary):
+        return (copies, passes) if node.operator in ("&&", "||") else (1, passes + copies)
+    if not isinstance(node, Call):
+        return copies, passes + isinstance(node, Index) * copies
+    if node.name == "TRIM" and not all([isinstance(one, Literal) for one in operands[1:]]):
+        return copies, math.inf  # it takes the product of two lengths
+    return 2 * copies, passes + copies  # a conversion to a string escapes each quote again
 
 
 def referenced_attributes(text: str) -> list[str]:

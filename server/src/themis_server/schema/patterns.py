@@ -32,7 +32,7 @@ _ESCAPE: Final = (
     r"\\u[dD][89abAB]\w\w\\u[dD][c-fC-F]\w\w|\\[uxpP]\{[^{}]*\}|\\u\w{4}|\\U\w{8}|\\x\w\w|\\[pPc][A-Za-z]|\\k<\w+>"
     r"|\\[1-9]\d*|\\."
 )
-_COUNT: Final = r"\{\s*(?P<count>\d{1,10})\s*(?:,\s*\d*\s*)?\}"
+_COUNT: Final = r"\{\s*(?P<count>\d{1,10})\s*(?:,\s*+(?P<most>\d*)\s*)?\}"
 _TOKEN: Final = re.compile(
     # A `]` at the start ends the class, unless a later one would be left over.
     rf"\[\^?(?:\](?=[^\[\]\\]*+\]))?(?:\\.|[^\]\\])*+(?P<closed>\])?|{_ESCAPE}|{_COUNT}"
@@ -136,17 +136,27 @@ def compile_backtracking(pattern: str) -> regex.Pattern[str]:
         raise ValueError("its groups are nested too deeply") from None
 
 
-def _expanded_length(pattern: str) -> int:
-    """Return about how many tokens a pattern has with its counted repetitions written out."""
+def automaton_size(pattern: str) -> int:
+    """Return about how many states a pattern has at most. Compiling it, and matching a character, take that long."""
+    return _EXPANDED_MAX if "x" in "".join(_FLAGS.findall(pattern)) else _expanded_length(pattern, at_most=True)
+
+
+def _expanded_length(pattern: str, *, at_most: bool = False) -> int:
+    """Return about how many tokens a pattern has with its required repetitions, or `at_most` all, written out."""
     groups, last = [0], 0
     for token in _TOKEN.finditer(pattern):
         if token[0].startswith("("):
             groups.append(0)
             continue
         if token["count"]:
-            last *= max(int(token["count"]) - 1, 0)
+            count = int((token["most"].lstrip("0")[:10] or 0) if at_most and token["most"] else token["count"])
+            last *= max(count if at_most else count - 1, int(at_most))
+        elif token[0] == ")" and len(groups) > 1:
+            last = groups.pop()
+        elif at_most and token[0] in "?*+":
+            continue  # the linear engine lets a count follow
         else:
-            last = groups.pop() if token[0] == ")" and len(groups) > 1 else 1
+            last = 1 + len(token[0]) // 32 if at_most else 1
         groups[-1] += min(last, _EXPANDED_MAX + 1)
     return sum(groups)
 
@@ -155,23 +165,28 @@ class Deadline:
     """The remaining CPU time for backtracking on the current document."""
 
     def __init__(self) -> None:
-        self._left_s: float = SECONDS_MAX
+        self.limit_s: float = SECONDS_MAX
+        self._left_s: float = self.limit_s
         self.expired = False
+        self.timeouts = 0
+        """How many searches it has cut short, on any document."""
 
     def reset(self) -> None:
         """Restart the budget for the next document."""
-        self._left_s, self.expired = SECONDS_MAX, False
+        self._left_s, self.expired = self.limit_s, False
 
     def search(self, pattern: regex.Pattern[str], text: str) -> bool:
         """Whether a pattern matches anywhere in `text`. The result is meaningless once `expired` is set."""
         if self._left_s <= 0:
             self.expired = True
+            self.timeouts += 1
             return False
         began_s = time.thread_time()
         try:
             return pattern.search(text, timeout=self._left_s) is not None
         except TimeoutError:
             self.expired, self._left_s = True, 0
+            self.timeouts += 1
             return False
         finally:
             self._left_s -= time.thread_time() - began_s

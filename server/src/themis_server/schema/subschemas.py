@@ -16,7 +16,7 @@ _BY_NAME: Final = frozenset(
     {"properties", "patternProperties", "dependentSchemas", "dependencies", "$defs", "definitions"}
 )
 _DATA: Final = frozenset({"const", "enum", "default", "examples", "dependentRequired", "$vocabulary"})
-_POINTER_MARK: Final = "x-themis-pointer"
+POINTER_MARK: Final = "x-themis-pointer"
 
 
 class InvalidSchema(ValueError):
@@ -91,7 +91,7 @@ def _resolve(resolver: jsonschema_rs.Resolver, reference: str) -> str | bool:
     except (jsonschema_rs.ReferencingError, ValueError):
         return False
     return (
-        str(target[_POINTER_MARK]) if isinstance(target, dict) and _POINTER_MARK in target else isinstance(target, bool)
+        str(target[POINTER_MARK]) if isinstance(target, dict) and POINTER_MARK in target else isinstance(target, bool)
     )
 
 
@@ -107,7 +107,7 @@ def targets_of(schema: dict[str, Any]) -> dict[str, list[str]]:
     # The resolver returns copies, so each subschema is marked with its pointer.
     marked = copy_of(schema)
     for at, subschema in subschemas(marked):
-        subschema[_POINTER_MARK] = at
+        subschema[POINTER_MARK] = at
     root = registry_of(marked).resolver(_base_of(schema))
     targets: dict[str, list[str]] = {}
     resolved: dict[tuple[str, str], str | bool] = {}

@@ -59,7 +59,12 @@ class CompiledSchema:
     """A compiled JSON Schema. Not thread-safe."""
 
     def __init__(
-        self, schema: Mapping[str, Any], *, asserts_formats: bool = False, system: Collection[str] = ()
+        self,
+        schema: Mapping[str, Any],
+        *,
+        asserts_formats: bool = False,
+        system: Collection[str] = (),
+        deadline: patterns.Deadline | None = None,
     ) -> None:
         """Compile a schema; raises `InvalidSchema`.
 
@@ -67,6 +72,7 @@ class CompiledSchema:
             schema: JSON Schema.
             asserts_formats: whether `format` is checked even if the schema does not require it.
             system: top-level attributes that are validated only if the schema names them.
+            deadline: limits the patterns that backtrack.
         """
         draft = schema.get("$schema", _DRAFT)
         if not isinstance(draft, str) or draft.rstrip("#") != _DRAFT:
@@ -75,7 +81,7 @@ class CompiledSchema:
         self._asserts_formats = asserts_formats or (
             isinstance(vocabularies, dict) and _FORMAT_ASSERTION in vocabularies
         )
-        self._deadline = patterns.Deadline()
+        self._deadline = deadline or patterns.Deadline()
         self._originals: dict[str, str] = {}
         """Patterns as the user wrote them, by their translations."""
         self._schema = copy_of(schema)

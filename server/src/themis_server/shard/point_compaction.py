@@ -67,7 +67,7 @@ class PointCompactor:
             replica.rewrites[collection.id] += 1
 
     async def _compact(self, replica: Replica, collection: Collection, now_ms: int) -> None:
-        for bucket in list(_buckets(replica.engine, replica.group, collection.id)):
+        for bucket in _buckets(replica.engine, replica.group, collection.id):
             view = self._snapshot()
             try:
                 move = move_rows.load_record(view, replica.group)

@@ -6,15 +6,16 @@ are held in memory only, so a new leader scans again.
 
 from __future__ import annotations
 
+import asyncio
 from contextlib import suppress
 from itertools import islice
 from typing import Final
 
 import msgspec
-import orjson
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ThemisServerError
+from themis_server.metadata import schema_calls
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.schemas import Schema
 from themis_server.shard.replica import Replica
@@ -33,6 +34,7 @@ _BYTES: Final = 256 << 10
 """A step ends early after this many bytes."""
 _RESCAN_S: Final = 5.0
 """A collection with violations is rescanned after this long, if it has been written to."""
+_STEP_WAIT_S: Final = 0.1
 _UUID_BYTES: Final = 16
 
 
@@ -58,6 +60,13 @@ class SchemaScanner:
         self._catalog = catalog
         self._scans: dict[tuple[int, int, int], _Scan] = {}
         """By group, collection and the epoch of the shard's ranges."""
+        self._steps: dict[str, asyncio.Task[bool]] = {}
+        """By namespace, so that one whose documents are slow to validate does not delay the schemas of others."""
+
+    def cancel(self) -> None:
+        """End the steps that are still running."""
+        while self._steps:
+            self._steps.popitem()[1].cancel()
 
     async def run_once(self, now_s: float) -> bool:
         """Run one step for each unfinished schema in each shard led here; return whether work remains.
@@ -80,16 +89,30 @@ class SchemaScanner:
         active = {(replica.group, number, replica.ownership.epoch) for replica, number, _ in wanted}
         self._scans = {scan_key: scan for scan_key, scan in self._scans.items() if scan_key in active}
         has_more = False
+        due: dict[str, list[tuple[Replica, int, Schema]]] = {}
         for replica, number, schema in wanted:
             with suppress(ThemisServerError):
                 if replica.schema(number) < schema.revision:
                     await replica.propose(encode_command(SetSchema(number, schema.revision)))
                     has_more = True
-                elif schema.is_enforced:
-                    has_more |= self._check(replica, number, schema, now_s)
+                elif schema.is_enforced and (collection := self._catalog.by_id.get(number)) is not None:
+                    due.setdefault(collection.namespace, []).append((replica, number, schema))
+        begun = {name: asyncio.create_task(self._step(name, due[name], now_s)) for name in due.keys() - self._steps}
+        self._steps |= begun
+        if begun:
+            await asyncio.wait(begun.values(), timeout=_STEP_WAIT_S)
+        ended = [self._steps.pop(name) for name, step in list(self._steps.items()) if step.done()]
+        return any([has_more, *[step.result() for step in ended]])
+
+    async def _step(self, namespace: str, due: list[tuple[Replica, int, Schema]], now_s: float) -> bool:
+        has_more = False
+        for replica, number, schema in due:
+            if self._replicas.by_group.get(replica.group) is replica and replica.view.is_leader:
+                with suppress(ThemisServerError):
+                    has_more |= await self._check(namespace, replica, number, schema, now_s)
         return has_more
 
-    def _check(self, replica: Replica, number: int, schema: Schema, now_s: float) -> bool:
+    async def _check(self, namespace: str, replica: Replica, number: int, schema: Schema, now_s: float) -> bool:
         """Validate the next batch of documents; return whether there may be more."""
         reports = replica.reports
         scan_key = replica.group, number, reports.epoch
@@ -103,17 +126,21 @@ class SchemaScanner:
         if any(one.version <= scan.shard_version and number in one.collections for one in replica.view.intents):
             return True
         start, end = keys.entity_range(replica.group, number)
-        scanned = size = 0
+        page, size = [], 0
         for key, stored in islice(replica.engine.scan(start + scan.after, end, _ENTITIES), _ENTITIES):
-            uuid = key[-_UUID_BYTES:]
-            if schema.violations(orjson.loads(values.document_of(stored)), uuid_from_bytes(uuid)):
+            page.append((key[-_UUID_BYTES:], values.document_of(stored)))
+            size += len(stored)
+            if size >= _BYTES:
+                break
+        for uuid, document in page:
+            if self._catalog.schemas.get(number) is not schema:
+                return True
+            if not await schema_calls.conforms(namespace, schema, document, uuid_from_bytes(uuid)):
                 scan.violations += 1
                 if len(scan.first) < FIRST_MAX:
                     scan.first.append(uuid)
-            scan.after, scanned, size = uuid + b"\0", scanned + 1, size + len(stored)
-            if size >= _BYTES:
-                break
-        if scanned == _ENTITIES or size >= _BYTES:
+            scan.after = uuid + b"\0"
+        if len(page) == _ENTITIES or size >= _BYTES:
             return True
         scan.ended_s = now_s
         reports.schemas[number] = SchemaReport(schema.revision, scan.violations, scan.first)

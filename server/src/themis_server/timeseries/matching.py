@@ -12,6 +12,7 @@ import re2
 Operator = Literal["=", "!=", "=~", "!~"]
 
 _LENGTH_MAX: Final = 10_000
+_CHEAP_CHARACTERS_MAX: Final = 1000
 
 
 class InvalidMatcher(ValueError):
@@ -38,6 +39,19 @@ def compile_matchers(matchers: Sequence[Matcher]) -> Callable[[Mapping[str, str]
     """
     checks = [(matcher.tag, _check(matcher)) for matcher in matchers]
     return lambda tags: all(check(tags.get(tag, "")) for tag, check in checks)
+
+
+def is_cheap(matchers: Sequence[Matcher]) -> bool:
+    """Whether they compile quickly. With a count and a Unicode class, ten characters take a tenth of a second."""
+    patterns = "|".join([matcher.value for matcher in matchers if "~" in matcher.operator])
+    return (
+        len(patterns) + len(matchers) <= _CHEAP_CHARACTERS_MAX and "{" not in patterns and "\\p" not in patterns.lower()
+    )
+
+
+def match_all(matchers: Sequence[Matcher], series: Sequence[Mapping[str, str]]) -> list[bool]:
+    """Return whether the tags of each series satisfy the matchers; raises `InvalidMatcher`."""
+    return list(map(compile_matchers(matchers), series))
 
 
 def _check(matcher: Matcher) -> Callable[[str], bool]:

@@ -85,12 +85,16 @@ class Samples(NamedTuple):
 
     def rows(self, series: Iterable[bytes], owners: NDArray[Any], positions: NDArray[Any]) -> list[tuple[int, bytes]]:
         """Like `RowBuilder.rows`, for the samples at `positions`; `owners` maps each to its index in `series`."""
-        head, ones = _head(series), np.ones(len(owners), "<u4")
+        ones = np.ones(len(owners), "<u4")
         columns: list[_Values] = [
             (name, values[positions], None) for (name, _), values in zip(self.fields, self.values, strict=True)
         ]
         chunks = _by_bucket(owners.astype("<u4"), ones, self.times[positions].astype("<i8"), columns)
-        return [(bucket, head + _encode([chunk])) for bucket, chunk in chunks]
+        return _rows(list(series), {bucket: [chunk] for bucket, chunk in chunks})
+
+    def column_count(self) -> int:
+        """Like `RowBuilder.column_count`, for all samples."""
+        return _column_count(len(self.fields), len(self.times), int(self.times.min()), int(self.times.max()))
 
 
 class CorruptPoints(Exception):
@@ -150,8 +154,9 @@ class RowBuilder:
         group = self._groups[number][1]
         if present or group.present:
             for at in {*present, *group.present}:
-                known = group.present.setdefault(at, [True] * len(group.times))
-                known += present.get(at) or [True] * len(times)
+                if at not in group.present:
+                    group.present[at] = [True] * len(group.times)
+                group.present[at] += present.get(at) or [True] * len(times)
         positions = self._indexes
         group.series.append(positions.setdefault(series, len(positions)))
         group.counts.append(len(times))
@@ -161,7 +166,6 @@ class RowBuilder:
 
     def rows(self) -> list[tuple[int, bytes]]:
         """Return the bucket and the bytes of each row."""
-        head = _head(self._indexes)
         by_bucket: dict[int, list[Chunk]] = {}
         for signature, group in self._groups:
             series, counts = np.array(group.series, "<u4"), np.array(group.counts, "<u4")
@@ -172,7 +176,35 @@ class RowBuilder:
             ]
             for bucket, chunk in _by_bucket(series, counts, times, columns):
                 by_bucket.setdefault(bucket, []).append(chunk)
-        return [(bucket, head + _encode(chunks)) for bucket, chunks in by_bucket.items()]
+        return _rows(list(self._indexes), by_bucket)
+
+    def column_count(self) -> int:
+        """Return how many columns the rows have at most, which is what `rows` spends its time on."""
+        return sum(
+            _column_count(len(fields), len(group.times), min(group.times), max(group.times))
+            for fields, group in self._groups
+            if group.times
+        )
+
+
+def _column_count(fields: int, points: int, first: int, last: int) -> int:
+    return (fields + 1) * min(points, bucket_of(last) - bucket_of(first) + 1)
+
+
+def _rows(series: Sequence[bytes], by_bucket: Mapping[int, list[Chunk]]) -> list[tuple[int, bytes]]:
+    """Encode a row for each bucket. Each lists only its own series, or the size would be series times buckets."""
+    if len(by_bucket) == 1 or len(series) == 1:
+        return [(bucket, _head(series) + _encode(chunks)) for bucket, chunks in by_bucket.items()]
+    rows = []
+    for bucket, chunks in by_bucket.items():
+        owners = [np.frombuffer(chunk.series, "<u4") for chunk in chunks]
+        used = np.unique(np.concatenate(owners))
+        renumbered = [
+            msgspec.structs.replace(chunk, series=np.searchsorted(used, numbers).astype("<u4").tobytes())
+            for chunk, numbers in zip(chunks, owners, strict=True)
+        ]
+        rows.append((bucket, _head([series[number] for number in used.tolist()]) + _encode(renumbered)))
+    return rows
 
 
 def _by_bucket(

@@ -21,5 +21,6 @@ not know: HTTP, replication, authorization.
     decrypted_copies      an encrypted node's derived files in memory; workers ask for them with `shared_memory`
     batches, api_models   rows as JSON batches of bounded size; statistics, warnings and plans as API models
     language              the AQL reference for editors
+    offload               helper processes for other work that may take long; `offload_process` is their main loop
     memory, backoff       memory limits and accounting; delays after write conflicts
 """

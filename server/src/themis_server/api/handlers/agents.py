@@ -5,6 +5,8 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Callable, Mapping, Sequence
 from email.message import Message
+from functools import partial
+from itertools import compress
 from typing import Final, cast
 
 from themis_server._generated.urn import InvalidUrn, parse_prefix
@@ -23,10 +25,11 @@ from themis_server.security.rights import Principal
 from themis_server.timeseries import line_protocol, prometheus
 from themis_server.timeseries.incoming import IncomingSeries
 from themis_server.timeseries.line_protocol import Precision
-from themis_server.timeseries.matching import InvalidMatcher, compile_matchers
+from themis_server.timeseries.matching import InvalidMatcher, compile_matchers, is_cheap, match_all
 from themis_server.timeseries.points import Series
 from themis_server.timeseries.prometheus import ReadQuery, RemoteWrite
 from themis_server.timeseries.protobuf import InvalidMessage
+from themis_server.worker.offload import LimitExceeded, offload
 
 _NS_PER_MS: Final = 1_000_000
 _INLINE_BYTES_MAX: Final = 64 << 10
@@ -127,25 +130,32 @@ class AgentHandlers:
     ) -> list[tuple[str, int]]:
         """Append each measurement to its collection; return (reason, count) for the points that were dropped."""
         failures: list[tuple[str, int]] = []
-        slots = asyncio.Semaphore(_CONCURRENT_COLLECTIONS)
+        errors: list[ThemisServerError] = []
+        pending = iter(measurements.items())
 
         async def append(measurement: str, series: Sequence[IncomingSeries]) -> None:
             try:
                 parse_prefix(f"urn:themis:{MODEL}:{namespace}:{measurement}:")
-                async with slots:
-                    await self._append(principal, namespace, measurement, series)
+                await self._append(principal, namespace, measurement, series)
             except InvalidUrn:
                 reason = f"{measurement[:80]}: a measurement is the name of a collection, {_NAME_RULE}"
                 failures.append((reason, _count_points(series)))
             except BeyondRetention as error:
                 failures.append((error.detail, error.dropped))
             except ThemisServerError as error:
-                if error.code not in _PER_COLLECTION_ERRORS:
-                    raise
-                failures.append((f"{measurement}: {error.detail}", _count_points(series)))
+                if error.code in _PER_COLLECTION_ERRORS:
+                    failures.append((f"{measurement}: {error.detail}", _count_points(series)))
+                elif not errors:
+                    errors.append(error)
 
-        outcomes = await asyncio.gather(*[append(*item) for item in measurements.items()], return_exceptions=True)
-        for error in outcomes:
+        async def append_pending() -> None:
+            for item in pending:
+                await append(*item)
+                await asyncio.sleep(0)  # a refused measurement has not waited
+
+        appends = [append_pending() for _ in range(min(len(measurements), _CONCURRENT_COLLECTIONS))]
+        outcomes = await asyncio.gather(*appends, return_exceptions=True)
+        for error in [*outcomes, *errors]:
             if error is not None:
                 raise error
         return failures
@@ -194,7 +204,9 @@ class AgentHandlers:
         query = call.query()
         body = await call.body(encodings=("snappy",))
         try:
-            read_queries = prometheus.decode_read(prometheus.decompress(body, call.body_limit()))
+            read_queries = await asyncio.to_thread(
+                prometheus.decode_read, prometheus.decompress(body, call.body_limit())
+            )
         except InvalidMessage as error:
             raise _unreadable(f"the body is not a valid ReadRequest: {error}") from None
         results = []
@@ -208,12 +220,21 @@ class AgentHandlers:
     async def _find(self, principal: Principal, namespace: str, collection: str, read_query: ReadQuery) -> list[Series]:
         # A matcher for the empty string selects series without the tag.
         tags = {item.tag: item.value for item in read_query.matchers if item.operator == "=" and item.value}
+
+        async def select(series: Sequence[Series]) -> list[Series]:
+            work = partial(match_all, read_query.matchers, [one.tags for one in series])
+            matched = await (asyncio.to_thread(work) if is_cheap(read_query.matchers) else offload(namespace, work))
+            return list(compress(series, matched))
+
         try:
-            matches = compile_matchers(read_query.matchers)
+            if is_cheap(read_query.matchers):
+                compile_matchers(read_query.matchers)  # fails before anything is read
             found, _ = await self._reading.read(
                 self._context(principal=principal), namespace, collection, tags, read_query.start, read_query.end + 1
             )
-            return await asyncio.to_thread(_filter_series, found, matches)
+            return await select(await asyncio.to_thread(_with_labels, found))
+        except LimitExceeded as error:
+            raise _unreadable(f"the matchers take more than {error}; simplify their regular expressions") from None
         except InvalidMatcher as error:
             raise _unreadable(str(error)) from None
 
@@ -242,14 +263,13 @@ def _written_headers(samples: int) -> str:
     return "".join([f"X-Prometheus-Remote-Write-{what}-Written: {count}\r\n" for what, count in counts.items()])
 
 
-def _filter_series(found: Sequence[Series], matches: Callable[[Mapping[str, str]], bool]) -> list[Series]:
-    """Return the series that match. A series' document may hold any values; only its strings are labels."""
+def _with_labels(found: Sequence[Series]) -> list[Series]:
+    """Return the series with their labels. A series' document may hold any values; only its strings are labels."""
     documents: list[tuple[Mapping[str, object], Series]] = [(series.tags, series) for series in found]
-    labelled = [
+    return [
         Series({name: value for name, value in document.items() if isinstance(value, str)}, series.points)
         for document, series in documents
     ]
-    return [series for series in labelled if matches(series.tags)]
 
 
 def _count_points(series: Sequence[IncomingSeries]) -> int:

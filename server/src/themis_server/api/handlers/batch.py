@@ -17,8 +17,9 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.config import Limits
 from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit, too_many_items
-from themis_server.gateway.batch import SLICE, ItemResult, WriteItem
+from themis_server.gateway.batch import ItemResult, WriteItem
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.pacer import Pacer
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 
@@ -80,9 +81,11 @@ class BatchHandlers:
         self._check_count(request.items)
         call.use_urns([item.urn for item in request.items])
         writes: list[WriteItem] = []
-        for start in range(0, len(request.items), SLICE):
-            writes += [self._put_item(item) for item in request.items[start : start + SLICE]]
-            await asyncio.sleep(0)
+        pacer = Pacer()
+        for item in request.items:
+            writes.append(self._put_item(item))
+            if pacer.is_due(item.doc):
+                await asyncio.sleep(0)
         return await self._write(call, WriteOp.PUT, writes, key)
 
     async def delete(self, call: Call) -> Response:

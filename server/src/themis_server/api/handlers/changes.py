@@ -145,14 +145,14 @@ def _change_filter(query: Mapping[str, QueryValue]) -> ChangeFilter:
     if unknown := types.difference(TYPES):
         detail = f"{min(unknown)[:64]!r} is not a type of change; the types are {', '.join(TYPES)}"
         raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="types", allowed=list(TYPES))
-    condition = _condition(str(query["filter"]).encode()) if "filter" in query else None
+    condition, is_slow = _condition(str(query["filter"]).encode()) if "filter" in query else (None, False)
     if condition is None and types == {"leave"}:
         detail = "changes of type leave occur only with a filter; give one, or choose other types"
         raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="types")
-    return ChangeFilter(types, normalized(str(query.get("key_prefix", ""))), condition)
+    return ChangeFilter(types, normalized(str(query.get("key_prefix", ""))), condition, is_slow)
 
 
-def _condition(text: bytes) -> Callable[[str, bytes], bool] | None:
+def _condition(text: bytes) -> tuple[Callable[[str, bytes], bool] | None, bool]:
     try:
         where = decode_body(_filter_decoder, text, strict=True)
         check_integers(text)
@@ -161,4 +161,5 @@ def _condition(text: bytes) -> Callable[[str, bytes], bool] | None:
     except ThemisServerError as error:
         detail = f"the filter is invalid: {error.detail}"
         raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="filter") from None
-    return (lambda key, document: matches({**orjson.loads(document), "_key": key})) if conditions else None
+    is_slow = document_filters.compares_containers(conditions)
+    return (lambda key, document: matches({**orjson.loads(document), "_key": key})) if conditions else None, is_slow

@@ -65,7 +65,8 @@ class ExportHandlers:
             query=request.query, params=request.params, namespace=request.namespace, options=options
         )
         target = _export_target(request, "export")
-        parsed = msgspec.structs.replace(self._parser.from_model(query, raw, None), principal=call.principal)
+        parse = partial(QueryRequestParser.from_model, request=query, raw=raw, token=None)
+        parsed = msgspec.structs.replace(await self._parser.run(call, raw, parse), principal=call.principal)
         call.use_for_query(parsed.namespace)
         export = await call.cancel_on_disconnect(self._exports.create(parsed, target))
         location = models.FileExport(query_id=export.query_id, **self._address(export))

@@ -57,7 +57,9 @@ class QueryHandlers:
         call.query()
         raw, token = await call.body(), call.header_list(session.HEADER)
         key = call.idempotency_key()
-        request = msgspec.structs.replace(self._parser.parse(raw, token), principal=call.principal, idempotency_key=key)
+        parse = partial(QueryRequestParser.parse, raw=raw, token=token)
+        request = await self._parser.run(call, raw, parse)
+        request = msgspec.structs.replace(request, principal=call.principal, idempotency_key=key)
         call.use_for_query(request.namespace)
         first = await self._local.run(request, partial(_await_worker, call, raw))
         head = f"{session.HEADER}: {first.session}\r\n" if first.session else ""
@@ -86,8 +88,9 @@ class QueryHandlers:
     async def explain(self, call: Call) -> Response:
         """Return the execution plan of a query."""
         call.query()
-        raw = await call.body()
-        request = self._parser.parse_uncached(raw, call.header_list(session.HEADER), explain=True)
+        raw, token = await call.body(), call.header_list(session.HEADER)
+        parse = partial(QueryRequestParser.parse_uncached, raw=raw, token=token, explain=True)
+        request = await self._parser.run(call, raw, parse)
         request = msgspec.structs.replace(request, principal=call.principal)
         call.use_for_query(request.namespace)
         with call.reserve_body(raw):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from functools import partial
 from typing import Any, Final
 
 import msgspec
@@ -24,13 +25,14 @@ from themis_server.gateway.foreign_keys.validation import ReferenceStatus
 from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.gateway.schemas import SchemaStatus
 from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
-from themis_server.metadata import schemas
+from themis_server.metadata import schema_calls, schemas
 from themis_server.metadata.foreign_key_changes import plan_schema
 from themis_server.metadata.schemas import Schema, SchemaRecord
 from themis_server.schema.generated import NOW, UUID
 from themis_server.schema.subschemas import InvalidSchema
 from themis_server.schema.validator import is_usable_by_0_3
 from themis_server.shard.schema_validation import FIRST_MAX
+from themis_server.worker.offload import LimitExceeded
 
 _encode: Final = msgspec.json.Encoder().encode
 _change: Final = msgspec.json.Decoder(models.CollectionSchemaChange)
@@ -80,9 +82,9 @@ class SchemaHandlers:
         call.query()
         namespace, name = call.path_values()
         raw = await call.body()
-        record = self._record(raw)
+        record, is_usable_by_all = await self._record(namespace, raw)
         self._gateway.require(Feature.SCHEMAS)
-        if not is_usable_by_0_3(record.schema or {}):
+        if not is_usable_by_all:
             self._gateway.require(Feature.SCHEMA_SYNTAX)
         if record.foreign_keys:
             self._gateway.require(Feature.FOREIGN_KEYS)
@@ -133,8 +135,8 @@ class SchemaHandlers:
         if collection is not None and collection.schema is not None and collection.schema.record.is_fenced:
             await self._gateway.references.activate([collection], collection.schema.revision)
 
-    def _record(self, raw: bytes) -> SchemaRecord:
-        """Parse and validate a schema change; raises invalid_body."""
+    async def _record(self, namespace: str, raw: bytes) -> tuple[SchemaRecord, bool]:
+        """Parse and validate a schema change, and tell whether release 0.3 can use it; raises invalid_body."""
         _reject_unsupported(raw)
         body = decode_body(_change, raw, strict=self._strict_json)
         check_integers(raw)
@@ -146,13 +148,21 @@ class SchemaHandlers:
             created_ms=self._clock.unix_ms(),
             asserts_formats=False,
         )
-        schema = Schema(record, 0)
+        keys = [] if body.foreign_keys is msgspec.UNSET else body.foreign_keys
+        # The schema is asked about one document for each field of a foreign key, with an object for each name.
+        probes = b"".join([b"{" * (field.count(".") + 1) + field.encode() for key in keys for field in key.fields])
         try:
-            schema.compile()
+            return await schema_calls.call(namespace, Schema(record, 0), probes or b"{}", partial(_compile, keys))
         except InvalidSchema as error:
             raise _invalid(str(error), error.pointer) from None
-        keys = () if body.foreign_keys is msgspec.UNSET else parse_foreign_keys(body.foreign_keys, schema)
-        return msgspec.structs.replace(record, foreign_keys=tuple(keys))
+        except LimitExceeded as error:
+            raise _invalid(f"compiling takes more than {error}; simplify the schema or its checks", "/schema") from None
+
+
+def _compile(keys: Sequence[models.ForeignKeyDefinition], schema: Schema) -> tuple[SchemaRecord, bool]:
+    schema.compile()
+    record = msgspec.structs.replace(schema.record, foreign_keys=tuple(parse_foreign_keys(keys, schema)))
+    return record, is_usable_by_0_3(record.schema or {})
 
 
 def _reject_unsupported(raw: bytes) -> None:

@@ -25,6 +25,7 @@ from themis_server.timeseries.json_output import as_json
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN, InvalidTime, Unit, parse_query_time
 
 _POINTS_MAX: Final = 100_000
+_INLINE_POINTS_MAX: Final = 20_000
 _FIELDS_MAX: Final = 1000
 _SLICE: Final = 500
 """Yield to the event loop after this many series."""
@@ -93,7 +94,10 @@ class TimeSeriesHandlers:
         for number, item in enumerate(series):
             if number % _SLICE == _SLICE - 1:
                 await asyncio.sleep(0)
-            found.append(_parse_series(item, number, body.unit))
+            if len(item.values) > _FIELDS_MAX or len(item.time) > _INLINE_POINTS_MAX:
+                found.append(await asyncio.to_thread(_parse_series, item, number, body.unit))
+            else:
+                found.append(_parse_series(item, number, body.unit))
         return found
 
     async def query(self, call: Call) -> Response:

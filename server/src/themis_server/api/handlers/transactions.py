@@ -19,9 +19,9 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.config import Limits
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.batch import SLICE
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
+from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.statemachine.command import WriteOp
 
@@ -58,10 +58,11 @@ class TransactionHandlers:
         deletes = {operation.op for operation in request.operations} - {"check"} == {"delete"}
         call.use_urns([operation.urn for operation in request.operations], deletes=deletes)
         items: list[TransactionItem] = []
+        pacer = Pacer()
         for index, operation in enumerate(request.operations):
             with _located(f"/operations/{index}"):
                 items.append(self._item(operation))
-            if index % SLICE == SLICE - 1:
+            if pacer.is_due(items[-1].document):
                 await asyncio.sleep(0)
         results, replayed, sources = await self._transactions.execute(
             self._context(principal=call.principal),

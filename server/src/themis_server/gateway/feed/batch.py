@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Callable
 from typing import Final, Literal, NamedTuple
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.gateway.feed import position as positions
 from themis_server.gateway.feed.position import Position
+from themis_server.gateway.pacer import Pacer
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.wire import FeedItem
 from themis_server.storage import values
@@ -37,6 +39,8 @@ class ChangeFilter(NamedTuple):
     key_prefix: str = ""
     condition: Callable[[str, bytes], bool] | None = None
     """Tests a key and its document."""
+    is_slow: bool = False
+    """Whether the test may take too long for the event loop."""
 
 
 class Batch(NamedTuple):
@@ -61,6 +65,7 @@ class BatchBuilder:
         self.room = limit
         self._wanted = wanted
         self._size = 0
+        self._pacer = Pacer()
 
     @property
     def is_full(self) -> bool:
@@ -71,7 +76,15 @@ class BatchBuilder:
         """Return the current position."""
         return positions.encode(Position.of(self.collection, self.cursors.values(), self.deletions, self.after))
 
-    def add(self, item: FeedItem) -> None:
+    async def _matches(self, key: str, document: bytes) -> bool:
+        condition = self._wanted.condition
+        if condition is None:
+            return True
+        if self._pacer.is_due(document):
+            await asyncio.sleep(0)
+        return await asyncio.to_thread(condition, key, document) if self._wanted.is_slow else condition(key, document)
+
+    async def add(self, item: FeedItem) -> None:
         """Add the change of an item, if it is wanted. The position must already be past it."""
         wanted, uuid = self._wanted, uuid_from_bytes(item.uuid)
         key = item.name or uuid
@@ -81,7 +94,7 @@ class BatchBuilder:
         document, version = None, item.version
         if item.stored is not None:
             kind, document, version = "put", values.document_of(item.stored), values.version_of(item.stored)
-            if wanted.condition is not None and not wanted.condition(key, document):
+            if not await self._matches(key, document):
                 if item.is_new:
                     return
                 kind, document = "leave", None  # the previous document is gone, and it may have matched

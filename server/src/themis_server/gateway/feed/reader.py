@@ -198,7 +198,7 @@ class FeedReader:
                 return
             builder.after = item.uuid
             if (item.uuid, item.version) not in later:
-                builder.add(item)
+                await builder.add(item)
         if len(taken) == len(listed):
             builder.after = end
 
@@ -243,9 +243,9 @@ class FeedReader:
             left[group] -= 1
             builder.cursors[group] = _cursor_before(result, left[group], item.version)
             if not item.has_moved:
-                builder.add(item)
+                await builder.add(item)
             elif (stored := moved[item.uuid]) is not None and values.version_of(stored) <= item.version:
-                builder.add(replace(item, name=values.name_of(stored), stored=stored))
+                await builder.add(replace(item, name=values.name_of(stored), stored=stored))
             else:
                 superseded = True  # perhaps by a write after the read of its shard
         return set(places) if superseded else {one.end.group for one in results if one.more or left[one.end.group]}

@@ -179,8 +179,10 @@ class _Enforcement:
                 current = stored if change is None else values.pack(0, change.after or b"")
                 write = Write(WriteOp.PATCH, key.child, child.entity_key[4:], patch)
                 try:
-                    validate_patch(collection, write, current, self._document_bytes_max)
+                    await validate_patch(collection, write, current, self._document_bytes_max)
                 except ThemisServerError as error:
+                    if error.code == ErrorCode.NOT_READY:
+                        raise
                     transaction.reject(child.parent.origin, _undeletable(key, child, error))
                 else:
                     valid.append(child)

@@ -241,7 +241,9 @@ class _Replay:
 
     async def _apply(self, entity_key: bytes, write: EntityWrite, origin: int) -> None:
         commands = self._commands
-        failure = self.states[entity_key].apply(write, origin, commands.now_ms(), commands.limits.document_bytes_max)
+        failure = await self.states[entity_key].apply(
+            write, origin, commands.now_ms(), commands.limits.document_bytes_max
+        )
         if failure is not None:
             self._failure = origin, failure
         await self._index(entity_key, is_replaced=write.op == WriteOp.PUT)

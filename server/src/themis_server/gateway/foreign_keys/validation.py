@@ -24,6 +24,7 @@ from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.service import TransactionService
 from themis_server.gateway.unique.aliases import AliasFinder, is_within
 from themis_server.gateway.unique.claims import IndexClaims, holder_of
+from themis_server.metadata import schema_calls
 from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.metadata.foreign_keys import ForeignKey, InvalidReference, Reference
 from themis_server.observability.confidential import describe_error
@@ -188,7 +189,7 @@ class ReferenceValidator:
         ((page, _),) = await self._shards.pages([request], STRONG)
         for (uuid, stored), violated in (await self._violations(child, keys, page.pairs)).items():
             scan.violated |= violated
-            if keys[0].graph or _conforms(child, uuid, stored):  # else the schema's own scan counts it
+            if keys[0].graph or await _conforms(child, uuid, stored):  # else the schema's own scan counts it
                 scan.violations += 1
                 scan.first += [uuid][: FIRST_MAX - len(scan.first)]
         if page.more:
@@ -269,6 +270,8 @@ def _parents(keys: Iterable[ForeignKey]) -> list[int]:
     return sorted({parent for key in keys for parent in key.parents.values()})
 
 
-def _conforms(collection: Collection, uuid: bytes, stored: bytes) -> bool:
+async def _conforms(collection: Collection, uuid: bytes, stored: bytes) -> bool:
     schema = collection.schema
-    return schema is None or not schema.violations(orjson.loads(values.document_of(stored)), uuid_from_bytes(uuid))
+    return schema is None or await schema_calls.conforms(
+        collection.namespace, schema, values.document_of(stored), uuid_from_bytes(uuid)
+    )

@@ -14,6 +14,7 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.rerouting import repeat_after_moves
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
@@ -99,11 +100,14 @@ class PointReader:
         wanted = {name: {value} if isinstance(value, str) else set(value) for name, value in tags.items()}
         series: dict[bytes, Mapping[str, Any]] = {}
         after: bytes | None = None
+        pacer = Pacer()
         while True:
             page = await self._scanner.page(handle, after, _PAGE)
             for uuid, stored in page.entities:
+                if pacer.is_due(stored):
+                    await asyncio.sleep(0)
                 document = orjson.loads(values.document_of(stored))
-                if all([_has(document.get(name), allowed) for name, allowed in wanted.items()]):
+                if all(_has(document.get(name), allowed) for name, allowed in wanted.items()):
                     series[uuid] = document
             if len(series) > SERIES_MAX:
                 raise ThemisServerError(

@@ -37,6 +37,7 @@ _SHARE_BYTES: Final = 200
 """The approximate size of a cached sample route, without its tags."""
 _SLICE: Final = 500
 """Series between yields to the event loop."""
+_INLINE_COLUMNS_MAX: Final = 2000
 _NUMBER_BYTES: Final = 8
 _tags: Final = msgspec.json.Decoder(dict[str, str]).decode
 
@@ -84,6 +85,7 @@ class _Payload(NamedTuple):
 
     series: Mapping[bytes, _CachedSeries]
     rows: Callable[[], list[tuple[int, bytes]]]
+    column_count: int
 
 
 class _PayloadBuilder:
@@ -205,7 +207,13 @@ class PointWriter:
                 part.size_bytes += size
                 part.series[cached.uuid] = cached
                 part.gathered.add(cached.uuid, piece)
-        return [{shard: _Payload(part.series, part.gathered.rows) for shard, part in wave.items()} for wave in waves]
+        return [
+            {
+                shard: _Payload(part.series, part.gathered.rows, part.gathered.column_count())
+                for shard, part in wave.items()
+            }
+            for wave in waves
+        ]
 
     def _partition_samples(self, collection: Collection, series: SamplesInput) -> dict[str, _Payload]:
         """Partition samples by shard; they always fit into one command each."""
@@ -216,8 +224,9 @@ class PointWriter:
                 self._shares, self._shares_bytes = {}, 0
             shares = self._shares[key] = self._route_samples(collection, series.tags)
             self._shares_bytes += len(key[2]) + _SHARE_BYTES * len(series.tags)
+        column_count = series.samples.column_count()
         return {
-            shard_id: _Payload(cached, partial(series.samples.rows, cached, owners, places))
+            shard_id: _Payload(cached, partial(series.samples.rows, cached, owners, places), column_count)
             for shard_id, (cached, owners, places) in shares.items()
         }
 
@@ -262,7 +271,12 @@ class PointWriter:
         self, collection: Collection, wave: Mapping[str, _Payload], table_epoch: int, provenance: Provenance
     ) -> ThemisServerError | None:
         """Write to shards concurrently; return why to retry, if at all. Appending is idempotent."""
-        commands = [(shard_id, _command(collection, part, table_epoch)) for shard_id, part in wave.items()]
+
+        def encode() -> list[tuple[str, Mutate]]:
+            return [(shard_id, _command(collection, part, table_epoch)) for shard_id, part in wave.items()]
+
+        is_large = sum([part.column_count for part in wave.values()]) > _INLINE_COLUMNS_MAX
+        commands = await asyncio.to_thread(encode) if is_large else encode()
         rejection: ThemisServerError | None = None
         failure: ThemisServerError | None = None
         for shard_id, result in zip(wave, await self._writes.propose(commands), strict=True):

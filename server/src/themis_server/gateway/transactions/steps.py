@@ -36,7 +36,7 @@ class EntityState:
         """Its `_id`."""
         return f"{self.handle.collection.name}/{self.name or uuid_from_bytes(self.uuid)}"
 
-    def apply(self, step: EntityWrite, origin: int, now_ms: int, bytes_max: int) -> ItemFailure | None:
+    async def apply(self, step: EntityWrite, origin: int, now_ms: int, bytes_max: int) -> ItemFailure | None:
         """Apply a step, or return why that is impossible. Its precondition refers to the committed version."""
         write = Write(step.op, self.handle.collection.id, self.uuid, step.document, step.expect, name=step.name)
         if not write.accepts(self.version):
@@ -50,11 +50,13 @@ class EntityState:
             self.document = None
             return None
         try:
-            write = self._with_defaults(write, now_ms, bytes_max, enforce=True)
+            write = await self._with_defaults(write, now_ms, bytes_max, enforce=True)
         except ThemisServerError as error:
+            if error.code == ErrorCode.NOT_READY:
+                raise
             if error.code != ErrorCode.SCHEMA_VIOLATION:
                 return error
-            write, self.violation = self._with_defaults(write, now_ms, bytes_max, enforce=False), error
+            write, self.violation = await self._with_defaults(write, now_ms, bytes_max, enforce=False), error
         self.name, document = write.name or self.name, with_normalized_ends(write).document
         self.document = document if step.op == WriteOp.PUT else patch.merge(self.document or b"", document)
         return Outcome(Status.DOCUMENT_TOO_LARGE, self.version) if len(self.document) > bytes_max else None
@@ -67,11 +69,11 @@ class EntityState:
             return Item(self.handle, EntityWrite(WriteOp.DELETE, self.uuid))
         return Item(self.handle, EntityWrite(WriteOp.PUT, self.uuid, self.document, None, self.name))
 
-    def _with_defaults(self, write: Write, now_ms: int, bytes_max: int, *, enforce: bool) -> Write:
+    async def _with_defaults(self, write: Write, now_ms: int, bytes_max: int, *, enforce: bool) -> Write:
         if write.op == WriteOp.PUT:
-            return validate_put(self.handle.collection, write, now_ms, bytes_max, enforce=enforce)
+            return await validate_put(self.handle.collection, write, now_ms, bytes_max, enforce=enforce)
         stored = values.pack(self.version, self.document or b"", self.name)
-        return validate_patch(self.handle.collection, write, stored, bytes_max, enforce=enforce)[0]
+        return (await validate_patch(self.handle.collection, write, stored, bytes_max, enforce=enforce))[0]
 
     def _patched_after_delete(self) -> ThemisServerError:
         return ThemisServerError(

@@ -228,24 +228,26 @@ class Transaction:
             if count % _YIELD_EVERY == 0:
                 await asyncio.sleep(0)
             try:
-                self._buffer(
+                await self._buffer(
                     item, origin, is_read=needed, is_valid=is_evaluated, is_covered=item.handle.collection.id in covered
                 )
             except ThemisServerError as error:
+                if error.code == ErrorCode.NOT_READY:  # it says nothing about the item
+                    raise
                 self.reject(origin, error)
         if len(self._documents) > WRITES_MAX:
             raise too_large(f"has {len(self._documents)} writes", WRITES_MAX)
         if (size := sum(self._documents.values())) > self._limits.atomic_bytes_max:
             raise too_large(f"writes {size} bytes", self._limits.atomic_bytes_max)
 
-    def _buffer(self, item: Item, origin: int, *, is_read: bool, is_valid: bool, is_covered: bool) -> None:
+    async def _buffer(self, item: Item, origin: int, *, is_read: bool, is_valid: bool, is_covered: bool) -> None:
         collection, (op, uuid, document, expect, name), key = item.handle.collection, item.write, item.entity_key
         write = Write(op, collection.id, uuid, document, expect, collection.record.options.change_feed, name)
         now_ms, bytes_max = self.commands.now_ms(), self._limits.document_bytes_max
         if not is_valid:
-            write = validate_put(collection, write, now_ms, bytes_max, is_update=key in self.updates)
+            write = await validate_put(collection, write, now_ms, bytes_max, is_update=key in self.updates)
         if is_read:
-            conditional = self._conditional(collection, write)
+            conditional = await self._conditional(collection, write)
             if isinstance(conditional, Outcome):
                 self.reject(origin, conditional)
                 return
@@ -262,7 +264,7 @@ class Transaction:
             after = None if op == WriteOp.DELETE else write.document
             self.changes[key] = RowChange(collection, uuid, name, before, after, origin)
 
-    def _conditional(self, collection: Collection, write: Write) -> Write | Outcome:
+    async def _conditional(self, collection: Collection, write: Write) -> Write | Outcome:
         """Evaluate a write against what was read. Return it conditional on that version, or its failure."""
         stored, buffered = self._stored[write.entity_key], self.writes.get(write.entity_key)
         version = 0 if stored is None else values.version_of(stored)
@@ -274,7 +276,7 @@ class Transaction:
             stored = None if buffered.op == WriteOp.DELETE else values.pack(version, buffered.document)
         if stored is None:
             return Outcome(Status.NOT_FOUND, 0)
-        write, _ = validate_patch(collection, write, stored, self._limits.document_bytes_max)
+        write, _ = await validate_patch(collection, write, stored, self._limits.document_bytes_max)
         merged = patch.merge(values.document_of(stored), write.document)
         if len(merged) > self._limits.document_bytes_max:
             return Outcome(Status.DOCUMENT_TOO_LARGE, version)
