@@ -82,6 +82,14 @@ def _console_browser() -> list[Check]:
     return [Check("pages", command, tree.ROOT, ((report.parent, report.name),), environment, absent=_no_browser())]
 
 
+def _jackson(version: str) -> Check:
+    """Run the classes that `verify` has built with another Jackson, in the tests that need no node."""
+    tests = "-Dtest=*Test,!*LiveTest,!LocalNodeTest,!HttpTransportTest"
+    options = (f"-Djackson.version={version}", f"-Dsurefire.reportNameSuffix={version}", "-DfailIfNoTests", tests)
+    reports = tree.JAVA / "target" / "surefire-reports", f"TEST-*-{version}.xml"
+    return Check(f"jackson-{version}", (*sdks.MAVEN, "surefire:test", *options), tree.JAVA, (reports,))
+
+
 def _java() -> list[Check]:
     tests = tree.JAVA / "target" / "surefire-reports"
     package = _REPORTS / "java-package.xml"
@@ -89,6 +97,7 @@ def _java() -> list[Check]:
     pytest = (str(tree.PYTHON), "-m", "pytest", "--quiet", f"--junitxml={package}", "clients/java/tests")
     return [
         Check("verify", (*sdks.MAVEN, "verify"), tree.JAVA, ((tests, "TEST-*.xml"),)),
+        *map(_jackson, ("2.13.3", "2.18.1", "2.23.0")),  # of Spring Boot 2.7.0 and 3.4.0, and the newest
         Check("package", (*pytest, "--deselect", JAVA_SAMPLES), tree.ROOT, ((package.parent, package.name),)),
     ]
 

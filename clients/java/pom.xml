@@ -195,6 +195,9 @@
           <trimStackTrace>false</trimStackTrace>
           <!-- OpenTelemetry's SDK for tests has no modules; the package test runs the module as one. -->
           <useModulePath>false</useModulePath>
+          <systemPropertyVariables>
+            <jackson.version>${jackson.version}</jackson.version>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
@@ -37,6 +38,7 @@ class DocumentsTest {
 
   private record Person(String fullName, int age) {}
 
+  private static final int JACKSON_MINOR = new ObjectMapper().version().getMinorVersion();
   private static final String UUID_TEXT = UUID.randomUUID().toString();
 
   private static FakeTransport answering(String json) {
@@ -172,8 +174,29 @@ class DocumentsTest {
   @Test
   void deepDocumentsPassAndBottomlessOnesAreAnError() {
     assertEquals(1, read("{\"a\":".repeat(500) + "1" + "}".repeat(500)).size());
+    assumeTrue(JACKSON_MINOR >= 15, "earlier versions read a tree of any depth");
     assertThrows(
         TransportException.class, () -> read("{\"a\":".repeat(5000) + "1" + "}".repeat(5000)));
+  }
+
+  @Test
+  void everyCharacterIsWrittenAsUtf8AndReadBack() {
+    for (int start = 0x80; start < 0x21000; start += 5000) {
+      StringBuilder text = new StringBuilder("x".repeat(start % 3));
+      for (int point = start; point < start + 5000; point++) {
+        text.appendCodePoint(Character.getType(point) == Character.SURROGATE ? ' ' : point);
+      }
+      String json = written(Map.of(text.toString(), text.toString()));
+      assertEquals("{\"" + text + "\":\"" + text + "\"}", json);
+      assertEquals(text.toString(), read(json).get(text.toString()).textValue());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"你好，世界", "I ❤️ it", "\\uD83D\\uDE00", "\\😀\\", "\uD83Dx", "\uDE00\uD83D😀"})
+  void whatResemblesASurrogatePairIsKept(String text) {
+    assertEquals(text, read(written(Map.of("a", text))).get("a").textValue());
   }
 
   @Test
@@ -195,6 +218,7 @@ class DocumentsTest {
 
   @Test
   void objectsGoThroughTheUsersMapper() {
+    assumeTrue(JACKSON_MINOR >= 15, "earlier versions cannot read records with a naming strategy");
     ObjectMapper mapper =
         JsonMapper.builder().propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE).build();
     FakeTransport transport =

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -59,11 +58,7 @@ class LocalNodeTest {
       assertEquals(3000, users.count());
       assertEquals(17, users.get("user-17").orElseThrow().get("n").intValue());
       users.put("user-17", users.stream().filter(u -> u.get("n").intValue() == 17).toList().get(0));
-      assertEquals(
-          List.of("n"),
-          List.copyOf(users.get("user-17").orElseThrow().properties()).stream()
-              .map(Map.Entry::getKey)
-              .toList());
+      assertEquals("{\"n\":17}", users.get("user-17").orElseThrow().toString());
       // All that a query answers can be written elsewhere.
       CollectionHandle copies = db.collection("copies");
       try (var rows = db.stream("FOR u IN users FILTER u.n < 5 RETURN u")) {

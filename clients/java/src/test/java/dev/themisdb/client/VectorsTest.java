@@ -123,8 +123,8 @@ class VectorsTest {
           JsonNode expected = vector.get("expect");
           ObjectNode found = ring(vector);
           expected
-              .properties()
-              .forEach(member -> assertEquals(member.getValue(), found.get(member.getKey())));
+              .fieldNames()
+              .forEachRemaining(name -> assertEquals(expected.get(name), found.get(name)));
         });
   }
 

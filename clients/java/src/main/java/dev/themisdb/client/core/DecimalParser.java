@@ -1,6 +1,7 @@
 package dev.themisdb.client.core;
 
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -19,12 +20,31 @@ final class DecimalParser extends JsonParserDelegate {
     super(delegate);
   }
 
+  // Jackson asks this from 2.17 on, and getNumberType before.
   @Override
   public NumberTypeFP getNumberTypeFP() throws IOException {
+    return fitsDouble() ? NumberTypeFP.DOUBLE64 : NumberTypeFP.BIG_DECIMAL;
+  }
+
+  @Override
+  public NumberType getNumberType() throws IOException {
+    if (!hasToken(JsonToken.VALUE_NUMBER_FLOAT)) {
+      return super.getNumberType();
+    }
+    return fitsDouble() ? NumberType.DOUBLE : NumberType.BIG_DECIMAL;
+  }
+
+  // Some versions derive the decimal from the double, once that has been asked for.
+  @Override
+  public BigDecimal getDecimalValue() throws IOException {
+    return hasToken(JsonToken.VALUE_NUMBER_FLOAT)
+        ? new BigDecimal(getText())
+        : super.getDecimalValue();
+  }
+
+  private boolean fitsDouble() throws IOException {
     double value = getDoubleValue();
-    return isShort(Math.abs(value)) || isExact(getText(), value)
-        ? NumberTypeFP.DOUBLE64
-        : NumberTypeFP.BIG_DECIMAL;
+    return isShort(Math.abs(value)) || isExact(getText(), value);
   }
 
   /** Whether it is certainly exact: this is so of most numbers, and soon found. */

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -14,10 +13,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
@@ -40,6 +39,7 @@ import java.time.ZonedDateTime;
 import java.time.temporal.Temporal;
 import java.util.Date;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +47,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Jackson does the work; what it lets pass silently is refused here: NaN and infinities, which
  * it would write as texts, and documents that are no objects. Numbers keep all their digits.
+ *
+ * <p>The application chooses the version of Jackson, so only what 2.13 has may be used.
  */
 public final class Json {
 
@@ -57,13 +59,11 @@ public final class Json {
           .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
           .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
           .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
-          .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+          .nodeFactory(new JsonNodeFactory(/* bigDecimalExact= */ true))
           .build();
   private static final ObjectReader READER = EXACT.reader();
 
-  // By default characters beyond U+FFFF are written as two escapes: twelve bytes instead of four.
-  private static final JsonFactory GENERATORS =
-      JsonFactory.builder().enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8).build();
+  private static final JsonFactory GENERATORS = new JsonFactory();
 
   // Written as texts (ISO 8601), as the other SDKs do. Not by Jackson's switch for that: it would
   // change how java.util.Date is stored, too.
@@ -163,6 +163,12 @@ public final class Json {
     return EXACT.createObjectNode();
   }
 
+  /** The members of an object. */
+  @SuppressWarnings("deprecation") // its successor needs Jackson 2.15
+  static Iterable<Map.Entry<String, JsonNode>> members(JsonNode object) {
+    return object::fields;
+  }
+
   /** A value of a request of the API: a text, a number, a list, ... */
   static JsonNode tree(Object value) {
     return EXACT.valueToTree(moment(value));
@@ -256,7 +262,7 @@ public final class Json {
         JsonGenerator out = generator(bytes)) {
       mapper.writeValue(out, document);
       out.flush();
-      return bytes.toByteArray();
+      return SurrogatePairs.unescape(bytes.toByteArray());
     } catch (JsonProcessingException e) {
       String why = e.getOriginalMessage();
       throw new EncodingException("the document cannot be encoded: " + why, e);

@@ -11,7 +11,7 @@ final class MergePatch {
 
   /** Merges the patch into the document, and returns that. */
   static ObjectNode apply(ObjectNode document, ObjectNode patch) {
-    for (Map.Entry<String, JsonNode> member : patch.properties()) {
+    for (Map.Entry<String, JsonNode> member : Json.members(patch)) {
       String name = member.getKey();
       if (member.getValue().isNull()) {
         document.remove(name);
@@ -30,7 +30,7 @@ final class MergePatch {
    * a member to null and then to an object replaces it with that object, which no single patch can.
    */
   static boolean compose(ObjectNode first, ObjectNode second) {
-    for (Map.Entry<String, JsonNode> member : second.properties()) {
+    for (Map.Entry<String, JsonNode> member : Json.members(second)) {
       JsonNode earlier = first.get(member.getKey());
       if (earlier == null || !(member.getValue() instanceof ObjectNode changes)) {
         first.set(member.getKey(), member.getValue());
