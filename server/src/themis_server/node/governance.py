@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping
+from contextlib import suppress
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from themis_server.admin.audit.cluster import ClusterAudit
 from themis_server.admin.audit.recorder import Recorder
@@ -25,6 +26,7 @@ from themis_server.shard.point_sizes import PointSizes
 if TYPE_CHECKING:
     from themis_server.node.services import Components
 
+_SCOPES_WAIT_S: Final = 2.0
 _log = get_logger(__name__).limited()
 
 
@@ -38,6 +40,8 @@ class Governance:
     handlers: tuple[QuotaHandlers, AuditHandlers]
     methods: Mapping[str, Handler]
     jobs: Mapping[str, Callable[[], Awaitable[None]]]
+    wait_for_scopes: Callable[[], Awaitable[None]]
+    """Waits until stale scopes are revoked; only briefly, since a node also starts without the metadata."""
 
 
 def build_governance(components: Components, gateway: Gateway, changes: CatalogChanges) -> Governance:
@@ -49,6 +53,12 @@ def build_governance(components: Components, gateway: Gateway, changes: CatalogC
     directory, keys = config.node.data_path / "audit", components.keyring.keys if components.keyring else None
     recorder = Recorder(directory, config.audit.log_bytes_max, clock, components.instruments, keys)
     audit = ClusterAudit(config.node.id, recorder, components.topology, calls)
+    revoked = asyncio.Event()
+
+    async def wait_for_scopes() -> None:
+        if any([token.scope.namespaces for token in gateway.access.records.tokens.values()]):
+            with suppress(TimeoutError):
+                await asyncio.wait_for(revoked.wait(), _SCOPES_WAIT_S)
 
     async def revoke_scopes_once() -> None:
         try:
@@ -56,6 +66,7 @@ def build_governance(components: Components, gateway: Gateway, changes: CatalogC
         except ThemisServerError as error:
             _log.warning("access.scopes.unchecked", why=str(error))
         else:
+            revoked.set()
             await asyncio.Event().wait()  # a job that returns is run again
 
     return Governance(
@@ -65,4 +76,5 @@ def build_governance(components: Components, gateway: Gateway, changes: CatalogC
         (QuotaHandlers(gateway, changes, usage, strict_json=config.limits.strict_json), AuditHandlers(gateway, audit)),
         usage.handlers() | audit.handlers(),
         {"audit": recorder.run, "stale-scopes": revoke_scopes_once},
+        wait_for_scopes,
     )

@@ -139,6 +139,7 @@ class Node:
             self._edge = self._serve()
             await self._first_start.secure(self._catalog, self._admin, is_alone=len(self._view.current.nodes) == 1)
             self._spawn("admin-reset", run_forever("admin-reset", self._admin.run))
+            await self._wait_for_scopes()
             tls = client_tls(self.config.http, self._stores.keys)
             try:
                 self._edge.listen(listener, tls, connections_max=self._budget.connections)
@@ -455,7 +456,7 @@ class Node:
             )
         )
         self._operations: ClusterOperations = services.operations
-        self._end_work = services.stop_work
+        self._end_work, self._wait_for_scopes = services.stop_work, services.wait_for_scopes
         self._admin = AdminReset(self.config.node.data_path, self._stores.keys, services.access.users, self._catalog)
         if self._port is not None:
             self._port.handlers |= services.methods

@@ -159,6 +159,7 @@ class Services:
     snapshots: Snapshots
     jobs: Mapping[str, Callable[[], Awaitable[None]]]
     """Background jobs that run as long as the node, by name."""
+    wait_for_scopes: Callable[[], Awaitable[None]]
     expiry: ExpiryWriter
     access: AccessServices
 
@@ -370,6 +371,7 @@ def build_services(components: Components) -> Services:
         [columns, data.search_indexes],
         gateway.snapshots,
         jobs,
+        governance.wait_for_scopes,
         expiry,
         access,
     )
