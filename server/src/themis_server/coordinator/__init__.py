@@ -13,7 +13,6 @@ was lost; bind parameter values are never shown or logged. Must not know: HTTP, 
                            with `inline_reader` and `inline_vectors`
     result_cache           results that are valid while their collections are unchanged
     data_service           serves a worker's data requests; `query_writer` its writes, `locks` its exclusive locks
-    constraint_inspector   tells a worker what unique indexes and foreign keys require of its writes
     fragments              the parts of a distributed query that run next to the data
     cluster_queries        cursors, fragments, listing and stopping across nodes
     generated_queries      server-written AQL, for `graph_search` and `vector_search`

@@ -11,7 +11,6 @@ from typing import Any, Final
 import msgspec
 
 from themis_server.cache.entities import EntityCache
-from themis_server.coordinator.constraint_inspector import ConstraintInspector
 from themis_server.coordinator.fragments import FragmentRunner, Fragments, shards_by_node
 from themis_server.coordinator.locks import HeldLocks, LockManager
 from themis_server.coordinator.query_transaction import QueryTransaction
@@ -31,6 +30,7 @@ from themis_server.gateway.snapshots.manager import Lease
 from themis_server.metadata import releases
 from themis_server.metadata.catalog_records import NamespaceId
 from themis_server.observability.log import get_logger
+from themis_server.query.constraints import Child, Constraints, Requirements
 from themis_server.query.store import Collection, CommitResult, CommitStatus, FragmentRows, Graph
 from themis_server.storage.engine import EngineError
 from themis_server.timeseries.json_output import as_json
@@ -86,7 +86,9 @@ _FRAGMENTS_SINCE: Final = "0.3"
 """The release from which nodes run fragments safely and serve index lookups."""
 _INDEX_ENTRIES_MAX: Final = 2000
 """This many index entries of a shard take the event loop about a millisecond."""
-_WRITES: Final = frozenset({WriteChanges, Commit, ApplySchema, Lock, LockDocuments, ExtendTimeLimit, FindChildren})
+_WRITES: Final = frozenset(
+    {WriteChanges, Commit, ApplySchema, Lock, LockDocuments, ExtendTimeLimit, FindConstraints, FindChildren}
+)
 """Requests that write or lock, which only a writer's query may make."""
 _ABSENT: Final = (ErrorCode.COLLECTION_NOT_FOUND, ErrorCode.NAMESPACE_NOT_FOUND)
 _log = get_logger(__name__).limited()
@@ -163,7 +165,7 @@ class QueryDataService:
         self.transaction = QueryTransaction(services.gateway, services.writer, reads.context, request.idempotency_key)
         self._held: HeldLocks | None = None
         self._is_closed = False
-        inspector = ConstraintInspector(services.gateway, services.writer, reads.context)
+        self._children: AsyncIterator[list[Child]] | None = None
         self._handlers: Mapping[type[Request], Callable[[Any], Awaitable[object]]] = {
             FindCollection: self._find,
             ListCollections: self._list,
@@ -191,9 +193,9 @@ class QueryDataService:
             ApplySchema: self.transaction.apply_schema,
             LockDocuments: self.transaction.lock,
             ExtendTimeLimit: self._extend_time_limit,
-            FindConstraints: inspector.constraints,
-            FindRequirements: inspector.requirements,
-            FindChildren: inspector.children,
+            FindConstraints: self._find_constraints,
+            FindRequirements: self._find_requirements,
+            FindChildren: self._find_children,
             Gather: self._gather,
             ReserveSpill: self._reserve_spill,
         }
@@ -415,6 +417,18 @@ class QueryDataService:
     async def _unlock(self, _: Unlock) -> None:
         if self._held is not None:
             self._held.release()
+
+    async def _find_constraints(self, request: FindConstraints) -> list[Constraints]:
+        return await self._services.gateway.constraint_inspector.constraints([one.id for one in request.collections])
+
+    async def _find_requirements(self, request: FindRequirements) -> list[Requirements]:
+        handle = await self._services.writer.resolve(self.reads.context, request.collection)
+        return await self._services.gateway.constraint_inspector.requirements(handle, request.changes)
+
+    async def _find_children(self, request: FindChildren) -> list[Child] | None:
+        if request.parents or self._children is None:
+            self._children = self._services.gateway.constraint_inspector.children(request.parents, request.written)
+        return await anext(self._children, None)
 
     async def writes_finished(self) -> None:
         """Wait for a write that is under way. A closed query begins no other, so `written` is then final."""

@@ -16,6 +16,7 @@ again only if it is idempotent. Must not know: HTTP, query plans.
     transactions/                       two-phase commit, and the enforcement of constraints
     foreign_keys/                       references between documents: checks, cascades, validation
     unique/                             unique indexes
+    constraint_inspector                predicts what constraints require of the writes of a large query
     series/                             time series
     snapshots/                          one state of all shards, for snapshot reads and backups
     feed/                               the change feed

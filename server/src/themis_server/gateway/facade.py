@@ -10,6 +10,7 @@ from themis_server.gateway.batch import Batches
 from themis_server.gateway.batch_writes import BatchWriter
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.commands import CommandBuilder, WriteLimits
+from themis_server.gateway.constraint_inspector import ConstraintInspector
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.entities import Entities
 from themis_server.gateway.features import Feature
@@ -49,7 +50,7 @@ class Gateway:
         response_bytes_max: int,
         request_timeout_s: float,
     ) -> None:
-        self.shards = shards
+        self._shards = shards
         self._now_s = clock.monotonic_s
         self._request_timeout_s = request_timeout_s
         self.catalog_sync = catalog_sync
@@ -68,6 +69,7 @@ class Gateway:
         self.transaction_recovery = TransactionRecovery(shards, service.driver, clock)
         self.writes = WritePath(resolver, router, shards, commands, service, quotas, clock)
         self.entities = Entities(resolver, router, shards, self.writes)
+        self.constraint_inspector = ConstraintInspector(catalog_sync, router, shards, service)
         self.records = Records(router, self.writes)
         writer = BatchWriter(resolver, router, self.writes, service, self.records)
         self.batches = Batches(resolver, router, shards, writer, clock, response_bytes_max=response_bytes_max)
@@ -108,7 +110,7 @@ class Gateway:
             raise not_ready(f"this node does not have the token table of epoch {table_epoch}")
         consistency = session.for_table(consistency, shard_map.epoch)
         context = RequestContext(consistency, principal=principal)
-        return ReadSession(context, self.resolver, self.router, self.shards, self.scanner, shard_map)
+        return ReadSession(context, self.resolver, self.router, self._shards, self.scanner, shard_map)
 
     def require(self, feature: Feature) -> None:
         """Raise not_ready unless every node's release has a feature."""

@@ -360,6 +360,14 @@ async def test_ignore_errors_settles_a_chain_of_violations_in_few_evaluations(te
         assert requests["Refresh"] <= 4
 
 
+async def test_a_unique_reference_is_released_before_it_is_taken_in_another_spelling():
+    async with database() as db:
+        await db.define("jobs", foreign_key("n", "seats"))
+        await db.query("FOR n IN 1..15 INSERT {_key: TO_STRING(n)} INTO seats")
+        await db.query("FOR j IN jobs UPDATE j WITH {n: TO_STRING(j.n + 1)} IN jobs", writes_max=2)
+        assert {job["n"] for job in (await db.rows("jobs")).values()} == set(map(str, range(2, 16)))
+
+
 # Defaults and new collections
 
 

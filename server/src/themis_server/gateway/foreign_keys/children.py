@@ -40,7 +40,12 @@ class _Cursor(NamedTuple):
 
     parent: bytes
     entry: bytes
-    after: bytes = b""
+    span: Span
+
+
+def _cursor(parent: bytes, values: Sequence[Any]) -> _Cursor:
+    entry = b"".join(map(encode_sortable, values))
+    return _Cursor(parent, entry, Span(entry, after_prefix(entry)))
 
 
 async def candidates(
@@ -54,7 +59,7 @@ async def candidates(
         IndexNotReady, ThemisServerError: some shards cannot tell.
     """
     cursors = [
-        _Cursor(parent, b"".join(map(encode_sortable, values)))
+        _cursor(parent, values)
         for parent, change in parents.items()
         for values in product(*key.spellings(parent, change.name, change.before or b""))
     ]
@@ -67,11 +72,12 @@ async def candidates(
         for (_, queue, taken), (result, _) in zip(requests, await shards.index_lookup(parts, STRONG), strict=True):
             if result.by_span is None:
                 raise IndexNotReady(key)
-            for cursor, uuids in zip(taken, result.by_span, strict=True):
+            for cursor, uuids in compress(zip(taken, result.by_span, strict=True), result.by_span):
                 starts = range(0, len(uuids), _UUID_BYTES)
                 found += [(cursor.parent, prefix + uuids[at : at + _UUID_BYTES]) for at in starts]
                 if len(starts) == count:
-                    queue.append(cursor._replace(after=uuids[-_UUID_BYTES:] + b"\0"))
+                    rest = Span(cursor.entry + uuids[-_UUID_BYTES:] + b"\0", cursor.span.end)
+                    queue.append(cursor._replace(span=rest))
         count *= 2
         while found:
             step = [found.popleft() for _ in range(min(size, len(found)))]
@@ -87,7 +93,7 @@ async def spellings_in_use(
     used = set[tuple[Any, ...]]()
     for start in range(0, len(spellings), _SPANS_MAX):
         wanted = spellings[start : start + _SPANS_MAX]
-        cursors = [_Cursor(b"", b"".join(map(encode_sortable, values))) for values in wanted]
+        cursors = [_cursor(b"", values) for values in wanted]
         parts = [(place, _part(place, key, cursors, 1)) for place in shards.routing.placements()]
         for result, _ in await shards.index_lookup(parts, STRONG):
             used.update(wanted if result.by_span is None else compress(wanted, result.by_span))
@@ -103,5 +109,5 @@ def _take(queue: deque[_Cursor], skipped: Container[bytes]) -> list[_Cursor]:
 
 
 def _part(place: Placement, key: ForeignKey, cursors: list[_Cursor], count: int) -> LookupPart:
-    spans = tuple([Span(cursor.entry + cursor.after, after_prefix(cursor.entry)) for cursor in cursors])
+    spans = tuple([cursor.span for cursor in cursors])
     return LookupPart(place.group, 0, key.child, key.index, spans, count, by_span=True)

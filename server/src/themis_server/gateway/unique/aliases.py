@@ -59,6 +59,11 @@ class AliasFinder:
         """Return the aliases of claims, without locking them."""
         return await self._aliases(list((await self._groups(claimed)).values()), read)
 
+    def canonical(self, claim: bytes, value: Value) -> bytes:
+        """Return what a claim has in common with its aliases, and with no other claim."""
+        keys = self._catalog.foreign_keys.by_child.get(value.claims.collection.id)
+        return _canonical(value, references) if keys and (references := dict(_references(keys, value))) else claim
+
     async def _groups(self, claimed: Mapping[bytes, Value]) -> dict[bytes, _Group]:
         """Group claims by the claim of their canonical spelling."""
         groups: dict[bytes, _Group] = {}
@@ -67,8 +72,7 @@ class AliasFinder:
             if count % _YIELD_EVERY == 0:
                 await asyncio.sleep(0)
             if references := dict(_references(by_child.get(value.claims.collection.id, ()), value)):
-                canonical = [(key, [one.parent.hex()] * len(key.fields)) for key, one in references.items()]
-                groups.setdefault(_respelled(value, canonical), _Group([], value, references)).claims.append(claim)
+                groups.setdefault(_canonical(value, references), _Group([], value, references)).claims.append(claim)
         return groups
 
     async def _aliases(self, groups: Sequence[_Group], read: _Read) -> dict[bytes, list[bytes]]:
@@ -132,6 +136,10 @@ async def _spellings(groups: Sequence[_Group], read: _Read) -> list[_Spellings]:
             name = values.name_of(stored) or key_of(reference.id.partition("/")[2]).name
             by_key[key] = list(product(*key.spellings(reference.parent, name, values.document_of(stored))))
     return found
+
+
+def _canonical(value: Value, references: Mapping[ForeignKey, Reference]) -> bytes:
+    return _respelled(value, [(key, [one.parent.hex()] * len(key.fields)) for key, one in references.items()])
 
 
 def _combinations(spellings: _Spellings) -> int:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Iterable, Sequence
 from functools import lru_cache
 from typing import Final
@@ -14,6 +15,7 @@ from themis_server.storage.pages import KeyReader
 
 _SHARD_AND_COLLECTION: Final = slice(1, keys.ENTITY_PREFIX_BYTES)
 _UUID: Final = slice(-16, None)
+_COMBINED_SPANS_MIN: Final = 16
 
 
 def lookup_keys(
@@ -52,10 +54,25 @@ def uuids_by_span(
     layout_keys, (prefix,) = shard_keys((shard,), collection, index)
     if not _has_complete(tuple(engine.multi_get(layout_keys)), index):
         return None
-    found = [engine.keys_within([(prefix + start, prefix + end)], count_max) for start, end in spans]
+    found = _entries_by_span(engine, prefix, spans, count_max)
     if not _has_complete(tuple(engine.multi_get(layout_keys)), index):  # it may have been dropped meanwhile
         return None
-    return [b"".join([entry[_UUID] for entry in entries]) for entries in found]
+    return [b"".join([entry[_UUID] for entry in entries]) if entries else b"" for entries in found]
+
+
+def _entries_by_span(engine: BatchReader, prefix: bytes, spans: Sequence[Span], count_max: int) -> list[list[bytes]]:
+    """An iterator costs more than a seek, and a seek more than a step. So try one range, then one iterator."""
+    ranges = [(prefix + start, prefix + end) for start, end in spans]
+    if len(ranges) >= _COMBINED_SPANS_MIN:
+        hull = min(ranges)[0], max([end for _, end in ranges])
+        for wanted, limit in (([hull], len(ranges) // 2), (sorted(ranges), count_max * len(ranges))):
+            if len(entries := engine.keys_within(wanted, limit)) < limit:
+                found = sorted(set(entries))
+                return [
+                    found and found[bisect_left(found, start) : bisect_left(found, end)][:count_max]
+                    for start, end in ranges
+                ]
+    return [engine.keys_within([one], count_max) for one in ranges]
 
 
 @lru_cache(1024)

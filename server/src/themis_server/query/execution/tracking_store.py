@@ -326,8 +326,10 @@ class TrackingStore:
         overlay = self._overlay(collection.name)
         images = {} if overlay is None else overlay.images
         others = [] if collection.id == _UNCOMMITTED else [uuid for uuid in uuids if uuid not in images]
-        committed = dict(zip(others, self._store.fetch(collection, others), strict=True)) if others else {}
-        found = [images.get(uuid) or committed.get(uuid) for uuid in uuids]
+        # Staged writes are validated much later anyway, so the snapshot of the scans is as good as the latest data.
+        fetch = self._store.fetch if self.staged is None else self._store.fetch_as_scanned
+        committed = dict(zip(others, fetch(collection, others), strict=True)) if others else {}
+        found = [committed[uuid] if uuid in committed else images.get(uuid) for uuid in uuids]
         if (remainder := self.remainder_of(collection)) is not None:
             found = [stored if remainder.is_visible(uuid) else None for uuid, stored in zip(uuids, found, strict=True)]
         if self._is_tracking:

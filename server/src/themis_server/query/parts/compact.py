@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from array import array
 from collections.abc import Sequence
+from struct import iter_unpack
 from typing import Final
 
 import numpy as np
@@ -46,10 +47,17 @@ class KeyTable:
         self._keys += key
         self.values.append(value)
         if 2 * len(self.values) > len(self._slots):
-            self._slots = array("i", [ABSENT]) * (2 * len(self._slots))
-            for number in range(len(self.values)):
-                self._slots[self._slot(self.key(number))] = number
+            self._grow()
         return ABSENT
+
+    def _grow(self) -> None:
+        slots = self._slots = array("i", [ABSENT]) * (2 * len(self._slots))
+        mask = len(slots) - 1
+        for number, (key,) in enumerate(iter_unpack(f"{self._width}s", self._keys)):
+            slot = hash(key) & mask
+            while slots[slot] >= 0:
+                slot = (slot + 1) & mask
+            slots[slot] = number
 
     def _slot(self, key: bytes) -> int:
         slots = self._slots

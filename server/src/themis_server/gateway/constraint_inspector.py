@@ -1,0 +1,167 @@
+"""Predicts what constraints require of a query's writes (see `query.constraints`). It takes no locks."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import AsyncIterator, Container, Sequence
+from contextlib import suppress
+from typing import Final
+
+from themis_server.errors import ErrorCode, ThemisServerError, not_ready
+from themis_server.gateway.catalog_sync import CatalogSync
+from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.foreign_keys import violations
+from themis_server.gateway.foreign_keys.children import IndexNotReady, candidates
+from themis_server.gateway.resolve import CollectionHandle
+from themis_server.gateway.router import Router
+from themis_server.gateway.shards import Shards
+from themis_server.gateway.transactions.service import TransactionService
+from themis_server.gateway.transactions.transaction import RowChange
+from themis_server.gateway.unique.aliases import AliasFinder
+from themis_server.gateway.unique.claims import IndexClaims, Value, holder_of, parse
+from themis_server.metadata.catalog_records import Uniqueness
+from themis_server.metadata.foreign_keys import ForeignKey, InvalidReference, Reference
+from themis_server.metadata.schemas import OnDelete
+from themis_server.query.constraints import Child, Claim, Constraints, Document, ParentReference, Requirements
+from themis_server.storage import values
+
+_SLICE: Final = 100
+"""Documents between yields to the event loop."""
+_INVALID: Final = Reference(b"", (), "")
+_Change = tuple[Requirements, Document | None, Document | None]
+"""The result so far, and the document before and after."""
+
+
+class ConstraintInspector:
+    """Event loop only."""
+
+    def __init__(self, catalog_sync: CatalogSync, router: Router, shards: Shards, service: TransactionService) -> None:
+        self._catalog_sync = catalog_sync
+        self._catalog = catalog_sync.catalog
+        self._router = router
+        self._shards = shards
+        self._service = service
+        self._aliases = AliasFinder(self._catalog, shards)
+
+    async def constraints(self, collections: Sequence[int]) -> list[Constraints]:
+        """Return the constraints of collections, by id; none for one that does not exist."""
+        with suppress(ThemisServerError):  # then this node's catalog is the best there is
+            await self._catalog_sync.confirm_all()
+        keys, found = self._catalog.foreign_keys, []
+        for number in collections:
+            collection = self._catalog.by_id.get(number)
+            fields = [tuple(index.fields) for index in (() if collection is None else collection.unique)]
+            fields += [key.fields for key in keys.by_child.get(number, ())]
+            is_parent, is_recursive = number in keys.by_parent, self._is_recursive(number)
+            found.append(Constraints(tuple(fields), is_parent, is_recursive, violations.CASCADE_DEPTH_MAX))
+        return found
+
+    def _is_recursive(self, collection: int) -> bool:
+        by_parent, reached, level = self._catalog.foreign_keys.by_parent, set[int](), {collection}
+        while level := {key.child for parent in level for key in by_parent.get(parent, ())} - reached:
+            reached |= level
+        return collection in reached
+
+    async def requirements(
+        self, handle: CollectionHandle, changes: Sequence[tuple[bytes | None, bytes | None]]
+    ) -> list[Requirements]:
+        """Return the requirements of changes, each given as the JSON before and after."""
+        found = [Requirements([], [], []) for _ in changes]
+        parsed = [(needs, parse(old), parse(new)) for needs, (old, new) in zip(found, changes, strict=True)]
+        for index in handle.collection.unique:
+            if index.uniqueness != Uniqueness.RELEASING:
+                await self._add_claims(IndexClaims(handle.collection, index), parsed)
+        for key in self._catalog.foreign_keys.by_child.get(handle.collection.id, ()):
+            await self._add_references(key, parsed)
+        return found
+
+    async def _add_claims(self, index: IndexClaims, changes: Sequence[_Change]) -> None:
+        """Values are reported in their canonical spelling, so that aliases are equal."""
+        added: list[tuple[Requirements, bytes, Value]] = []
+        for count, (needs, old, new) in enumerate(changes, 1):
+            if count % _SLICE == 0:
+                await asyncio.sleep(0)
+            before, after = index.values_of(old) or {}, index.values_of(new) or {}
+            needs.released.extend([self._aliases.canonical(*one) for one in before.items() if one[0] not in after])
+            added += [(needs, claim, value) for claim, value in after.items() if claim not in before]
+        aliases = await self._aliases.find({claim: value for _, claim, value in added}, self._read)
+        claims = list({alias for _, claim, _ in added for alias in aliases.get(claim, (claim,))})
+        holders = dict(zip(claims, map(holder_of, await self._read(claims)), strict=True))
+        prefix, fields = index.collection.id.to_bytes(4), tuple(index.index.fields)
+        for needs, claim, value in added:
+            holder = next(filter(None, map(holders.get, aliases.get(claim, (claim,)))), None)
+            held_by = b"" if holder is None else prefix + holder.uuid
+            needs.claims.append(Claim(fields, self._aliases.canonical(claim, value), held_by))
+
+    async def _add_references(self, key: ForeignKey, changes: Sequence[_Change]) -> None:
+        references: list[tuple[Requirements, Reference]] = []
+        for count, (needs, old, new) in enumerate(changes, 1):
+            if count % _SLICE == 0:
+                await asyncio.sleep(0)
+            reference = _reference(key, new)
+            if reference is _INVALID:
+                needs.references.append(ParentReference(key.fields, b"", False))
+            elif reference is not None and reference.values != (_reference(key, old) or _INVALID).values:
+                references.append((needs, reference))
+        parents = await self._read([reference.parent for *_, reference in references])
+        for (needs, reference), stored in zip(references, parents, strict=True):
+            exists = stored is not None and key.matches(reference, values.name_of(stored), values.document_of(stored))
+            needs.references.append(ParentReference(key.fields, reference.parent, exists))
+
+    async def children(self, removed: Sequence[bytes], written: Container[int]) -> AsyncIterator[list[Child]]:
+        """Yield the children of documents in pages, as `WritingStore.children` describes them."""
+        try:
+            async for page in self._children(removed, written):
+                yield page
+        except IndexNotReady as error:
+            raise not_ready(f"the index for {error.key} is still being built; nothing was deleted, so retry") from None
+
+    async def _children(self, removed: Sequence[bytes], written: Container[int]) -> AsyncIterator[list[Child]]:
+        catalog = self._catalog
+        keys = catalog.foreign_keys
+        wanted = [parent for parent in removed if int.from_bytes(parent[:4]) in keys.by_parent]
+        by_key: dict[ForeignKey, dict[bytes, RowChange]] = {}
+        for parent, stored in zip(wanted, await self._read(wanted), strict=True):
+            collection = catalog.by_id.get(int.from_bytes(parent[:4]))
+            if stored is not None and collection is not None:
+                removal = RowChange(collection, parent[4:], values.name_of(stored), values.document_of(stored), None, 0)
+                for key in keys.by_parent[collection.id]:
+                    by_key.setdefault(key, {})[parent] = removal
+        for key, parents in by_key.items():
+            may_go = key.child in written or any(
+                [other.on_delete == OnDelete.CASCADE for other in keys.by_child[key.child]]
+            )
+            restricted: set[bytes] = set()
+            async for entity_keys in candidates(self._shards, key, parents, restricted):
+                children = await self._children_among(key, entity_keys)
+                children = [child for child in children if child.parent in parents]
+                if key.on_delete == OnDelete.RESTRICT and not may_go:  # one child is enough
+                    restricted.update([child.parent for child in children])
+                yield children
+
+    async def _children_among(self, key: ForeignKey, entity_keys: Sequence[bytes]) -> list[Child]:
+        return [
+            Child(entity_key, reference.parent, key.fields, key.on_delete, len(stored))
+            for entity_key, stored in zip(entity_keys, await self._read(entity_keys), strict=True)
+            if stored is not None and (reference := key.valid_reference(values.document_of(stored)))
+        ]
+
+    async def _read(self, entity_keys: Sequence[bytes]) -> list[bytes | None]:
+        """Read as a transaction does. It takes no locks, so there is nothing to release."""
+
+        async def attempt(table_epoch: int) -> list[bytes | None]:
+            return await self._service.begin(BACKGROUND, entity_keys[0][4:]).read(entity_keys)
+
+        try:
+            return await self._router.repeat_after_moves(attempt) if entity_keys else []
+        except ThemisServerError as error:
+            if error.code != ErrorCode.TRANSACTION_TOO_LARGE or not (half := len(entity_keys) // 2):
+                raise
+        return await self._read(entity_keys[:half]) + await self._read(entity_keys[half:])
+
+
+def _reference(key: ForeignKey, document: Document | None) -> Reference | None:
+    try:
+        return None if document is None else key.reference(document)
+    except InvalidReference:
+        return _INVALID
