@@ -29,6 +29,7 @@ from themis_server.worker.write_messages import ApplySchema, Commit, LockDocumen
 _OPS: Final = {"put": WriteOp.PUT, "delete": WriteOp.DELETE, "check": WriteOp.CHECK}
 _RETRIED: Final = {
     ErrorCode.LOCK_TIMEOUT: CommitStatus.CONFLICT,
+    ErrorCode.TRANSACTION_CONFLICT: CommitStatus.CONFLICT,
     ErrorCode.SCHEMA_CHANGED: CommitStatus.SCHEMA_CHANGED,
     ErrorCode.TRANSACTION_TOO_LARGE: CommitStatus.TOO_LARGE,
 }
@@ -193,7 +194,12 @@ class QueryTransaction:
         if self._is_closed or (time_limit is not None and time_limit.expired()):
             raise ThemisServerError(ErrorCode.QUERY_STOPPED, "the query ended before its commit")
         updates = [item.entity_key for item, one in zip(items, request.operations, strict=True) if one.is_update]
-        options = Options(keeps_schemas=request.is_observed, updates=frozenset(updates), is_dry_run=request.is_dry_run)
+        options = Options(
+            keeps_schemas=request.is_observed,
+            updates=frozenset(updates),
+            is_dry_run=request.is_dry_run,
+            cascades_max=request.cascades_max,
+        )
         if receipt is not None:
             options = options._replace(identity=identity_of(receipt.key, receipt.fingerprint), value=receipt.value)
         context, when = self._bounded_context(), None if time_limit is None else time_limit.when()

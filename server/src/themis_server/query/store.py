@@ -472,9 +472,17 @@ class WritingStore(Store, Protocol):
         ...
 
     def commit_part(
-        self, collections: Sequence[Collection], operations: Sequence[Operation], *, is_dry_run: bool = False
+        self,
+        collections: Sequence[Collection],
+        operations: Sequence[Operation],
+        *,
+        is_dry_run: bool = False,
+        cascades_max: int | None = None,
     ) -> CommitResult:
-        """Like an observed `commit`, after which the query goes on. A dry run only tells how it would end."""
+        """Like an observed `commit`, after which the query goes on. A dry run only tells how it would end.
+
+        Cascades to more than `cascades_max` other documents are a conflict.
+        """
         ...
 
     def extend_time_limit(self, writes: int) -> None:

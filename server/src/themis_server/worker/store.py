@@ -476,12 +476,23 @@ class NodeStore:
         return _commit_result.decode(self._call(request))
 
     def commit_part(
-        self, collections: Sequence[Collection], operations: Sequence[Operation], *, is_dry_run: bool = False
+        self,
+        collections: Sequence[Collection],
+        operations: Sequence[Operation],
+        *,
+        is_dry_run: bool = False,
+        cascades_max: int | None = None,
     ) -> CommitResult:
         """Commit one of several transactions."""
         number = self._channel.next_number()
         request = Commit(
-            number, tuple(collections), tuple(operations), is_observed=True, is_part=True, is_dry_run=is_dry_run
+            number,
+            tuple(collections),
+            tuple(operations),
+            is_observed=True,
+            is_part=True,
+            is_dry_run=is_dry_run,
+            cascades_max=cascades_max,
         )
         result = _commit_result.decode(self._call(request))
         if result.status is CommitStatus.COMMITTED and not is_dry_run:

@@ -58,6 +58,7 @@ class Commit(msgspec.Struct, array_like=True, frozen=True, tag=54):
     is_part: bool = False
     """Whether the query goes on after it."""
     is_dry_run: bool = False
+    cascades_max: int | None = None
 
 
 class ApplySchema(msgspec.Struct, array_like=True, frozen=True, tag=55):

@@ -18,7 +18,7 @@ from themis_server.query.errors import Number, QueryError, RefusedWriteError, Un
 from themis_server.query.parts import staging
 from themis_server.worker.channel import RequestError
 from themis_server.worker.messages import Fetch
-from themis_server.worker.write_messages import LockDocuments
+from themis_server.worker.write_messages import FindRequirements, LockDocuments
 from tools.matrices import sample
 
 FEW, ALL = 6, 10_000
@@ -199,6 +199,33 @@ async def test_a_cascade_waits_for_a_later_loop_over_its_children():
         text = "LET a = (FOR j IN jobs REMOVE j IN jobs) FOR n IN notes REMOVE n IN notes INSERT OLD INTO done"
         await db.query(text, writes_max=FEW)
         assert (await db.rows("jobs"), await db.rows("done")) == ({}, notes)
+
+
+async def test_a_cascade_spares_a_row_that_became_a_child_while_the_query_ran():
+    async with database(CASCADE) as db:
+        await db.query("FOR j IN jobs UPDATE j WITH {up: null} IN jobs")
+        commits = count()
+
+        async def adopt(request):
+            if is_commit(request) and not next(commits):
+                await db.patch("jobs/j14", up="j1")
+
+        await db.query(MOVES[1], writes_max=FEW, on_request=adopt)
+        done = await db.rows("done")
+        assert (len(done), done["j14"]["up"]) == (JOBS, "j1")
+
+
+@pytest.mark.parametrize("document", ["OLD", "{n: OLD.n}"])
+async def test_a_row_that_another_query_has_just_moved_is_no_violation(document):
+    async with database() as db:
+        move, seen = f"REMOVE j IN jobs INSERT {document} INTO done", []
+
+        async def overtake(request):
+            if isinstance(request, Fetch | FindRequirements) and request.collection.name == "done" and not seen:
+                seen.append(await db.query(f"LET j = 'j5' {move}", seed=1))
+
+        await db.query(f"FOR j IN jobs {move}", writes_max=FEW, on_request=overtake)
+        assert (len(seen), len(await db.rows("jobs")), len(await db.rows("done"))) == (1, 0, JOBS)
 
 
 async def test_both_halves_of_a_transfer_commit_together():

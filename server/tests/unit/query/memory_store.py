@@ -352,7 +352,12 @@ class MemoryStore:
         return CommitResult(CommitStatus.COMMITTED, versions)
 
     def commit_part(
-        self, collections: Sequence[Collection], operations: Sequence[Operation], *, is_dry_run: bool = False
+        self,
+        collections: Sequence[Collection],
+        operations: Sequence[Operation],
+        *,
+        is_dry_run: bool = False,
+        cascades_max: int | None = None,
     ) -> CommitResult:
         """Commit, or only look for violations."""
         if not is_dry_run:

@@ -79,6 +79,8 @@ class Options(NamedTuple):
     """Fail with schema_changed instead of validating the items against a newer schema."""
     updates: frozenset[bytes] = frozenset()
     """The entity keys of the puts that were derived from the stored document (see `Schema.prepare_document`)."""
+    cascades_max: int | None = None
+    """Fail with transaction_conflict if foreign keys change more other documents than this."""
     is_dry_run: bool = False
     """Check preconditions and constraints, and write nothing. If no item fails, the report has no results."""
     write_steps: Callable[[Transaction, Sequence[Item]], Awaitable[None]] | None = None
@@ -266,6 +268,10 @@ class TransactionService:
             for constraint in self.constraints:
                 if transaction.changes and not transaction.failures:
                     await constraint.enforce(transaction)
+        if options.cascades_max is not None and (
+            len(transaction.changes.keys() - {item.entity_key for item in items}) > options.cascades_max
+        ):
+            raise ThemisServerError(ErrorCode.TRANSACTION_CONFLICT, "a deleted parent has new children")
         if positions and options.is_dry_run:
             await self._record_failures(transaction, request, provenance)
             return None if request.failures else Report([], False, b"")

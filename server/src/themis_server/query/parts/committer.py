@@ -126,7 +126,11 @@ class Committer:
             units = self._ready(units)
             if not (documents := self._by_document(units)):
                 return
-            result = context.store.commit_part(context.collections, self._operations(documents))
+            # Another writer may have made the document of a later part a child of one that this part removes.
+            cascades_max = self._schedule.cascades(units) if context.may_cascade_to_own else None
+            result = context.store.commit_part(
+                context.collections, self._operations(documents), cascades_max=cascades_max
+            )
             if result.status is CommitStatus.COMMITTED:
                 self._record(documents, result.versions)
                 return

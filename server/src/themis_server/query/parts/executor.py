@@ -8,16 +8,15 @@ from __future__ import annotations
 
 import time
 from collections import deque
-from collections.abc import Callable, Iterable, Iterator
-from contextlib import suppress
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
 from typing import Any, Final, NamedTuple
 
 import msgspec
 
 from themis_server.query.atomic_executor import encode_rows, row_too_large
-from themis_server.query.constraints import signature
-from themis_server.query.errors import QueryError, RefusedWriteError
+from themis_server.query.constraints import Constraints, signature
+from themis_server.query.errors import Number, QueryError, RefusedWriteError
 from themis_server.query.execution.row_buffer import RowBuffer
 from themis_server.query.execution.tracking_store import ContentionError, TrackingStore
 from themis_server.query.execution.write_buffer import Findings, NotAtomic, WriteId
@@ -36,12 +35,14 @@ from themis_server.query.parts.staging import (
     decode_document,
 )
 from themis_server.query.planner.source_rows import Indivisible, TrackedPlan, track_source_rows
-from themis_server.query.planner.steps import Block
+from themis_server.query.planner.steps import Block, Modify
 from themis_server.query.planner.write_analysis import fans_out, may_set, modifications, only_adds, written_once
 from themis_server.query.run import Run
 from themis_server.query.store import CommitStatus, Operation, Refusal, TransactionLimits, WritingStore
 
 _PROGRESS_STEP: Final = 1000
+_SPILL_AT: Final = 0.15
+"""Operators spill from this share of the memory limit, which leaves the rest for the index of the staged writes."""
 
 Compiler = Callable[[Block], Callable[[], Iterator[Any]]]
 """Given a variant of the query's plan, returns a function that evaluates it from the start."""
@@ -88,12 +89,14 @@ class PartsExecutor:
         self._changes = changes = list(modifications(block))
         self._ignoring = {number for number, change in enumerate(changes) if change.options.ignore_errors}
         collections = [change.collection for change in changes]
+        constraints = store.constraints(collections)
         revisions = Revisions(run.key_random.choice(PLACEHOLDER_PREFIXES))
         self._context = StagingContext(
             store,
             store.transaction_limits,
             collections,
-            store.constraints(collections),
+            constraints,
+            _may_cascade_to_own(changes, constraints),
             findings,
             revisions,
             run.spill,
@@ -141,6 +144,8 @@ class PartsExecutor:
             QueryError: `written` tells how far it got.
             NotAtomic: it stores new revisions, and nothing was written.
         """
+        if self._run.spill is not None:
+            self._run.spill.spill_at = _SPILL_AT
         try:
             return self._execute_coarsest(before_commit)
         except Indivisible as problem:
@@ -223,15 +228,25 @@ class PartsExecutor:
 
     def _stage(self, lock: Callable[[], None] | None, *, may_store_revisions: bool = False) -> _Evaluation:
         """Evaluate until no write that may be committed violates a constraint."""
+        last_violation = ""
         while True:
             if lock is not None:
                 lock()
-            with suppress(Conflict):
+            try:
                 evaluation = self._evaluate(may_store_revisions=may_store_revisions)
                 if not evaluation.dependencies.record_offenders(self._ignoring):
                     self._check(evaluation)
                     return evaluation
                 del evaluation
+            except Conflict:
+                pass
+            except QueryError as error:
+                # Another query may have moved the same source row since it was read, so a violation must recur.
+                is_violation = isinstance(error, RefusedWriteError) or error.number is Number.UNIQUE_CONSTRAINT_VIOLATED
+                if not is_violation or error.detail == last_violation or not self._store.back_off():
+                    raise
+                last_violation = error.detail
+                continue
             self._back_off()
 
     def _back_off(self) -> None:
@@ -311,6 +326,8 @@ class PartsExecutor:
             assert self._sources is not None
             queue.extendleft(reversed(postponed))
             part = queue.popleft()
+            while queue and self._context.may_cascade_to_own:  # only staged documents are safe from cascades
+                part.sources.extend(queue.popleft().sources)
             self._sources.next_round(
                 (one for some in postponed for one in some.sources), part.sources, is_last=not queue
             )
@@ -362,6 +379,16 @@ class PartsExecutor:
                 if is_postponed[staged.source[last]]:
                     unfinished.append(write.change.uuid)
             before.exclude(unfinished)
+
+
+def _may_cascade_to_own(changes: Sequence[Modify], constraints: Sequence[Constraints]) -> bool:
+    pairs = list(zip(changes, constraints, strict=True))
+    return any(
+        parent.is_recursive or (other is not change and child.fields and not only_adds(other))
+        for change, parent in pairs
+        if change.kind == "remove" and parent.is_parent
+        for other, child in pairs
+    )
 
 
 class _Progress:

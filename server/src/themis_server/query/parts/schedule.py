@@ -95,6 +95,10 @@ class Schedule:
                 size += staged.size[write] + dependencies.cascaded_bytes[write]
         return Unit(sources, writes, documents, size)
 
+    def cascades(self, units: Sequence[Unit]) -> int:
+        """Return to how many documents the removals of units are expected to cascade."""
+        return sum([self._dependencies.cascaded_writes[write] for unit in units for write in unit.writes])
+
     def __iter__(self) -> Iterator[Unit]:
         """Yield the units in order."""
         return (self._unit(self._order[start:end]) for start, end in pairwise(self._ends))

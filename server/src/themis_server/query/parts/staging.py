@@ -97,6 +97,8 @@ class StagingContext(NamedTuple):
     collections: Sequence[Collection]
     """The written ones, in the order of their operations. Each has one, and is known by its position here."""
     constraints: Sequence[Constraints]
+    may_cascade_to_own: bool
+    """Whether a cascade could reach a document that the query writes."""
     findings: Findings
     revisions: Revisions
     spill: SpillSpace | None

@@ -50,6 +50,7 @@ class SpillSpace:
         self.is_encrypted = is_encrypted
         self.memory_bytes_max = memory_bytes_max
         self.memory_bytes = memory_bytes
+        self.spill_at = _SPILL_AT
         self.files: WeakSet[SpillFile] = WeakSet()
         self.written_bytes = 0
         self.fragment_bytes = 0
@@ -104,7 +105,7 @@ class MemoryWatch:
         if self._before is None:
             self._before = used
         grown = used - self._before
-        if used + grown * (weight - 1) > space.memory_bytes_max * _SPILL_AT:
+        if used + grown * (weight - 1) > space.memory_bytes_max * space.spill_at:
             if grown * weight > space.memory_bytes_max * _GROWTH_MIN:
                 # The allocator may keep what is freed. The next rows then show no growth, and are counted instead.
                 self._rows_max = min(self._rows_max, max(rows * 3 // 4, FIRST_CHECK))

@@ -1,0 +1,38 @@
+"""A move that exceeds one transaction, on nodes that each hold some shards only, beside other writers."""
+
+from __future__ import annotations
+
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from random import Random
+from typing import Any
+
+import pytest
+
+from server.tests.cluster.harness import Cluster
+
+ROWS = 6000
+MOVE = "FOR j IN jobs REMOVE j IN jobs INSERT OLD INTO done RETURN NEW.n"
+TOUCH = "FOR j IN jobs FILTER j._key == @key UPDATE j WITH {hits: j.hits + 1} IN jobs RETURN j.n"
+
+
+@pytest.mark.slow
+def test_two_movers_and_an_updater_lose_and_repeat_nothing(tmp_path: Path) -> None:
+    with Cluster.formed(tmp_path / "cluster", nodes=5) as cluster, ThreadPoolExecutor(2) as pool:
+
+        def rows(node: int, query: str, **params: Any) -> list[Any]:
+            body = {"query": query, "params": params, "batch_size": ROWS, "options": {"max_runtime_ms": 180_000}}
+            answer = cluster.ask(cluster.nodes[node], "POST", "/query/aql", json=body, timeout_s=240)
+            assert answer.status_code == 200, answer.text
+            return answer.json()["results"]
+
+        cluster.balanced()
+        rows(0, f"FOR n IN 1..{ROWS} INSERT {{_key: TO_STRING(n), n, hits: 0}} INTO jobs")
+        movers, hits, random = [pool.submit(rows, node, MOVE) for node in (1, 2)], Counter(), Random(0)
+        while not all(mover.done() for mover in movers):
+            hits.update(rows(3, TOUCH, key=str(random.randint(1, ROWS))))
+
+        assert sorted(n for mover in movers for n in mover.result()) == list(range(1, ROWS + 1))
+        assert dict(rows(4, "FOR d IN done RETURN [d.n, d.hits]")) == {n: hits[n] for n in range(1, ROWS + 1)}
+        assert rows(4, "RETURN LENGTH(jobs)") == [0]
