@@ -141,7 +141,14 @@ class ConstraintInspector:
 
     async def _children_among(self, key: ForeignKey, entity_keys: Sequence[bytes]) -> list[Child]:
         return [
-            Child(entity_key, reference.parent, key.fields, key.on_delete, len(stored))
+            Child(
+                entity_key,
+                reference.parent,
+                key.fields,
+                key.on_delete,
+                len(stored),
+                violations.id_of(key.child_name, values.name_of(stored), entity_key[4:]),
+            )
             for entity_key, stored in zip(entity_keys, await self._read(entity_keys), strict=True)
             if stored is not None and (reference := key.valid_reference(values.document_of(stored)))
         ]

@@ -71,6 +71,7 @@ class Child(msgspec.Struct, frozen=True, array_like=True):
     fields: Fields
     on_delete: str
     size: int
+    id: str
 
 
 def signature(document: Document | None, fields: Fields) -> bytes | None:

@@ -228,6 +228,19 @@ async def test_a_row_that_another_query_has_just_moved_is_no_violation(document)
         assert (len(seen), len(await db.rows("jobs")), len(await db.rows("done"))) == (1, 0, JOBS)
 
 
+async def test_a_cascade_waits_for_the_source_rows_that_it_removes():
+    async with database(CASCADE) as db:
+        kept = []
+
+        async def tally(request):
+            if is_commit(request):
+                kept.append(len(await db.rows("jobs") | await db.rows("done")))
+
+        text = "FOR j IN jobs SORT j.n INSERT j INTO done FILTER j.n IN 4..7 REMOVE j IN jobs"
+        await db.query(text, writes_max=FEW, on_request=tally)
+        assert (set(kept), len(await db.rows("jobs"))) == ({JOBS}, 3)
+
+
 async def test_both_halves_of_a_transfer_commit_together():
     async with database() as db:
         sums = []

@@ -3,7 +3,7 @@
     a write that ...                            commits with or after the write that ...
     refers to a new parent                      inserts the parent
     takes a unique value                        releases it
-    removes a parent                            removes or changes each child, also through cascades
+    removes a parent                            removes, changes or follows from each child, also through cascades
 
 As in one transaction, only a document's net change counts. It is attributed to the last write that takes part in it.
 """
@@ -20,6 +20,7 @@ import msgspec
 from themis_server.query.constraints import Child, Document, Fields, Requirements, signature
 from themis_server.query.errors import Number
 from themis_server.query.parts.compact import ABSENT, Adjacency, KeyTable
+from themis_server.query.parts.sources import SourceRows
 from themis_server.query.parts.staging import StagingArea, decode_document
 from themis_server.query.planner.source_rows import Indivisible
 from themis_server.query.store import Refusal
@@ -45,15 +46,18 @@ class Violation(NamedTuple):
 class Dependencies:
     """The analysis of one evaluation."""
 
-    def __init__(self, staged: StagingArea) -> None:
+    def __init__(self, staged: StagingArea, sources: SourceRows | None) -> None:
         """Inspect the writes through the store."""
         self._staged = staged
+        self._sources = sources
         self._context = context = staged.context
         self._numbers = {one.id.to_bytes(4): number for number, one in enumerate(context.collections) if one.id > 0}
         self.later, self.earlier = array("i"), array("i")
         """Pairs of writes."""
         self._reasons: list[Fields | None] = []
         """For each pair, what the later write violates if the earlier is skipped."""
+        self.cascaded_sources = array("i"), array("i")
+        """Pairs of source rows, of which the first removes the second by a cascade."""
         self.cleared: list[tuple[int, int, Fields]] = []
         """Removals of a parent, and of a child in which it would set fields to null."""
         self.blocked: set[int] = set()
@@ -159,6 +163,7 @@ class Dependencies:
                 elif (other := self._cascaded.put(child.key, removal, replaces=False)) == ABSENT:
                     self.cascaded_writes[removal] += 1
                     below[child.key] = removal
+                    self._spare_source(child, removal)
                 else:  # what lies below has been attributed to the other removal
                     self._order(removal, other)
                 if self.cascaded_writes[removal] > context.limits.writes_max:
@@ -166,6 +171,11 @@ class Dependencies:
                     return {}
             context.on_progress(len(self._staged) + len(self._cascaded))
         return below
+
+    def _spare_source(self, child: Child, removal: int) -> None:
+        if self._sources is not None and (source := self._sources.admitted_document(child.id)) != ABSENT:
+            self.cascaded_sources[0].append(self._staged.source[removal])
+            self.cascaded_sources[1].append(source)
 
     def _is_detached(self, child: Child, removal: int) -> bool:
         """Order a removal after the query's writes to a child; return whether they remove or move it."""

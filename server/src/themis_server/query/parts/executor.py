@@ -218,7 +218,7 @@ class PartsExecutor:
             run.clear_shared()
         if sources is not None:
             sources.end_evaluation()
-        return _Evaluation(staged, Dependencies(staged), rows, time.monotonic() - began_s)
+        return _Evaluation(staged, Dependencies(staged, sources), rows, time.monotonic() - began_s)
 
     def _encode(self, row: Any) -> bytes:
         json, limit = encode_rows(row), self._context.limits.row_bytes_max

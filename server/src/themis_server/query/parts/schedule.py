@@ -57,7 +57,8 @@ class Schedule:
     def _arrange(self, more: Sequence[tuple[int, int]]) -> None:
         staged, dependencies, sources = self._staged, self._dependencies, self._sources
         groups, members = (array("i"), array("i")) if sources is None else sources.merged
-        later, earlier = groups + members, members + groups
+        removing, removed = dependencies.cascaded_sources
+        later, earlier = groups + members + removing, members + groups + removed
         constrained = zip(dependencies.later, dependencies.earlier, strict=True)
         for write, other in chain(enumerate(staged.previous), constrained, more):
             if other != ABSENT and staged.source[write] != staged.source[other]:

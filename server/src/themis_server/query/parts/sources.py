@@ -112,6 +112,11 @@ class SourceRows:
         self._retried, self._admits_new = set(retried), is_last
         self.admitted = array("i", self._retried)
 
+    def admitted_document(self, document_id: str) -> int:
+        """Return the source row of this evaluation that is the document with an `_id`, or `ABSENT`."""
+        source = self._numbers.get(_digest((document_id,)))
+        return source if source != ABSENT and self._states[source] == _State.ADMITTED else ABSENT
+
     # For generated code
 
     def open(self, loop: int) -> None:
