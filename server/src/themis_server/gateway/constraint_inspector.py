@@ -91,7 +91,8 @@ class ConstraintInspector:
         for needs, claim, value in added:
             holder = next(filter(None, map(holders.get, aliases.get(claim, (claim,)))), None)
             held_by = b"" if holder is None else prefix + holder.uuid
-            needs.claims.append(Claim(fields, self._aliases.canonical(claim, value), held_by))
+            members = {"index": index.index.name, "values": value.shown, "existing_key": holder and holder.key}
+            needs.claims.append(Claim(fields, self._aliases.canonical(claim, value), held_by, members))
 
     async def _add_references(self, key: ForeignKey, changes: Sequence[_Change]) -> None:
         references: list[tuple[Requirements, Reference]] = []
@@ -100,13 +101,14 @@ class ConstraintInspector:
                 await asyncio.sleep(0)
             reference = _reference(key, new)
             if reference is _INVALID:
-                needs.references.append(ParentReference(key.fields, b"", False))
+                needs.references.append(ParentReference(key.fields, b"", False, {"constraint": key.name}))
             elif reference is not None and reference.values != (_reference(key, old) or _INVALID).values:
                 references.append((needs, reference))
         parents = await self._read([reference.parent for *_, reference in references])
         for (needs, reference), stored in zip(references, parents, strict=True):
             exists = stored is not None and key.matches(reference, values.name_of(stored), values.document_of(stored))
-            needs.references.append(ParentReference(key.fields, reference.parent, exists))
+            members = {"constraint": key.name, "parent": reference.id}
+            needs.references.append(ParentReference(key.fields, reference.parent, exists, members))
 
     async def children(self, removed: Sequence[bytes], written: Container[int]) -> AsyncIterator[list[Child]]:
         """Yield the children of documents in pages, as `WritingStore.children` describes them."""
@@ -148,6 +150,8 @@ class ConstraintInspector:
                 key.on_delete,
                 len(stored),
                 violations.id_of(key.child_name, values.name_of(stored), entity_key[4:]),
+                reference.id,
+                key.name,
             )
             for entity_key, stored in zip(entity_keys, await self._read(entity_keys), strict=True)
             if stored is not None and (reference := key.valid_reference(values.document_of(stored)))

@@ -45,6 +45,8 @@ class Claim(msgspec.Struct, frozen=True, array_like=True):
     fields: Fields
     value: bytes
     holder: bytes
+    members: dict[str, Any]
+    """Of the error if it is violated."""
 
 
 class ParentReference(msgspec.Struct, frozen=True, array_like=True):
@@ -53,6 +55,8 @@ class ParentReference(msgspec.Struct, frozen=True, array_like=True):
     fields: Fields
     parent: bytes
     exists: bool
+    members: dict[str, Any]
+    """Of the error if it is violated."""
 
 
 class Requirements(msgspec.Struct, frozen=True, array_like=True):
@@ -72,6 +76,8 @@ class Child(msgspec.Struct, frozen=True, array_like=True):
     on_delete: str
     size: int
     id: str
+    parent_id: str
+    constraint: str
 
 
 def signature(document: Document | None, fields: Fields) -> bytes | None:

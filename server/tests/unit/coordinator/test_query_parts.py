@@ -172,6 +172,24 @@ async def test_a_query_that_cannot_be_divided_is_refused_before_it_writes(text, 
         assert (raised.value.refusal.code, await db.contents()) == ("transaction_too_large", before)
 
 
+@pytest.mark.parametrize(
+    ("text", "transaction_writes"),
+    [
+        ("FOR j IN jobs FILTER j.n != 3 REMOVE j IN jobs", 1),
+        ("FOR n IN 20..30 INSERT {_key: CONCAT('j', n), n: n % 29, up: CONCAT('j', n > 20 ? n - 1 : 1)} INTO jobs", 2),
+        ("FOR j IN jobs UPDATE j WITH {n: j.n + 1, up: j.n == 1 ? 'none' : j.up} IN jobs", 1),
+    ],
+)
+async def test_a_violation_too_large_for_a_dry_run_has_the_members_of_any_other(text, transaction_writes, monkeypatch):
+    async with database(RESTRICT) as db:
+        with pytest.raises(RefusedWriteError) as whole:
+            await db.query(text)
+        monkeypatch.setattr(transaction, "WRITES_MAX", transaction_writes)
+        with pytest.raises(RefusedWriteError) as staged:
+            await db.query(text, writes_max=2)
+        assert staged.value.refusal.fields == whole.value.refusal.fields
+
+
 async def test_a_cascade_is_refused_only_beyond_its_depth(monkeypatch):
     async with database(CASCADE) as db:
         monkeypatch.setattr(violations, "CASCADE_DEPTH_MAX", 2)

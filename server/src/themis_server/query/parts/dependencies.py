@@ -65,6 +65,7 @@ class Dependencies:
         self.cascaded_writes, self.cascaded_bytes = array("i", [0]) * len(staged), array("i", [0]) * len(staged)
         self.oversized: Indivisible | None = None
         self._violations: dict[int, Violation] = {}
+        self._restricted_by: dict[int, Child] = {}
         self._decisive: dict[int, int] = {}
         """For a document's last write, the one to which its change is attributed, if they differ."""
         self._uncertain = set(staged.contested)
@@ -124,7 +125,7 @@ class Dependencies:
 
     def _follow_cascades(self, changed: Sequence[Sequence[int]]) -> None:
         staged, context = self._staged, self._context
-        restricting: list[tuple[int, bytes]] = []
+        restricting: list[tuple[int, Child]] = []
         for prefix, number in self._numbers.items():
             constraints = context.constraints[number]
             removals = (write for write in changed[number] if constraints.is_parent and not staged.size[write])
@@ -139,15 +140,16 @@ class Dependencies:
                 if self.oversized is not None:
                     return
         for removal, child in restricting:
-            if (other := self._cascaded.get(child)) == ABSENT:
+            if (other := self._cascaded.get(child.key)) == ABSENT:
                 self._violate(removal, _REMOVAL)
+                self._restricted_by.setdefault(removal, child)
             else:
                 self._order(removal, other)
 
     def _oversize(self, removal: int, extent: str) -> None:
         self.oversized = Indivisible(f"the removal of {self._staged.describe(removal)} cascades {extent}")
 
-    def _next_level(self, level: dict[bytes, int], restricting: list[tuple[int, bytes]]) -> dict[bytes, int]:
+    def _next_level(self, level: dict[bytes, int], restricting: list[tuple[int, Child]]) -> dict[bytes, int]:
         """Given removed documents, each with the write that causes that, return those that go with them."""
         context, parents, below = self._context, iter(level), dict[bytes, int]()
         while some := list(islice(parents, INSPECTED_MAX)):
@@ -156,7 +158,7 @@ class Dependencies:
                 if self._is_detached(child, removal):
                     continue
                 if child.on_delete == "restrict":
-                    restricting.append((removal, child.key))
+                    restricting.append((removal, child))
                 elif child.on_delete == "set_null":
                     self.cascaded_writes[removal] += 1
                     self.cascaded_bytes[removal] = min(self.cascaded_bytes[removal] + child.size, 1 << 30)
@@ -260,16 +262,25 @@ class Dependencies:
         return sorted(found)
 
     def refusal(self, violation: Violation) -> Refusal:
-        """Describe a violation, in less detail than a commit would."""
-        document, fields = self._staged.describe(violation.write), ", ".join(violation.fields)
-        if violation.is_duplicate:
-            detail = f"{document} would have the same {fields} as another document, which a unique index forbids"
-            return Refusal("unique_violation", detail, {"error_num": int(Number.UNIQUE_CONSTRAINT_VIOLATED)})
-        if fields:
-            detail = f"{document} refers by {fields} to a parent that would not exist"
-            return Refusal("foreign_key_violation", detail, {"child": document})
-        detail = f"{document} cannot be deleted: a document still refers to it, or to one that would go with it"
-        return Refusal("foreign_key_violation", detail, {"parent": document})
+        """Describe a violation, with the members that the error of a commit has."""
+        staged, (write, fields, rival, is_duplicate) = self._staged, violation
+        if (child := self._restricted_by.get(write)) is not None:
+            detail = f"{child.parent_id} cannot be deleted: {child.id} still refers to it by {child.constraint}"
+            members: Document = {"constraint": child.constraint, "child": child.id, "parent": child.parent_id}
+            return Refusal("foreign_key_violation", detail, members)
+        ((_, needs),) = self._requirements(staged.collection[write], [(write, self._before(write))])
+        document, names = staged.describe(write), ", ".join(fields)
+        if not is_duplicate:
+            members = next((one.members for one in needs.references if one.fields == fields), {})
+            detail = f"{document} refers by {names} to a parent that would not exist"
+            return Refusal("foreign_key_violation", detail, members | {"child": document})
+        taken = [one for one in needs.claims if (one.holder if rival == ABSENT else one.value in self._duplicates)]
+        members = next((one.members for one in taken if one.fields == fields), {})
+        members |= {"fields": list(fields), "error_num": int(Number.UNIQUE_CONSTRAINT_VIOLATED)}
+        if rival != ABSENT:
+            members["existing_key"] = staged.describe(rival).partition("/")[2]
+        detail = f"{document} would have the same {names} as another document, which a unique index forbids"
+        return Refusal("unique_violation", detail, members)
 
     def prerequisites(self, violation: Violation) -> Iterator[int]:
         """Yield the writes of a violation, and then all those that they depend on."""
