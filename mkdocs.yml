@@ -135,6 +135,7 @@ nav:
       - operate/restore-tenants.md
       - operate/data-directory.md
       - operate/recovery.md
+      - operate/repair.md
       - operate/disk-full.md
       - operate/quorum-loss.md
       - operate/etcd.md

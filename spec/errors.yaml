@@ -998,6 +998,16 @@ errors:
     retryable: "no"
     example:
       detail: The server failed to carry out the request; see its log.
+  - code: data_damaged
+    status: 503
+    title: Data damaged
+    meaning: The request needs stored data that fails its checksum, and no intact replica could serve it.
+    cause: A failing disk, or a changed file in the data directory.
+    remedy: Retry; the replica is rebuilt from its peers. If it has none, `themis-admin status` says so; restore a backup.
+    retryable: "yes"
+    example:
+      detail: The data of shard_001 is damaged on a node's disk.
+      retry_after_s: 1
   - code: not_ready
     status: 503
     title: Not ready

@@ -115,19 +115,19 @@ x-themis-error-groups:
   $body: [invalid_json, invalid_body, json_too_deep, duplicate_key, body_too_large, unsupported_media_type, content_encoding_unsupported]
   $urn: [invalid_urn, collection_model_mismatch, namespace_not_found, collection_not_found, wrong_shard]
   $key: [invalid_name, collection_model_mismatch, namespace_not_found, collection_not_found, wrong_shard]
-  $read: [not_ready, no_leader, node_unreachable, lock_timeout]
+  $read: [not_ready, data_damaged, no_leader, node_unreachable, lock_timeout]
   $replica_read: [lag_exceeded, session_not_reached]
   $snapshot_read: [snapshot_lost, too_many_requests]
-  $write: [idempotency_key_reused, too_many_requests, not_ready, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
+  $write: [idempotency_key_reused, too_many_requests, not_ready, data_damaged, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
   $document: [document_not_object, reserved_attribute, integer_out_of_range, document_too_large, foreign_key_violation, schema_violation, schema_changed, unique_violation]
   $catalogue_write: [metadata_conflict]
   $query: [query_syntax, query_invalid, query_unsupported, query_failed, query_limit, query_stopped, namespace_not_found, collection_not_found, too_many_requests, snapshot_lost]
   $import: [import_not_found, node_unreachable]
-  $restore: [invalid_body, body_too_large, unsupported_media_type, content_encoding_unsupported, restore_conflict, too_many_requests, not_ready, no_leader, node_unreachable, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
+  $restore: [invalid_body, body_too_large, unsupported_media_type, content_encoding_unsupported, restore_conflict, too_many_requests, not_ready, data_damaged, no_leader, node_unreachable, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
   $access_write: [metadata_conflict, too_many_requests, not_ready, no_leader, metadata_unavailable, metadata_outdated, node_unreachable, outcome_unknown, disk_full]
   $topology_write: [topology_conflict, too_many_requests, not_ready, no_leader, metadata_unavailable, metadata_outdated, node_unreachable, stale_epoch, outcome_unknown, disk_full]
-  $item_read: [invalid_urn, entity_not_found, namespace_not_found, collection_not_found, collection_model_mismatch, wrong_shard, no_leader, node_unreachable, lock_timeout, lag_exceeded, session_not_reached, batch_response_limit]
-  $item_write: [invalid_urn, invalid_name, forbidden, foreign_key_violation, transaction_too_large, namespace_not_found, collection_not_found, collection_model_mismatch, precondition_failed, wrong_shard, too_many_requests, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full, quota_exceeded]
+  $item_read: [invalid_urn, entity_not_found, namespace_not_found, collection_not_found, collection_model_mismatch, wrong_shard, data_damaged, no_leader, node_unreachable, lock_timeout, lag_exceeded, session_not_reached, batch_response_limit]
+  $item_write: [invalid_urn, invalid_name, forbidden, foreign_key_violation, transaction_too_large, namespace_not_found, collection_not_found, collection_model_mismatch, precondition_failed, wrong_shard, too_many_requests, data_damaged, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full, quota_exceeded]
 
 paths:
   /entity/{urn}:
@@ -1909,7 +1909,7 @@ paths:
       x-themis-body-limit: batch
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: {by_hand: [append_points]}
-      x-themis-errors: [$every, $path, $body, integer_out_of_range, unreadable_points, too_many_items, too_many_requests, namespace_not_found, collection_not_found, collection_model_mismatch, not_ready, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded]
+      x-themis-errors: [$every, $path, $body, integer_out_of_range, unreadable_points, too_many_items, too_many_requests, namespace_not_found, collection_not_found, collection_model_mismatch, not_ready, data_damaged, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded]
       requestBody:
         description: Points of some series, up to 100,000 points and 8 MiB.
         required: true
@@ -1947,7 +1947,7 @@ paths:
       x-themis-body-limit: entity
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: {name: downsample_points, result: points}
-      x-themis-errors: [$every, $path, $body, unreadable_points, query_limit, too_many_requests, namespace_not_found, collection_not_found, collection_model_mismatch, not_ready, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded]
+      x-themis-errors: [$every, $path, $body, unreadable_points, query_limit, too_many_requests, namespace_not_found, collection_not_found, collection_model_mismatch, not_ready, data_damaged, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded]
       requestBody:
         description: The source, the windows and the target.
         required: true
@@ -2016,7 +2016,7 @@ paths:
       x-themis-idempotent: false
       x-themis-body-limit: batch
       x-themis-access: {role: writer, scope: namespace}
-      x-themis-errors: [$every, $path, body_too_large, unsupported_media_type, content_encoding_unsupported, unreadable_points, too_many_requests, namespace_not_found, not_ready, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded]
+      x-themis-errors: [$every, $path, body_too_large, unsupported_media_type, content_encoding_unsupported, unreadable_points, too_many_requests, namespace_not_found, not_ready, data_damaged, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded]
       parameters:
         - name: bucket
           in: query
@@ -2077,7 +2077,7 @@ paths:
       x-themis-idempotent: false
       x-themis-body-limit: batch
       x-themis-access: {role: writer, scope: namespace}
-      x-themis-errors: [$every, $path, body_too_large, unsupported_media_type, content_encoding_unsupported, unreadable_points, too_many_requests, namespace_not_found, not_ready, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded]
+      x-themis-errors: [$every, $path, body_too_large, unsupported_media_type, content_encoding_unsupported, unreadable_points, too_many_requests, namespace_not_found, not_ready, data_damaged, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded]
       parameters:
         - name: db
           in: query
@@ -2273,7 +2273,7 @@ paths:
       x-themis-idempotent: true
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: cluster}
-      x-themis-errors: [$every, $path, body_too_large, unsupported_media_type, content_encoding_unsupported, too_many_requests, not_ready, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full]
+      x-themis-errors: [$every, $path, body_too_large, unsupported_media_type, content_encoding_unsupported, too_many_requests, not_ready, data_damaged, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full]
       parameters:
         - name: q
           in: query
@@ -2357,7 +2357,7 @@ paths:
       x-themis-idempotent: true
       x-themis-body-limit: batch
       x-themis-access: {role: writer, scope: namespace}
-      x-themis-errors: [$every, $path, body_too_large, unsupported_media_type, content_encoding_unsupported, unreadable_points, too_many_requests, namespace_not_found, collection_not_found, collection_model_mismatch, not_ready, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded]
+      x-themis-errors: [$every, $path, body_too_large, unsupported_media_type, content_encoding_unsupported, unreadable_points, too_many_requests, namespace_not_found, collection_not_found, collection_model_mismatch, not_ready, data_damaged, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded]
       parameters:
         - name: namespace
           in: query
@@ -3733,7 +3733,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: operator, scope: cluster}
       x-themis-sdk: admin_transfer_leader
-      x-themis-errors: [$every, $path, $body, not_ready, shard_not_found, node_not_found, transfer_refused, no_leader, node_unreachable, stale_epoch, outcome_unknown]
+      x-themis-errors: [$every, $path, $body, not_ready, shard_not_found, node_not_found, transfer_refused, data_damaged, no_leader, node_unreachable, stale_epoch, outcome_unknown]
       requestBody:
         description: The target node.
         required: true
@@ -3908,7 +3908,7 @@ paths:
       x-themis-idempotent: true
       x-themis-body-limit: small
       x-themis-access: {role: operator, scope: cluster}
-      x-themis-errors: [$every, $path, $body, not_ready, shard_not_found, invalid_cursor, no_leader, node_unreachable, metadata_unavailable, snapshot_lost, too_many_requests]
+      x-themis-errors: [$every, $path, $body, not_ready, shard_not_found, invalid_cursor, data_damaged, no_leader, node_unreachable, metadata_unavailable, snapshot_lost, too_many_requests]
       requestBody:
         description: What to check, or the verification to continue.
         required: false
@@ -3943,7 +3943,7 @@ paths:
       x-themis-idempotent: true
       x-themis-body-limit: small
       x-themis-access: {role: operator, scope: cluster}
-      x-themis-errors: [$every, not_ready, no_leader, metadata_unavailable]
+      x-themis-errors: [$every, not_ready, data_damaged, no_leader, metadata_unavailable]
       responses:
         '200':
           description: The rebalance.
@@ -4221,7 +4221,7 @@ paths:
       x-themis-idempotent: true
       x-themis-body-limit: small
       x-themis-access: {role: operator, scope: cluster}
-      x-themis-errors: [$every, not_ready, no_leader, metadata_unavailable]
+      x-themis-errors: [$every, not_ready, data_damaged, no_leader, metadata_unavailable]
       responses:
         '200':
           description: The schedule.
@@ -4282,7 +4282,7 @@ paths:
       x-themis-idempotent: true
       x-themis-body-limit: small
       x-themis-access: {role: operator, scope: cluster}
-      x-themis-errors: [$every, not_ready, no_leader, metadata_unavailable, outcome_unknown, backup_not_configured]
+      x-themis-errors: [$every, not_ready, data_damaged, no_leader, metadata_unavailable, outcome_unknown, backup_not_configured]
       responses:
         '202':
           description: The schedule, which will list the backup.
@@ -7605,6 +7605,10 @@ components:
           type: array
           description: Human-readable problems, most severe first; do not parse them.
           items: {type: string, description: One sentence.}
+        notes:
+          type: array
+          description: Past events that deserve attention, such as a repair of damaged data; missing if there are none.
+          items: {type: string, description: One sentence.}
         unreachable:
           type: array
           description: The nodes that the responding node cannot reach; missing if there are none.
@@ -7651,6 +7655,7 @@ components:
         version: {type: string, description: The version of its server.}
         reachable: {type: boolean, description: Whether it responded to the node that served this request.}
         unreachable_since: {type: string, format: date-time, description: Since when it has been unreachable (RFC 3339); missing if it is reachable or the time is unknown.}
+        repaired_at: {type: string, format: date-time, description: When it last repaired damaged data (RFC 3339); missing if it has not since it started.}
         replicas: {description: The replicas that it holds., $ref: '#/components/schemas/ReplicaCounts'}
         disk: {description: Its disk; missing if it has never reported., $ref: '#/components/schemas/DiskStatus'}
     ClusterNodeList:

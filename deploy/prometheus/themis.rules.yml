@@ -159,6 +159,18 @@ groups:
   # Space and speed.
   - name: themis-disk
     rules:
+      - alert: ThemisDataDamaged
+        expr: themis_storage_damaged == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has damaged data that is not repaired yet."
+          runbook: docs/operate/monitoring.md#themisdatadamaged
+      - alert: ThemisDataRepaired
+        expr: increase(themis_storage_repairs_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has repaired damaged data: check its disk."
+          runbook: docs/operate/monitoring.md#themisdatarepaired
       - alert: ThemisDiskFull
         expr: themis_disk_free_bytes < themis_disk_reserve_bytes
         for: 1m

@@ -223,3 +223,29 @@ tests:
       - eval_time: 8h
         alertname: ThemisDiskFull
         exp_alerts: []
+
+  - name: damaged data alerts at once, and its repair for an hour
+    interval: 1m
+    input_series:
+      - series: 'themis_storage_damaged{job="themis", instance="a"}'
+        values: "0 1 0x90"
+      - series: 'themis_storage_repairs_total{job="themis", instance="a"}'
+        values: "0 0 1x90"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: ThemisDataDamaged
+        exp_alerts:
+          - exp_labels: {severity: critical, job: themis, instance: a}
+            exp_annotations:
+              summary: a has damaged data that is not repaired yet.
+              runbook: docs/operate/monitoring.md#themisdatadamaged
+      - eval_time: 30m
+        alertname: ThemisDataRepaired
+        exp_alerts:
+          - exp_labels: {severity: warning, job: themis, instance: a}
+            exp_annotations:
+              summary: "a has repaired damaged data: check its disk."
+              runbook: docs/operate/monitoring.md#themisdatarepaired
+      - eval_time: 80m
+        alertname: ThemisDataRepaired
+        exp_alerts: []

@@ -221,7 +221,7 @@
   about: A crash in the middle of an installation leaves half of a state.
   changes:
     - function: themis_server.replication.snapshot.recover:recover
-      old: installed = install.redo(log, state)
+      old: installed = install.redo(log, state, can_repair=can_repair)
       new: installed = []
   caught_by: [a node starts from its disks, equal states at equal indexes, entries are applied in order, the cluster becomes whole again]
   seeds: 1000

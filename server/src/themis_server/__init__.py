@@ -5,6 +5,7 @@ Its packages form layers, and imports only go down::
     main, cli, node          entry points and the assembly of a node
     api                      HTTP server and request handlers
     admin | files            cluster administration | exports and imports
+    repair                   finds damaged data, and rebuilds replicas from their peers
     coordinator              distributed query execution
     gateway                  the data-access layer: routes reads and writes to shards
     derived                  column, vector and full-text files built from the data
@@ -17,7 +18,7 @@ Its packages form layers, and imports only go down::
     indexes, storage         index formats; the key layout and RocksDB
     peer                     node-to-node transport
     security | observability TLS and certificates | logs and metrics
-    config, clock, errors, ids, lru
+    config, clock, errors, ids, lru, threads
 
 This module holds only the version, so that importing it is cheap.
 """

@@ -214,6 +214,15 @@ def no_leader(shard_id: str, *, retry_after_s: int = _RETRY_SOON_S) -> ThemisSer
     )
 
 
+def data_damaged(what: str = "data that the request needs") -> ThemisServerError:
+    """Return the error for a read of damaged files."""
+    detail = (
+        f"{what} is damaged on a node's disk; retry while it is rebuilt from another replica, or restore a backup if "
+        "`themis-admin status` reports that there is none"
+    )
+    return ThemisServerError(ErrorCode.DATA_DAMAGED, detail, retry_after_s=_RETRY_SOON_S)
+
+
 def not_ready(detail: str, *, retry_after_s: int = _RETRY_SOON_S) -> ThemisServerError:
     """Return the error for a node that is still starting; `detail` names what it is waiting for."""
     return ThemisServerError(ErrorCode.NOT_READY, detail, retry_after_s=retry_after_s)

@@ -60,6 +60,8 @@ class Cluster:
     def __init__(self, state: ClusterState) -> None:
         self.state = state
         self.nodes = state.nodes
+        self.expected_errors: set[str] = set()
+        """Further error events that a test provokes."""
 
     @classmethod
     @contextmanager
@@ -88,7 +90,11 @@ class Cluster:
         """Fail if a node logged an error."""
         for node in self.nodes:
             for event in log.events(Path(node.log)):
-                if event.get("level") == "error" and not _expected(event):
+                if (
+                    event.get("level") == "error"
+                    and not _expected(event)
+                    and event["event"] not in self.expected_errors
+                ):
                     said = str(event)
                     raise AssertionError(f"{node.id}: {said[:400]} ... {said[-800:]}" if len(said) > 1200 else said)
 

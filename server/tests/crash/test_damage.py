@@ -32,8 +32,8 @@ def _write(node: Node, first: int, last: int) -> None:
 def _read(node: Node, number: int) -> bytes | None:
     """Return a document; None where the node says that it failed to read it. It must never say that there is none."""
     reply = exchange(node.port, request("GET", f"/entity/{_PREFIX}{number:012x}"))
-    if reply.status == 500:
-        assert reply.code == "internal"
+    if reply.status == 503:
+        assert reply.code == "data_damaged"
         return None
     assert reply.status == 200, reply
     return reply.body
@@ -175,7 +175,7 @@ def test_a_flipped_byte_in_a_file_of_the_state_is_never_served(fleet: Fleet, par
     assert files, "a clean stop flushes"
     header_bytes = HEADER_BYTES if node_keys.is_default() else 0
     _flip(files[-1], header_bytes + int((files[-1].stat().st_size - header_bytes) * part))
-    node.expected_errors = {"request.failed", "node.fatal"}
+    node.expected_errors = {"storage.damaged"}
     refused = node.start_or_refusal()
     if refused is not None:
         assert refused.code in (1, 70)

@@ -59,16 +59,9 @@ DROPPED_INDEX = {"fields": ["dropped"], "name": "dropped"}
 
 # What every operation answers to a request that is wrong in a way that has nothing to do with the operation.
 GENERIC = {
-    "bad_request",
-    "invalid_parameter",
-    "invalid_header",
-    "route_not_found",
-    "method_not_allowed",
-    "request_timeout",
-    "uri_too_long",
-    "headers_too_large",
-    "too_many_connections",
-}
+    "bad_request", "invalid_parameter", "invalid_header", "route_not_found", "method_not_allowed", "request_timeout",
+    "uri_too_long", "headers_too_large", "too_many_connections",
+}  # fmt: skip
 
 # What no request can provoke here, and why.
 NOT_PROVOKED = {
@@ -92,6 +85,7 @@ NOT_PROVOKED = {
     "schema_changed": "a node that is alone knows every schema; cluster/test_schemas.py has one that lags behind",
     "metadata_conflict": "needs two changes at once; see test_two_changes_of_the_catalogue_at_once",
     "lock_timeout": "needs a transaction that stalls; unit/gateway/test_transactions.py has one",
+    "data_damaged": "needs a damaged file; cluster/test_repair.py has one",
     "snapshot_lost": "needs a snapshot that expires or loses its replica during the read",
 }
 

@@ -1,4 +1,4 @@
-import { Box, Chip, Paper, Stack, Typography } from "@mui/material";
+import { Alert, Box, Chip, Paper, Stack, Typography } from "@mui/material";
 import type { UseQueryResult } from "@tanstack/react-query";
 import { useState } from "react";
 import type { Api } from "@/api/call";
@@ -94,6 +94,9 @@ function NodeCard({ node, shards }: { node: Node; shards: Shard[] }) {
             {node.reasons.map((reason) => (
                 <span key={reason}>{reason}</span>
             ))}
+            {node.repaired_at && (
+                <Alert severity="warning">Repaired damaged data at {moment(node.repaired_at)}. Check its disk.</Alert>
+            )}
             <Hint>
                 {node.endpoint} · {node.version}
                 {disk && ` · ${bytes(disk.free_bytes)} free`}

@@ -637,6 +637,14 @@ export const ErrorCode = {
    */
   INTERNAL: "internal",
   /**
+   * 503: The request needs stored data that fails its checksum, and no intact
+   * replica could serve it.
+   *
+   * What to do: Retry; the replica is rebuilt from its peers. If it has none,
+   * `themis-admin status` says so; restore a backup.
+   */
+  DATA_DAMAGED: "data_damaged",
+  /**
    * 503: The node is up, but cannot serve yet.
    *
    * What to do: Wait for /health/ready, use another node, or finish the cluster
@@ -1409,6 +1417,13 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     status: 500,
     title: "Internal error",
     retryable: "no",
+    itemOnly: false,
+  },
+  data_damaged: {
+    code: "data_damaged",
+    status: 503,
+    title: "Data damaged",
+    retryable: "yes",
     itemOnly: false,
   },
   not_ready: {

@@ -2919,6 +2919,12 @@ export interface ClusterStatus {
   readonly findings: readonly string[];
 
   /**
+   * Past events that deserve attention, such as a repair of damaged data;
+   * missing if there are none.
+   */
+  readonly notes?: readonly string[];
+
+  /**
    * The nodes that the responding node cannot reach; missing if there are none.
    */
   readonly unreachable?: readonly UnreachableNode[];
@@ -3000,6 +3006,12 @@ export interface ClusterNode {
    * or the time is unknown.
    */
   readonly unreachable_since?: string;
+
+  /**
+   * When it last repaired damaged data (RFC 3339); missing if it has not since
+   * it started.
+   */
+  readonly repaired_at?: string;
 
   /** The replicas that it holds. */
   readonly replicas: ReplicaCounts;

@@ -777,6 +777,7 @@ export const isClusterStatus: Shape<ClusterStatus> = record<ClusterStatus>({
   metadata: isMetadataStatus,
   unsettled: list(text),
   findings: list(text),
+  notes: optional(list(text)),
   unreachable: optional(list(isUnreachableNode)),
   shards_without_keys: optional(list(text)),
   checking_constraints: optional(flag),
@@ -806,6 +807,7 @@ export const isClusterNode: Shape<ClusterNode> = record<ClusterNode>({
   version: text,
   reachable: flag,
   unreachable_since: optional(text),
+  repaired_at: optional(text),
   replicas: isReplicaCounts,
   disk: optional(isDiskStatus),
 });

@@ -102,6 +102,7 @@ class Options(_OptionString):
     create_if_missing = _setter("create_if_missing")
     set_compaction_readahead_size = _setter("compaction_readahead_size")
     set_compression_type = _setter("compression")
+    set_disable_auto_compactions = _setter("disable_auto_compactions")
     set_keep_log_file_num = _setter("keep_log_file_num")
     set_level_compaction_dynamic_level_bytes = _setter("level_compaction_dynamic_level_bytes")
     set_max_background_jobs = _setter("max_background_jobs")

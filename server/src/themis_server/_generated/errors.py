@@ -297,6 +297,9 @@ class ErrorCode(StrEnum):
     INTERNAL = "internal"
     """500: Internal error"""
 
+    DATA_DAMAGED = "data_damaged"
+    """503: Data damaged"""
+
     NOT_READY = "not_ready"
     """503: Not ready"""
 
@@ -1216,6 +1219,15 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         cause="A bug; the node's log has details under the request_id.",
         remedy="Report it with the request_id. A write may or may not have been applied.",
         retryable="no",
+    ),
+    ErrorCode.DATA_DAMAGED: ErrorInfo(
+        code=ErrorCode.DATA_DAMAGED,
+        status=503,
+        title="Data damaged",
+        meaning="The request needs stored data that fails its checksum, and no intact replica could serve it.",
+        cause="A failing disk, or a changed file in the data directory.",
+        remedy="Retry; the replica is rebuilt from its peers. If it has none, `themis-admin status` says so; restore a backup.",
+        retryable="yes",
     ),
     ErrorCode.NOT_READY: ErrorInfo(
         code=ErrorCode.NOT_READY,

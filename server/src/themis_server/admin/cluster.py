@@ -86,6 +86,8 @@ class ClusterState(NamedTuple):
     shards: dict[str, Health]
     unsettled: tuple[str, ...]
     findings: tuple[str, ...]
+    repaired_ms: dict[str, int]
+    """When each node that has repaired damaged data last did so."""
     unreachable: tuple[Unreachable, ...]
     is_checking_constraints: bool = False
 
@@ -165,6 +167,9 @@ class ClusterOperations:
             nodes=nodes,
             shards=shards,
             unsettled=tuple(unsettled),
+            repaired_ms={
+                one.node_id: one.repaired_ms for one in map(standing.report, nodes) if one and one.repaired_ms
+            },
             findings=tuple(findings),
             unreachable=self._unreachable(statuses),
             is_checking_constraints=is_checking,

@@ -27,7 +27,7 @@ from themis_server.api.request import Request
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler, Routes
 from themis_server.config import Config
-from themis_server.errors import ThemisServerError
+from themis_server.errors import ThemisServerError, data_damaged
 from themis_server.ids import RequestIds
 from themis_server.metadata.topology import TopologyView
 from themis_server.observability.instruments import Instruments
@@ -35,6 +35,7 @@ from themis_server.observability.log import get_logger
 from themis_server.observability.redaction import redact_text
 from themis_server.security.default_tls import AUTHORITY_PATH, authority_file, read_authority
 from themis_server.security.rights import Principal
+from themis_server.storage.engine import CorruptionError
 from themis_server.storage.ownership import FIRST_EPOCH
 
 _REQUEST_ID: Final = re.compile(r"[A-Za-z0-9._-]{1,128}")
@@ -216,6 +217,8 @@ class Edge:
         except ThemisServerError as error:
             failure, response = error.code, self._problem(error, request, path, request_id)
             self._meter.count_refusal(error)
+        except CorruptionError:
+            failure, response = ErrorCode.DATA_DAMAGED, self._problem(data_damaged(), request, path, request_id)
         except Exception as error:
             response = self._internal(error, request, path, request_id)
         if self._topology.table_epoch > FIRST_EPOCH:

@@ -469,6 +469,12 @@ class Storage(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
             ),
         ),
     ] = 64 * _MIB
+    scrub_bytes_per_s: Annotated[
+        int, Meta(ge=1024, le=16 * _GIB, description="Rate at which the background scrub reads data to find damage.")
+    ] = 4 * _MIB
+    scrub_interval_s: Annotated[
+        int, Meta(ge=0, le=31_536_000, description="Time between the starts of two scrub passes; 0 disables the scrub.")
+    ] = 86_400
     change_feed_retention_s: Annotated[
         int, Meta(ge=0, le=31_536_000, description="How long changes are kept for the change feed.")
     ] = 86_400

@@ -19,7 +19,7 @@ from themis_server.coordinator.request import QueryRequest
 from themis_server.coordinator.spill_quota import SpillQuota
 from themis_server.derived.registry import DerivedFileRegistry, WatchMarks
 from themis_server.derived.search_indexes import IndexMarks, SearchIndexes
-from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.errors import ErrorCode, ThemisServerError, data_damaged
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.graphs import find_graph
 from themis_server.gateway.local_state import LocalState
@@ -32,7 +32,7 @@ from themis_server.metadata.catalog_records import NamespaceId
 from themis_server.observability.log import get_logger
 from themis_server.query.constraints import Child, Constraints, Requirements
 from themis_server.query.store import Collection, CommitResult, CommitStatus, FragmentRows, Graph
-from themis_server.storage.engine import EngineError
+from themis_server.storage.engine import CorruptionError, EngineError
 from themis_server.timeseries.json_output import as_json
 from themis_server.worker.messages import (
     CountEntities,
@@ -118,6 +118,8 @@ class QueryDataService:
         self, services: DataServices, request: QueryRequest, reads: ReadSession, runner: FragmentRunner | None
     ) -> None:
         self._services = services
+        self.reads_files = True
+        """Whether the worker may read this node's files, instead of pages through the gateway."""
         self.reads = reads
         self._namespace = request.namespace
         self._runtime_per_write_s = request.runtime_per_write_s
@@ -238,6 +240,9 @@ class QueryDataService:
             return make_reply(request.number, await self._handlers[type(request)](request))
         except ThemisServerError as error:
             return ErrorReply(request.number, error.code, error.detail, error.fields)
+        except CorruptionError:
+            damage = data_damaged()
+            return ErrorReply(request.number, damage.code, damage.detail, damage.fields)
         except Exception as error:
             _log.error("query.data.failed", request=type(request).__name__, exc=error)
             return ErrorReply(request.number, ErrorCode.INTERNAL, "the server failed; the node's log has the cause")
@@ -301,6 +306,8 @@ class QueryDataService:
 
     async def _open_snapshot(self, _: OpenSnapshot) -> SnapshotInfo:
         """Return which shards the query may read from this node's files."""
+        if not self.reads_files:
+            return SnapshotInfo(0, {})
         local_state = self._services.local_state
         local_state.flush_if_large()
         self._marks = self._services.columns.marks()

@@ -29,7 +29,7 @@ from themis_server.coordinator.running_query import QueryServices, RunningQuery
 from themis_server.coordinator.slow_log import SlowQueryLog
 from themis_server.coordinator.statements import InlineHistory, StatementCache
 from themis_server.coordinator.time_slice import TimeSlice
-from themis_server.errors import ThemisServerError, not_ready, shutting_down
+from themis_server.errors import ErrorCode, ThemisServerError, not_ready, shutting_down
 from themis_server.gateway import session
 from themis_server.gateway.features import Feature
 from themis_server.gateway.read_session import ReadSession
@@ -179,18 +179,31 @@ class QueryManager:
         if request.is_snapshot and not request.fragment_shards:
             return await self._run_in_snapshot(request, token)
         if request.idempotency_key is not None:  # only a worker checks the key's earlier use
-            query = self._start(request, token, reads)
-            return FirstResponse((await query.first()).body, await self._session_of(query), query.is_replay)
+            query, batch = await self._first_batch(request, token, reads)
+            return FirstResponse(batch.body, await self._session_of(query), query.is_replay)
         if cached is None:
             cached = await self._results.look_up(request, reads.provenance)
         if cached.rows is not None:
             self._metrics.count_cached()
             return self._complete_response(request, token, cached.rows, reads)
-        query = self._start(request, token, reads)
-        batch = await query.first(spent_s)
+        query, batch = await self._first_batch(request, token, reads, spent_s)
         self._inline.register(request, query.complete_result)
         self._results.store(request, cached, query.complete_result, query.execution_s)
         return FirstResponse(batch.body, session.render(reads.provenance.session), namespaces=query.data.namespaces)
+
+    async def _first_batch(
+        self, request: QueryRequest, token: str, reads: ReadSession, spent_s: float = 0.0
+    ) -> tuple[RunningQuery, ResultBatch]:
+        """Start a query. If it meets damaged files before it writes, run it again on pages from any intact replica."""
+        query = self._start(request, token, reads)
+        try:
+            return query, await query.first(spent_s)
+        except ThemisServerError as error:
+            if error.code != ErrorCode.DATA_DAMAGED or query.data.wrote or self._closing:
+                raise
+        again = self._start(request, secrets.token_hex(_TOKEN_BYTES), reads)
+        again.data.reads_files = False
+        return again, await again.first(query.execution_s)
 
     async def _run_in_snapshot(self, request: QueryRequest, token: str) -> FirstResponse:
         """Run a query on a new snapshot. It cannot write, so an idempotency key has nothing to protect."""

@@ -26,6 +26,7 @@ from themis_server.shard.errors import Rejected
 from themis_server.shard.read_guard import Consistency, Level, ReadGrant, ReadRequirement, is_strong
 from themis_server.shard.replica import Replica, owned_rows
 from themis_server.statemachine.command import WriteOp
+from themis_server.storage.engine import CorruptionError
 from themis_server.storage.ownership import ShardOwnership
 from themis_server.storage.pages import values_within
 
@@ -227,12 +228,15 @@ class Batches:
         before = {shard_id: replica.capture_start(confirmed=shard_id in proven) for shard_id, replica in used.items()}
         owned = [(replica.group, before[shard_id].ownership) for shard_id, replica in used.items()]
         engine = owned_rows(next(iter(used.values())).storage, owned)
-        values, local.bytes_left = values_within(engine, local.keys[start : start + SLICE], local.bytes_left)
+        wanted, invalid = local.keys[start : start + SLICE], set[str]()
+        try:
+            values, local.bytes_left = values_within(engine, wanted, local.bytes_left)
+        except CorruptionError:  # other replicas serve them
+            values, invalid = [None] * len(wanted), set(used)
         end = start + len(values)
         for at in range(end, min(start + SLICE, len(local.keys))):
             results[local.positions[at]] = (local.names[at], None, batch_response_limit(self._response_bytes_max))
         # The read guard runs after the read: a lease may have expired meanwhile.
-        invalid: set[str] = set()
         need = ReadRequirement(collections=local.collections.values())
         for shard_id, replica in used.items():
             verdict = replica.check_read(need, before[shard_id])

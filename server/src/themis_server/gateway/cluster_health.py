@@ -86,6 +86,9 @@ class ClusterHealth:
     def health(self, node_id: str) -> NodeHealth:
         """Return the health of a node."""
         report = self.report(node_id)
+        if node_id == self._me and self.topology.metadata and self.leader(GROUP) is None:
+            own = self._own_report()  # it cannot publish its problems
+            report = own if own is not None and own.reasons else report
         if report is not None:
             return NodeHealth(report.health, report.reasons)
         if node_id == self._me:

@@ -23,7 +23,15 @@ from dataclasses import dataclass
 from typing import Any, Final, Generic, TypeVar
 
 from themis_server.clock import Clock
-from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown, ranges_moved, snapshot_lost, wrong_shard
+from themis_server.errors import (
+    ErrorCode,
+    ThemisServerError,
+    data_damaged,
+    outcome_unknown,
+    ranges_moved,
+    snapshot_lost,
+    wrong_shard,
+)
 from themis_server.gateway.hedge import Hedge
 from themis_server.gateway.leader_watch import LeaderWatch
 from themis_server.gateway.routing import Placement, Routing
@@ -249,18 +257,17 @@ class Dispatcher:
         return self._routing.has_moved(job.place) if operation.is_misrouted is None else operation.is_misrouted(job)
 
     def _is_hopeless(self, job: Job[P, R]) -> bool:
-        """Whether this node is stopping and no other has the shard."""
-        error = job.error
-        return (
-            isinstance(error, Rejected)
-            and error.reason == Reason.STOPPING
-            and set(job.place.nodes) <= {self._routing.me}
-        )
+        """Whether this node is stopping or damaged, and no other has the shard."""
+        is_unable = isinstance(job.error, Rejected) and job.error.reason in (Reason.STOPPING, Reason.DAMAGED)
+        is_quarantined = job.place.group in self._routing.replicas.quarantined
+        return (is_unable or is_quarantined) and set(job.place.nodes) <= {self._routing.me}
 
     def _final_error(self, job: Job[P, R], operation: Operation[P, R]) -> ThemisServerError:
         error = job.error
         if operation.snapshot is not None:
             return snapshot_lost(f"node {operation.snapshot.nodes[job.place.group]}, which keeps part of it, is down")
+        if job.place.group in self._routing.replicas.quarantined:
+            return data_damaged(f"the data of {job.place.shard_id}")
         if error is None:
             return ThemisServerError(
                 ErrorCode.NO_LEADER,
@@ -463,9 +470,11 @@ class Dispatcher:
 
 
 def _is_less_informative(new: Rejected, old: ThemisServerError | None) -> bool:
-    """Whether the earlier rejection is more useful to the caller: replica lag rather than "not the leader"."""
+    """Whether the earlier rejection is more useful to the caller: lag or damage rather than "not the leader"."""
     if not isinstance(old, Rejected):
         return False
+    if old.reason == Reason.DAMAGED and new.reason == Reason.NOT_LEADER:
+        return True
     if old.reason in _STALENESS and new.reason not in _STALENESS:
         return True
     old_ms, new_ms = old.fields.get("lag_ms"), new.fields.get("lag_ms")

@@ -13,6 +13,7 @@ from themis_server.observability.log import get_logger
 from themis_server.shard.barriers import wait_for_barriers
 from themis_server.shard.read_guard import ReadGrant, ReadRequirement, is_state_intact
 from themis_server.shard.replica import BARRIER_WAIT_S, Replica, barrier_timeout_s
+from themis_server.storage.damage import DamageAlarm
 from themis_server.storage.engine import BatchReader, EngineError, Reader
 from themis_server.storage.ownership import FIRST_EPOCH
 from themis_server.worker.messages import SnapshotInfo
@@ -25,6 +26,8 @@ _log = get_logger(__name__).limited()
 
 class StateDatabase(WatchableEngine, Reader, Protocol):
     """The node's state database (see `storage.rocks.RocksEngine`)."""
+
+    damage: DamageAlarm
 
     def sequence_number(self) -> int:
         """Return the sequence number of the last write."""

@@ -8,7 +8,7 @@ from typing import Final
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.dispatcher import Dispatcher, Job, Operation
 from themis_server.gateway.routing import Routing
-from themis_server.shard.errors import Reason, Rejected
+from themis_server.shard.errors import Reason, Rejected, damaged
 from themis_server.shard.host import ShardHost
 from themis_server.shard.wire import ChangePart, ChangeResult, Failure, ShardRequest
 from themis_server.statemachine.command import TransactionResult
@@ -58,7 +58,9 @@ class MetadataGroup:
         deadline_s = loop.time() + self._patience_s
         while True:
             replica = self._routing.replicas.by_group.get(0)
-            if replica is None:
+            if 0 in self._routing.replicas.quarantined:
+                refused = damaged("the metadata group")
+            elif replica is None:
                 refused = Rejected(Reason.NOT_HOSTED, "this node has no replica of the metadata yet")
             else:
                 try:
@@ -78,7 +80,13 @@ class MetadataGroup:
         return replica is not None and replica.view.lease_until_s == float("inf")
 
 
-_NOTHING_HAPPENED = {ErrorCode.NO_LEADER, ErrorCode.NODE_UNREACHABLE, ErrorCode.WRONG_SHARD, ErrorCode.STALE_EPOCH}
+_NOTHING_HAPPENED = {
+    ErrorCode.NO_LEADER,
+    ErrorCode.NODE_UNREACHABLE,
+    ErrorCode.WRONG_SHARD,
+    ErrorCode.STALE_EPOCH,
+    ErrorCode.DATA_DAMAGED,
+}
 
 
 async def _change(host: ShardHost, ask: ShardRequest[ChangePart]) -> list[ChangeResult | Failure]:

@@ -43,7 +43,7 @@ from themis_server.shard.read_guard import (
 )
 from themis_server.shard.replica import Replica, owned_rows
 from themis_server.shard.wire import LookupPart
-from themis_server.storage.engine import BatchReader
+from themis_server.storage.engine import BatchReader, CorruptionError
 from themis_server.storage.ownership import ShardOwnership
 
 UUID_BYTES: Final = 16
@@ -145,7 +145,10 @@ class ReadSession:
             before = replica.begin_read(need)
             if before is None:
                 return None
-            stored = replica.get(collection.id, uuid)
+            try:
+                stored = replica.get(collection.id, uuid)
+            except CorruptionError:
+                return None
             if stored is None and self._resolver.may_be_stale and replica.is_dropped(collection.id):
                 return None
             if self._check_local(replica, need, before) is not None:

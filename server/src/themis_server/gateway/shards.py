@@ -72,6 +72,7 @@ from themis_server.statemachine.command import (
     encode_command,
 )
 from themis_server.statemachine.move_commands import MoveCommand, MoveResult
+from themis_server.storage.engine import CorruptionError
 from themis_server.storage.ownership import FIRST_EPOCH
 
 P = TypeVar("P")
@@ -125,10 +126,10 @@ class Shards:
             return None
         if before.intents:
             need = need._replace(entity_keys=collection.to_bytes(4) + uuid)
-        stored = replica.get(collection, uuid)
         try:
+            stored = replica.get(collection, uuid)
             served = None if stored is None else replica.end_read(need, before)
-        except Rejected:
+        except (Rejected, CorruptionError):
             return None
         if stored is None or served is None:
             return None

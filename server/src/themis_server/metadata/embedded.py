@@ -8,9 +8,10 @@ from __future__ import annotations
 
 import asyncio
 from collections import deque
-from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterator, Sequence
+from contextlib import contextmanager, suppress
 
-from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.errors import ErrorCode, ThemisServerError, data_damaged
 from themis_server.metadata.store import Compacted, Delete, LeaseLost, Listing, Put, Value, WatchEvent
 from themis_server.statemachine import meta
 from themis_server.statemachine.command import (
@@ -24,7 +25,7 @@ from themis_server.statemachine.command import (
     TransactionResult,
     encode_command,
 )
-from themis_server.storage.engine import Reader
+from themis_server.storage.engine import CorruptionError, Reader
 
 _RETAINED_EVENTS = 4096
 _CATCH_UP_S = 5.0
@@ -32,6 +33,16 @@ _CATCH_UP_S = 5.0
 
 async def _no_barrier() -> None:
     """The no-op read barrier of a single-voter group, whose local state is always current."""
+
+
+@contextmanager
+def _reading() -> Iterator[None]:
+    try:
+        yield
+    except CorruptionError:
+        raise ThemisServerError(
+            ErrorCode.METADATA_UNAVAILABLE, data_damaged("the metadata").detail, retry_after_s=1
+        ) from None
 
 
 class EmbeddedStore:
@@ -61,14 +72,16 @@ class EmbeddedStore:
         self._barrier = barrier
         self._catch_up_s = catch_up_s
         self._events: deque[WatchEvent] = deque(maxlen=_RETAINED_EVENTS)
-        self._revision = self._compacted_revision = meta.read_revision(engine)
+        self._revision = self._compacted_revision = 0
         self._published = asyncio.Event()
+        self.on_snapshot_installed()
 
     async def get(self, key: str, *, stale: bool = False) -> Value | None:
         """Return the value at `key`; with `stale` as the local replica has it."""
         if not stale:
             await self._barrier()
-        stored = meta.read(self._engine, key)
+        with _reading():
+            stored = meta.read(self._engine, key)
         return None if stored is None else Value(stored.value, stored.revision)
 
     async def list(self, prefix: str, *, stale: bool = False) -> Listing:
@@ -77,11 +90,10 @@ class EmbeddedStore:
             await self._barrier()
         # Another thread applies entries. Read the revision first, so that a watch from it repeats concurrent changes
         # instead of missing them.
-        revision = meta.read_revision(self._engine)
-        values = {
-            key: Value(stored.value, stored.revision) for key, stored in meta.read_prefix(self._engine, prefix).items()
-        }
-        return Listing(values, revision)
+        with _reading():
+            revision = meta.read_revision(self._engine)
+            found = meta.read_prefix(self._engine, prefix)
+        return Listing({key: Value(stored.value, stored.revision) for key, stored in found.items()}, revision)
 
     async def put(self, key: str, data: bytes, *, lease: int = 0) -> int:
         """Set `key` unconditionally and return the revision. Raises `LeaseLost`.
@@ -141,7 +153,8 @@ class EmbeddedStore:
 
     def leases(self) -> Sequence[meta.Lease]:
         """Return the leases as the local replica has them."""
-        return meta.leases(self._engine)
+        with _reading():
+            return meta.leases(self._engine)
 
     async def expire_lease(self, lease: meta.Lease) -> None:
         """End a lease and remove its keys, unless it was kept alive since it was read."""
@@ -164,7 +177,8 @@ class EmbeddedStore:
 
     def on_snapshot_installed(self) -> None:
         """Handle a snapshot that replaced the replica's state; watchers must list again."""
-        self._compact(meta.read_revision(self._engine))
+        with suppress(CorruptionError):  # called again after the repair
+            self._compact(meta.read_revision(self._engine))
         self._wake()
 
     def _compact(self, revision: int) -> None:

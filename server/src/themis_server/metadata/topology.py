@@ -210,6 +210,7 @@ class NodeReport(msgspec.Struct, frozen=True):
         full: Whether only the disk reserve is left, so that it accepts no replica.
         in_force: For each unsettled group that is waiting for an unavailable new member, the raft ids of its active
             voters and learners.
+        repaired_ms: When it last repaired damaged data, in Unix milliseconds; 0 if not since it started.
     """
 
     node_id: str
@@ -224,6 +225,7 @@ class NodeReport(msgspec.Struct, frozen=True):
     epoch: int = 0
     full: bool = False
     in_force: dict[int, tuple[tuple[int, ...], tuple[int, ...]]] = {}
+    repaired_ms: int = 0
 
 
 def initial(
@@ -259,6 +261,11 @@ def initial(
         cluster=cluster,
         release=releases.common([node.version]),
     )
+
+
+def group_name(group: int) -> str:
+    """Return what messages call a Raft group."""
+    return shard_id(group) if group else "the metadata group"
 
 
 def shard_id(group: int) -> str:

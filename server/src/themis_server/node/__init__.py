@@ -8,6 +8,8 @@ not depend on how they work.
     stores               the data directory, databases and caches
     preflight            the checks that may refuse a start
     replication          the Raft driver thread, snapshots, and delivery of committed results
+    local_values         what the node stores only for itself
+    repair               the scrub, and the repair of damaged data
     replica_manager      adds and removes local replicas to match the topology
     leaders              the known leader of each group
     peer_port            the peer port and its authorization

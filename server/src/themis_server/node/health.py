@@ -1,9 +1,9 @@
 """Detects that a node is unfit to lead, and makes it hand over its leaderships.
 
-A full or slow disk delays or fails every write to the shards that the node leads. A data directory restored from an old
-copy lacks entries that the other replicas rely on. In these cases the node reports itself degraded, which stops the
-placer from giving it leaders, and transfers its leaderships as long as a healthy node exists. It continues as a
-follower, which a quorum need not wait for.
+A full or slow disk delays or fails every write to the shards that the node leads, and damaged files fail reads. A data
+directory restored from an old copy lacks entries that the other replicas rely on. In these cases the node reports
+itself degraded, which stops the placer from giving it leaders, and transfers its leaderships as long as a healthy node
+exists. It continues as a follower, which a quorum need not wait for.
 """
 
 from __future__ import annotations
@@ -27,7 +27,15 @@ _log = get_logger(__name__)
 class HealthMonitor:
     """Checks this node's health and gives up leadership while it is degraded. Event loop only."""
 
-    def __init__(self, node_id: str, space: DiskSpace, observer: DriverObserver, thread: DriverThread) -> None:
+    def __init__(
+        self,
+        node_id: str,
+        space: DiskSpace,
+        observer: DriverObserver,
+        thread: DriverThread,
+        damage: Callable[[], str | None] = lambda: None,
+    ) -> None:
+        self._damage = damage
         self._node_id = node_id
         self._space = space
         self._observer = observer
@@ -41,7 +49,7 @@ class HealthMonitor:
 
     def problems(self) -> list[str]:
         """Return this node's problems, as sentences for an operator."""
-        found = []
+        found = [damage] if (damage := self._damage()) else []
         if self.full:
             found.append("its disk is full up to the reserve: it rejects writes")
         sync_s = self._observer.sync_s()

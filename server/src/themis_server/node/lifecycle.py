@@ -26,7 +26,7 @@ from themis_server.gateway.dispatcher import Dispatcher, DispatchLimits
 from themis_server.gateway.hedge import Hedge
 from themis_server.gateway.metadata_group import MetadataGroup
 from themis_server.gateway.node_calls import NodeCalls
-from themis_server.gateway.routing import METADATA, Routing
+from themis_server.gateway.routing import Routing
 from themis_server.gateway.routing_changes import RoutingChanges
 from themis_server.gateway.shards import Shards
 from themis_server.ids import raft_id
@@ -62,12 +62,13 @@ from themis_server.node.metadata_service import MetadataService, NodeCallbacks
 from themis_server.node.peer_port import PeerAuthorizer, PeerPort, addresses_of, bind
 from themis_server.node.preflight import check_start
 from themis_server.node.reload import reload_config
+from themis_server.node.repair import RepairComponents
 from themis_server.node.replica_manager import GroupFactory, ReplicaManager
 from themis_server.node.replication import ReplicationService
 from themis_server.node.rollback_checkpoint import checkpoint_before_upgrade, remove_checkpoints
 from themis_server.node.services import Components, build_services, client_tls
 from themis_server.node.snapshot_views import snapshot_views
-from themis_server.node.stores import DiskMetadataCache, open_stores
+from themis_server.node.stores import open_stores
 from themis_server.node.tasks import cancel_all, run_forever
 from themis_server.node.topology_entry import placeholder_topology, topology_entry
 from themis_server.node.watchdog import EventLoopWatchdog
@@ -81,7 +82,6 @@ from themis_server.security.default_tls import with_defaults
 from themis_server.shard import rules, service
 from themis_server.shard.index_build import IndexBuilder
 from themis_server.shard.local import LocalHost
-from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.statemachine import meta
 from themis_server.statemachine.command import UnreadableEntry
@@ -215,7 +215,7 @@ class Node:
             config, self._clock, self._instruments, max_open_files=self._budget.files, check=check_start
         )
         self._stores.recover_snapshots()
-        self._fence = Fence(DiskMetadataCache(self._stores.state))
+        self._fence = Fence(self._stores.local)
         log = Log(self._stores.log)
         check_store_kind(config, self._fence.seen, log.groups())
         self._authorizer = PeerAuthorizer(config, self._stores.identity, self._fence.seen)
@@ -225,16 +225,17 @@ class Node:
             self._port.calls.start()
             self._port.check_certificate(self._clock.unix_ms())
         self._groups = GroupFactory(log, self._stores.state, self._me, config.raft)
-        first = self._groups.recover_all()
+        first = self._groups.recover_all(can_repair=True)
         self._is_new = not first and self._fence.seen is None
-        local = DiskMetadataCache(self._stores.state)
+        local = self._stores.local
         self._external: MetadataStore | None = open_external_store(config, local)
         self._first_start = FirstStart(config, local, self._stores.keys, is_new=self._is_new)
         if self._is_new and not config.cluster.join:
             first = await self._bootstrap()
         self._observer = DriverObserver(self._instruments)
+        self._replicas = Replicas(on_lag=self._instruments.read_path.replica_lag_seconds.observe)
         self._replication = ReplicationService(
-            config, self._clock, self._stores, log, self._groups, first, self._observer, self._port
+            config, self._clock, self._stores, log, self._groups, first, self._observer, self._port, self._replicas
         )
         self._replication.pending.write_rejection = self._write_rejection
         self._replication.start()
@@ -259,7 +260,6 @@ class Node:
         self._view = TopologyView(
             self._fence.seen or placeholder_topology(config, self._entry(), identity, embedded=self._external is None)
         )
-        self._replicas = Replicas(on_lag=self._instruments.read_path.replica_lag_seconds.observe)
         host = LocalHost(
             self._replicas,
             self._view,
@@ -301,8 +301,13 @@ class Node:
             auto_create_namespaces=config.catalog.auto_create_namespaces,
             auto_create_collections=config.catalog.auto_create_collections,
         )
-        self._health = HealthMonitor(config.node.id, self._stores.space, self._observer, thread)
-        self._replica_manager = ReplicaManager(thread, self._groups, config.node.id, self._serve_replicas)
+        self._repair = RepairComponents(
+            config, clock, self._instruments, self._stores, self._replication, self._view, self._node_calls
+        )
+        self._health = HealthMonitor(
+            config.node.id, self._stores.space, self._observer, thread, self._repair.service.problem
+        )
+        self._replica_manager = ReplicaManager(thread, self._groups, config.node.id, self._replication.serve_replicas)
         self._metadata = MetadataService(
             config,
             clock,
@@ -340,7 +345,7 @@ class Node:
                 metadata_seen(self._external, self._caching_store) if self._external else MetadataSeen()
             ),
         )
-        self._serve_replicas()
+        self._replication.serve_replicas()
         if self._port is not None:
             self._port.on_connected, self._port.on_disconnected = (
                 self._node_calls.mark_reachable,
@@ -352,14 +357,18 @@ class Node:
             self._port.handlers |= {**service.handlers(host), **self._metadata.handlers, JOIN: seed.handle}
             if self._replication.snapshots is not None:
                 self._port.handlers |= self._replication.snapshots.handlers()
+                self._port.handlers |= self._repair.handlers
                 self._replication.address = lambda node: addresses_of(self._view.current).get(node)
             await self._port.open(thread)
             if self._is_new and config.cluster.join:
                 await self._join()
             else:
                 self._port.apply_topology(self._view.current, thread)
-                if self._fence.seen is not None:
+                if self._fence.seen is not None and meta.GROUP not in thread.driver.quarantined:
                     await self._receive_metadata()  # it may have stopped just after being admitted
+        for name, work in self._repair.tasks.items():
+            self._spawn(name, run_forever(name, work))
+        await self._repair.await_metadata()
         self._spawn("leaders", self._leaders.follow(self._news.announce))
         topology = await load_or_create(
             self._store,
@@ -392,7 +401,7 @@ class Node:
     def _catalog_store(self) -> MetadataStore:
         if self._external is None:
             return self._store
-        self._caching_store = CachingStore(self._store, DiskMetadataCache(self._stores.state), "/catalog/")
+        self._caching_store = CachingStore(self._store, self._stores.local, "/catalog/")
         return self._caching_store
 
     async def _close_store(self) -> None:
@@ -435,7 +444,7 @@ class Node:
                 catalog=self._catalog,
                 freshness=freshness,
                 store=self._store,
-                local=DiskMetadataCache(self._stores.state),
+                local=self._stores.local,
                 topology_manager=self._metadata.topology_manager,
                 standing=self._standing,
                 status=self._status,
@@ -444,7 +453,7 @@ class Node:
                 tokens=self._tokens,
                 coordinator=lambda: self._metadata.controller_id,
                 metadata=self._metadata.state,
-                why_not_ready=lambda: self._why_not_ready or self._split_brain,
+                why_not_ready=lambda: self._why_not_ready or self._split_brain or self._repair.why_not_ready(),
                 instruments=self._instruments,
                 monitors=self._monitors,
                 state=self._stores.state,
@@ -527,6 +536,7 @@ class Node:
             version=__version__,
             epoch=self._replica_manager.report_epoch(view.group for view in led),
             full=self._health.full,
+            repaired_ms=self._repair.service.repaired_ms,
             in_force={view.group: members for view in led if (members := view.interim_members) is not None},
         )
 
@@ -543,15 +553,6 @@ class Node:
         self._authorizer.topology = topology
         if self._port is not None:
             self._port.apply_topology(topology, self._replication.thread)
-
-    def _serve_replicas(self) -> None:
-        """Update the registry of served replicas to match the driver's groups."""
-        views, pending = self._replication.thread.views, self._replication.pending
-        for group in frozenset(self._replicas.by_group) - frozenset(views):
-            self._replicas.remove(group)
-        for group in sorted(frozenset(views) - frozenset(self._replicas.by_group)):
-            name = METADATA if group == meta.GROUP else topologies.shard_id(group)
-            self._replicas.add(Replica(name, group, self._stores.cache, pending, views[group], self._clock, self._me))
 
     def _is_down(self, node_id: str) -> bool:
         return self._metadata.nodes.health(node_id) == "down"
@@ -584,7 +585,9 @@ class Node:
             self._why_not_ready = why
             self.removed.set()
         self._split_brain = self._membership.split_brain_reason()
-        self._instruments.ready.set(0 if self._why_not_ready or self._split_brain else 1)
+        self._instruments.ready.set(
+            0 if self._why_not_ready or self._split_brain or self._repair.why_not_ready() else 1
+        )
 
     def _spawn(self, name: str, work: object) -> None:
         self._tasks.append(asyncio.create_task(work, name=name))  # type: ignore[arg-type]

@@ -10,23 +10,24 @@ from themis_server.metadata.fencing import Fence
 from themis_server.metadata.topology import Topology
 from themis_server.node import first_start
 from themis_server.node.external_store import check_store_kind, configured_etcd
+from themis_server.node.local_values import DiskMetadataCache
 from themis_server.node.peer_port import PeerAuthorizer, PeerPort
 from themis_server.node.replica_manager import GroupFactory
-from themis_server.node.stores import DiskMetadataCache
 from themis_server.peer.listener import check_address
 from themis_server.replication import offline
 from themis_server.replication.log import Log
 from themis_server.replication.snapshot.recover import recover
 from themis_server.security.data_keys import DataKeys
 from themis_server.statemachine import meta
+from themis_server.storage import file_swap
 from themis_server.storage.databases import Databases
 from themis_server.storage.directory import DamagedDirectoryError, Identity
 
 
 def check_start(config: Config, identity: Identity, databases: Databases, keys: DataKeys | None) -> None:
     """Raise what the start of an existing node would, as far as that is known without the cluster."""
-    recover(*databases)
-    log, local, me = Log(databases.log), DiskMetadataCache(databases.state), raft_id(config.node.id)
+    recover(*databases, can_repair=True)
+    log, local, me = Log(databases.log), DiskMetadataCache(databases.state, databases.log), raft_id(config.node.id)
     seen, groups = Fence(local).seen, log.groups()
     check_store_kind(config, seen, groups)
     configured_etcd(config)
@@ -37,8 +38,8 @@ def check_start(config: Config, identity: Identity, databases: Databases, keys: 
     if seen is not None:
         _check_membership(config, identity, seen)
     factory = GroupFactory(log, databases.state, me, config.raft)
-    if seen is None or len(seen.nodes) > 1:
-        factory.recover_all()
+    if seen is None or len(seen.nodes) > 1 or file_swap.is_marked_damaged(databases.state.path):
+        factory.recover_all(can_repair=seen is not None)
     else:  # a single node applies its whole log before it serves
         for group in groups:
             _, at_end = offline.read(databases.log, databases.state, group, me)

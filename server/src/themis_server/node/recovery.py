@@ -29,7 +29,7 @@ from themis_server.metadata.fencing import Fence
 from themis_server.metadata.recovery import IDS_SKIPPED, GroupPlan, Plan, RecoveryRefused, Survey
 from themis_server.metadata.topology import KEY, Topology
 from themis_server.node.encryption import unlock
-from themis_server.node.stores import DiskMetadataCache
+from themis_server.node.local_values import DiskMetadataCache
 from themis_server.replication import offline
 from themis_server.replication.log import Log
 from themis_server.replication.offline import LogClosure

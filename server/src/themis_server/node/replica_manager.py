@@ -24,7 +24,7 @@ from themis_server.shard.step_sizes import StepSizes
 from themis_server.statemachine import meta
 from themis_server.statemachine.data import DataMachine
 from themis_server.statemachine.machine import Machine
-from themis_server.storage.engine import Reader
+from themis_server.storage.engine import CorruptionError, Reader
 
 _log = get_logger(__name__)
 
@@ -48,6 +48,8 @@ class GroupFactory:
         """Adapts to the measured durations of the state machines' steps."""
         self._metadata: meta.MetadataMachine | None = None
         self._replaced = False
+        self.damaged: set[int] = set()
+        """The groups that `recover_all` could not load."""
 
     def machine(self, group: int) -> Machine:
         """Create the state machine of a group from the current state."""
@@ -67,12 +69,30 @@ class GroupFactory:
         replaced, self._replaced = self._replaced, False
         return self._metadata.collect_changes(), replaced
 
-    def recover_all(self) -> list[Group]:
-        """Return the groups that this node has a log of; raises `CorruptionError`."""
-        return [
-            Group(number, self._me, (), self.machine(number), self._log.recover(number), self.timing)
-            for number in self._log.groups()
-        ]
+    def recover_all(self, *, can_repair: bool = False) -> list[Group]:
+        """Return the groups that this node has a log of; raises `CorruptionError`.
+
+        With `can_repair`, those whose state is unreadable or partly installed go to `damaged` instead.
+        """
+        self.damaged = set(self._log.installing())
+        groups = []
+        for number in sorted(set(self._log.groups()) - self.damaged):
+            recovered = self._log.recover(number)
+            try:
+                machine = self.machine(number)
+            except CorruptionError:
+                if not can_repair:
+                    raise
+                self.damaged.add(number)
+            else:
+                groups.append(Group(number, self._me, (), machine, recovered, self.timing))
+        return groups
+
+    def reload(self, number: int) -> Group:
+        """Return a replica that was quarantined; raises `CorruptionError`."""
+        group = Group(number, self._me, (), self.machine(number), self._log.recover(number), self.timing)
+        self._replaced |= number == meta.GROUP
+        return group
 
     def bootstrap(self, numbers: Iterable[int]) -> list[Group]:
         """Return new groups, of which this node is the only voter."""
@@ -127,7 +147,7 @@ class ReplicaManager:
                 released = {group for group, view in driver.views.items() if view.released}
                 removed = [group for group in sorted(removable | released) if _try_remove(driver, group, topology)]
                 added = []
-                for group in sorted(assigned - frozenset(driver.views)):
+                for group in sorted(assigned.difference(driver.views, driver.quarantined)):
                     if not driver.is_removing(group):  # its data is still being deleted; retry in the next round
                         is_new = group in founded
                         driver.add_group(

@@ -14,7 +14,9 @@ from typing import Final, Protocol
 
 from themis_server.clock import Clock
 from themis_server.config import Config
+from themis_server.gateway.routing import METADATA
 from themis_server.ids import raft_id
+from themis_server.metadata.topology import shard_id
 from themis_server.node.driver_observer import DriverObserver
 from themis_server.node.peer_port import PeerPort
 from themis_server.node.replica_manager import GroupFactory
@@ -32,6 +34,8 @@ from themis_server.replication.thread import DriverThread
 from themis_server.replication.views import GroupStatus
 from themis_server.replication.work import DriverLimits
 from themis_server.shard.pending import PendingRequests
+from themis_server.shard.replica import Replica
+from themis_server.shard.replicas import Replicas
 from themis_server.statemachine import meta
 
 _FATAL_EXIT: Final = 70
@@ -63,6 +67,7 @@ class ReplicationService:
         first: Iterable[Group],
         observer: DriverObserver,
         port: PeerPort | None,
+        replicas: Replicas,
     ) -> None:
         """Connect the components.
 
@@ -75,10 +80,14 @@ class ReplicationService:
             first: The initial groups.
             observer: Receives measurements.
             port: The peer port, if there is one.
+            replicas: The registry that `serve_replicas` maintains.
         """
         limits, raft = config.limits, config.raft
         self._stores = stores
-        self._groups = groups
+        self._replicas = replicas
+        self._clock = clock
+        self._me = raft_id(config.node.id)
+        self.groups = groups
         self._loop = asyncio.get_running_loop()
         self._metadata: MetadataListener | None = None
         self.address: Callable[[int], PeerAddress | None] = lambda node: None
@@ -132,6 +141,7 @@ class ReplicationService:
                 on_removed=lambda group: _log.info("replica.removed", group=group),
                 timing=groups.timing,
                 destroy=partial(destroy, stores.log, stores.coherent),
+                quarantined=groups.damaged,
             ),
             stores.state,
             tick_ms=raft.tick_ms,
@@ -147,6 +157,17 @@ class ReplicationService:
         if self.snapshots is not None:
             self.snapshots.start()
         self.thread.start()
+
+    def serve_replicas(self) -> None:
+        """Update the registry of served replicas to match the driver's groups."""
+        views, replicas = self.thread.views, self._replicas
+        replicas.quarantined = frozenset(self.thread.driver.quarantined)
+        for group, replica in list(replicas.by_group.items()):
+            if replica.view is not views.get(group):
+                replicas.remove(group)
+        for group in sorted(views.keys() - replicas.by_group.keys()):
+            name = METADATA if group == meta.GROUP else shard_id(group)
+            replicas.add(Replica(name, group, self._stores.cache, self.pending, views[group], self._clock, self._me))
 
     def set_metadata_listener(self, metadata: MetadataListener) -> None:
         """Set the receiver of the changes that the metadata replica applies."""
@@ -175,13 +196,17 @@ class ReplicationService:
 
         Metadata watchers see a change before its proposer does.
         """
-        changes, replaced = self._groups.collect_changes()
+        changes, replaced = self.groups.collect_changes()
+        if meta.GROUP in self.thread.driver.quarantined:
+            changes = []  # they may end in the middle of an entry
         if not completions and not changes and not replaced and not self.pending.applied.has_waiters:
             return  # a follower's iteration: no reason to wake the event loop
         self._loop.call_soon_threadsafe(self._settle, changes, replaced, completions)
 
     def _settle(self, changes: list[meta.MetadataChange], replaced: bool, completions: list[Completion]) -> None:
         self._observer.flush()
+        if self.thread.driver.quarantined:
+            self.serve_replicas()
         if self._metadata is not None:
             if replaced:
                 self._metadata.on_snapshot_installed()

@@ -231,6 +231,7 @@ def build_services(components: Components) -> Services:
         idle_max=config.query.workers_idle_max,
         keep_bytes_max=_IDLE_WORKER_BYTES_MAX,
         copies=_decrypted_copies(components),
+        on_damage=components.state.damage.report,
     )
     data = _build_query_data(components, gateway, rules, asking, workers)
     search_status = SearchIndexStatus(me, data.search_indexes, components.standing, components.node_calls)

@@ -13,6 +13,7 @@ from themis_server.cache.entities import CoherentEngine, EntityCache
 from themis_server.clock import Clock
 from themis_server.config import Config
 from themis_server.node.encryption import unlock, update_recovery_key
+from themis_server.node.local_values import DiskMetadataCache
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
 from themis_server.replication.snapshot.recover import recover
@@ -28,7 +29,7 @@ from themis_server.storage.directory import (
     DataDirectoryError,
     Identity,
 )
-from themis_server.storage.engine import CorruptionError, Engine, EngineError, Overlay
+from themis_server.storage.engine import CorruptionError, EngineError
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.space import DiskSpace
 from themis_server.storage.tuning import Role
@@ -52,6 +53,7 @@ class Stores:
     space: DiskSpace
     keyring: Keyring | None
     """None unless the node is encrypted."""
+    local: DiskMetadataCache
 
     @property
     def keys(self) -> DataKeys | None:
@@ -60,7 +62,7 @@ class Stores:
 
     def recover_snapshots(self) -> None:
         """Complete the installations and removals of replicas that a crash interrupted."""
-        recovered = recover(self.log, self.state)
+        recovered = recover(self.log, self.state, can_repair=True)
         if recovered.installed or recovered.removed or recovered.discarded:
             _log.info(
                 "snapshots.recovered",
@@ -76,7 +78,7 @@ class Stores:
         """
         instruments.rocksdb.forget("raft")
         instruments.rocksdb.forget("data")
-        for step in (self.state.sync, self.state.close, self.log.close):
+        for step in (self.local.write_spare_copy, self.state.sync, self.state.close, self.log.close):
             try:
                 step()
             except EngineError as error:
@@ -170,29 +172,14 @@ def _open(
         )
     cache = EntityCache(state, storage.entity_cache_bytes, storage.index_filter_bytes)
     space = DiskSpace(directory.path, storage.disk_reserve_bytes, clock.monotonic_s)
-    return Stores(directory, identity, log, state, cache, CoherentEngine(state, cache), space, keyring)
-
-
-class DiskMetadataCache:
-    """A `metadata.local_cache.LocalCache` in the node's state database.
-
-    Every save is synced: fencing depends on it surviving a power failure.
-    """
-
-    def __init__(self, engine: Engine) -> None:
-        self._engine = engine
-
-    def load(self, name: str) -> bytes | None:
-        """Return what was saved under a name, None if nothing was."""
-        return self._engine.get(_key(name))
-
-    def save(self, name: str, data: bytes) -> None:
-        """Durably replace a value."""
-        overlay = Overlay(self._engine)
-        overlay.put(_key(name), data)
-        self._engine.write(overlay)
-        self._engine.sync()
-
-
-def _key(name: str) -> bytes:
-    return keys.TOPOLOGY_KEY + name.encode()
+    return Stores(
+        directory,
+        identity,
+        log,
+        state,
+        cache,
+        CoherentEngine(state, cache),
+        space,
+        keyring,
+        DiskMetadataCache(state, log),
+    )

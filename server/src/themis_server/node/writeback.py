@@ -30,8 +30,8 @@ from themis_server.metadata.topology import KEY, NODES, Topology
 from themis_server.metadata.writeback import CachedMetadata, Comparison, PeerState, StoreState
 from themis_server.node.encryption import unlock
 from themis_server.node.external_store import check_store_kind, configured_etcd
+from themis_server.node.local_values import DiskMetadataCache
 from themis_server.node.peer_port import PeerAuthorizer, PeerPort
-from themis_server.node.stores import DiskMetadataCache
 from themis_server.storage.databases import dry_run
 from themis_server.storage.directory import FORMAT, DataDirectory, DataDirectoryError, Identity, check_owner
 from themis_server.storage.engine import EngineError

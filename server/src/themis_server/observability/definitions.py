@@ -76,6 +76,11 @@ PROPOSALS_IN_FLIGHT: Final = MetricSpec(
 PROPOSAL_BYTES_IN_FLIGHT: Final = MetricSpec(
     "themis_proposal_bytes_in_flight", Kind.GAUGE, "Bytes of writes waiting to be committed."
 )
+STORAGE_DAMAGED: Final = MetricSpec(
+    "themis_storage_damaged", Kind.GAUGE, "1 from when the node finds its data damaged until it has repaired it."
+)
+STORAGE_REPAIRS: Final = MetricSpec("themis_storage_repairs_total", Kind.COUNTER, "Completed repairs of damaged data.")
+SCRUB_PASSES: Final = MetricSpec("themis_scrub_passes_total", Kind.COUNTER, "Completed passes of the background scrub.")
 DISK_FREE: Final = MetricSpec(
     "themis_disk_free_bytes",
     Kind.GAUGE,

@@ -18,6 +18,7 @@ visited, so quiesced groups (see `quiescence`) cost nothing.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
+from functools import partial
 
 import themis_native
 from themis_server.clock import Clock
@@ -25,6 +26,7 @@ from themis_server.replication.commits import CommitNotifier
 from themis_server.replication.compaction import Compaction
 from themis_server.replication.disk import Disk
 from themis_server.replication.dispatch import Counters, MessageDispatcher
+from themis_server.replication.dry_run import split_applicable
 from themis_server.replication.elections import RaftTiming
 from themis_server.replication.envelope import Kind, kind_of
 from themis_server.replication.group import Busy, Completion, Group, GroupStatus, NotLeader
@@ -40,7 +42,8 @@ from themis_server.replication.views import GroupView
 from themis_server.replication.work import DriverLimits, Work
 from themis_server.statemachine import version
 from themis_server.statemachine.machine import Machine
-from themis_server.storage.engine import Engine, Overlay
+from themis_server.storage.engine import CorruptionError, Engine, Overlay
+from themis_server.storage.keys import METADATA_GROUP, group_ranges
 
 __all__ = ["Counters", "Driver", "DriverLimits", "Observer", "Transport", "Work"]
 
@@ -67,6 +70,7 @@ class Driver:
         incarnation: int | None = None,
         timing: RaftTiming | None = None,
         destroy: Destroy | None = None,
+        quarantined: Iterable[int] = (),
     ) -> None:
         """Create a driver for `groups`; call `start` next.
 
@@ -85,12 +89,18 @@ class Driver:
             incarnation: unique to each run of this node; None derives it from the clock.
             timing: tick length and timeouts; None uses those of the first group.
             destroy: deletes a replica if there are no `snapshots`.
+            quarantined: groups whose replica is too damaged to be loaded.
         """
         self._log = log
         self._state = state
         self.groups = {group.id: group for group in groups}
         self.views: dict[int, GroupView] = {group.id: group.view for group in self.groups.values()}
         """The view of each group, readable from any thread."""
+        self.quarantined = {group_id: GroupView(group_id) for group_id in quarantined}
+        """The last views of the replicas that are stopped because of damage; readable from any thread."""
+        self.suspect_groups: frozenset[int] = frozenset()
+        """The groups that run although some of their rows are unreadable (see `dry_run`)."""
+        self._machine = machine
         self._clock = clock
         self._observer = observer
         self._limits = limits
@@ -172,6 +182,8 @@ class Driver:
             write = self._log.new_write()
             group.log_genesis(write)
             self._disk.log(write, 0, 0, must_sync=True)
+        if (earlier := self._end_quarantine(group.id)) is not None:
+            group.view.installs = (earlier.installs | 1) + 1  # what was derived from the earlier state is stale
         self.groups[group.id] = group
         self.views = {**self.views, group.id: group.view}  # read by other threads: replace, never mutate
         self._begin(group)
@@ -188,6 +200,34 @@ class Driver:
             return
         if group.is_relied_on and not is_deleted:
             raise Busy("still_a_member")
+        self._unload(group)
+        self._tasks.remove(group_id, group.hard_state)
+
+    def quarantine(self, group_id: int) -> None:
+        """Stop a replica as a crash would, deleting nothing, until `add_group`. Raises `Busy` unless it is running."""
+        if group_id not in self.groups or self._tasks.is_installing(group_id):
+            raise Busy("not_running")
+        group, write = self.groups[group_id], self._log.new_write()
+        group.save_membership(write)
+        self._disk.log(write, 0, 0, must_sync=True)
+        self._isolate(group)
+
+    def destroy_quarantined(self, group_id: int) -> None:
+        """Destroy the quarantined replica of a group that was deleted on all nodes."""
+        self._end_quarantine(group_id)
+        self._tasks.remove(group_id, self._log.hard_state(group_id))
+
+    def _isolate(self, group: Group) -> None:
+        self.quarantined = {**self.quarantined, group.id: group.view}
+        self._unload(group)
+
+    def _end_quarantine(self, group_id: int) -> GroupView | None:
+        before = self.quarantined
+        self.quarantined = {other: view for other, view in before.items() if other != group_id}
+        return before.get(group_id)
+
+    def _unload(self, group: Group) -> None:
+        group_id = group.id
         del self.groups[group_id]
         self._ended += group.abandon(NotLeader(0))
         group.view.removed, group.view.is_leader, group.view.role = True, False, "follower"
@@ -197,7 +237,6 @@ class Driver:
         self._dirty.pop(group_id, None)
         self._quiescence.forget(group)
         self._led_changed = True
-        self._tasks.remove(group)
         self._update_neighbors()
 
     def set_peers(self, peers: frozenset[int]) -> None:
@@ -329,7 +368,7 @@ class Driver:
             for group in self._commits.notify():
                 self._dirty[group.id] = group
         if self._tasks:
-            for group, ready, ended in self._tasks.step(self._disk):
+            for group, ready, ended in self._tasks.step(self._disk, self._isolate):
                 done += ended
                 self._members_changed(group)
                 self._persist([(group, ready)], done)
@@ -338,7 +377,7 @@ class Driver:
         while self._maybe_sole_voter:
             candidates, self._maybe_sole_voter = self._maybe_sole_voter, []
             for group in candidates:
-                if group.is_sole_voter and not group.is_leader and group.id in self.groups:
+                if group.is_sole_voter and not group.is_leader and self.groups.get(group.id) is group:
                     group.raft.campaign()
                     self._dirty[group.id] = group
             self._drain_ready(done)
@@ -391,7 +430,14 @@ class Driver:
             if group.asleep:
                 self._quiescence.wake(group)
             group.idle_ticks = 0
-            done += group.propose(proposals, proposed, self._limits.entry_bytes_max)
+            accepted = proposals
+            if group_id in self.suspect_groups and group_id != METADATA_GROUP and self._machine is not None:
+                accepted, rejected = split_applicable(
+                    proposals, proposed, partial(self._machine, group_id), self._state
+                )
+                done += rejected
+            if accepted:
+                done += group.propose(accepted, proposed, self._limits.entry_bytes_max)
             self._dirty[group_id] = group
         for group_id, handle in work.barriers:
             group = self.groups.get(group_id)
@@ -447,7 +493,12 @@ class Driver:
             committed = ready.committed + advanced.committed
             if committed:
                 applied += len(committed)
-                ended, changed = group.apply(committed, overlay)
+                try:
+                    ended, changed = group.apply(committed, overlay)
+                except CorruptionError:
+                    overlay.revert(group_ranges(group.id))
+                    self.quarantine(group.id)
+                    continue
                 done += ended
                 if changed:
                     self._members_changed(group)
@@ -469,6 +520,8 @@ class Driver:
             self.applied_something = True
             self._observer.applied(applied, self._clock.monotonic_s() - started_s)
         for group, ready in readies:
+            if group.id in self.quarantined:
+                continue
             view = group.view
             group.publish_applied()
             if ready.leader != view.leader or ready.term != view.term or ready.role != view.role:

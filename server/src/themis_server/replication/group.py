@@ -311,8 +311,11 @@ class Group:
         return size
 
     def apply(self, committed: list[tuple[int, int, int, bytes]], overlay: Overlay) -> tuple[list[Completion], bool]:
-        """Apply committed entries; return their completions, and whether the membership changed."""
-        completions: list[Completion] = []
+        """Apply committed entries; return their completions, and whether the membership changed.
+
+        After `CorruptionError` all their proposals are still pending, and the replica is unusable.
+        """
+        applied = []
         changed = False
         leader = self.raft.leader
         for index, term, kind, data in committed:
@@ -321,6 +324,9 @@ class Group:
                 results = self.machine.apply(index, term, b"", overlay)
             else:
                 results = self.machine.apply(index, term, data, overlay)
+            applied.append((index, term, results))
+        completions: list[Completion] = []
+        for index, term, results in applied:
             completions += self.proposals.applied(index, term, results, leader)
         if committed:
             self.raft.applied_to(committed[-1][0])

@@ -12,6 +12,7 @@ from dataclasses import dataclass
 
 import msgspec
 
+import themis_native
 from themis_server.storage import keys
 from themis_server.storage.engine import CorruptionError, Engine, Overlay
 
@@ -64,12 +65,10 @@ class Log:
 
     def recover(self, group: int) -> RecoveredLog | None:
         """Read a group's log; None if the group is new. Raises `CorruptionError`."""
-        raw_start = self._engine.get(keys.log_start(group))
-        if raw_start is None:
+        start = self.start(group)
+        if start is None:
             return None
-        start = _start_decoder.decode(raw_start)
-        raw_hard_state = self._engine.get(keys.hard_state(group))
-        hard_state = HardState() if raw_hard_state is None else _hard_state_decoder.decode(raw_hard_state)
+        hard_state = self.hard_state(group)
         entries = []
         expected = start.index + 1
         lower, upper = keys.log_range(group, expected, (1 << 64) - 2)
@@ -86,10 +85,39 @@ class Log:
             )
         return RecoveredLog(start, hard_state, entries)
 
+    def start(self, group: int) -> LogStart | None:
+        """Return where a group's log begins; None if it has none."""
+        raw = self._engine.get(keys.log_start(group))
+        return None if raw is None else _start_decoder.decode(raw)
+
+    def hard_state(self, group: int) -> HardState:
+        """Return a group's stored term, vote and commit index."""
+        raw = self._engine.get(keys.hard_state(group))
+        return HardState() if raw is None else _hard_state_decoder.decode(raw)
+
+    def term_at(self, group: int, index: int) -> int | None:
+        """Return the term of an entry, or of the log's start; None if the log has neither at `index`."""
+        start = self.start(group)
+        if start is not None and start.index == index:
+            return start.term
+        stored = self._engine.get(keys.log_entry(group, index))
+        return None if stored is None else themis_native.entry_index_term(_checked(stored, group, index))[1]
+
     def groups(self) -> list[int]:
         """Return the groups that have a log here, in order."""
         start, end = keys.log_start(0), keys.after_prefix(keys.log_start(0)[:1])
         return [int.from_bytes(key[1:]) for key, _ in self._engine.scan(start, end)]
+
+    def live_ranges(self) -> list[tuple[bytes, bytes]]:
+        """Return key ranges that cover everything but the discarded entries."""
+        kind = keys.log_entry(0, 0)[:1]
+        starts = {group: start.index for group in self.groups() if (start := self.start(group)) is not None}
+        entries = [keys.log_range(group, index + 1, (1 << 64) - 2) for group, index in starts.items()]
+        return [(b"\0", kind), *entries, (keys.after_prefix(kind), b"\xff")]
+
+    def installing(self) -> list[int]:
+        """Return the groups that have begun to install a snapshot, and not finished."""
+        return [int.from_bytes(key[1:]) for key, _ in self._engine.scan(*keys.pending_installs())]
 
     def tombstone(self, group: int) -> HardState | None:
         """Return the term and vote of a destroyed replica of the group; None if there never was one."""

@@ -27,6 +27,10 @@ class Stalled(Exception):
     """The disk is full; the request had no effect."""
 
 
+class Damaged(Exception):
+    """The command would read damaged rows; it had no effect."""
+
+
 class Stopped(Exception):
     """The node is stopping; the request had no effect."""
 

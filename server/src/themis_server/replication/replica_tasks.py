@@ -17,7 +17,7 @@ from themis_server.replication.log import HardState
 from themis_server.replication.ports import SnapshotManager, StagedContent
 from themis_server.replication.work import ReceivedSnapshot
 from themis_server.statemachine.machine import Machine
-from themis_server.storage.engine import DiskFull
+from themis_server.storage.engine import CorruptionError, DiskFull
 
 _END = object()
 
@@ -32,7 +32,6 @@ class UnexpectedSnapshot(Exception):
 
 @dataclass
 class _Task:
-    group: Group
     begin: Callable[[], Iterator[None]]
     """Recreates the steps: after a full disk the task restarts from the beginning."""
     steps: Iterator[None]
@@ -49,6 +48,7 @@ class _Task:
 
 @dataclass
 class _Installation:
+    group: Group
     ready: themis_native.Ready
     snapshot: themis_native.Snapshot
     staged: StagedContent
@@ -110,27 +110,38 @@ class ReplicaTasks:
         def begin() -> Iterator[None]:
             return snapshots.install(group.id, staged, snapshot, hard_state)
 
-        self._installing[group.id] = _Installation(ready, snapshot, staged, _Task(group, begin, begin()))
+        self._installing[group.id] = _Installation(group, ready, snapshot, staged, _Task(begin, begin()))
 
-    def step(self, disk: Disk) -> list[tuple[Group, themis_native.Ready, list[Completion]]]:
-        """Advance every task by one step; return the groups whose installation finished, with their completions."""
+    def step(
+        self, disk: Disk, on_damage: Callable[[Group], None]
+    ) -> list[tuple[Group, themis_native.Ready, list[Completion]]]:
+        """Advance every task by one step; return the groups whose installation finished, with their completions.
+
+        `on_damage` gets a group whose installation cannot finish, because the database is damaged.
+        """
         for group_id, removal in list(self._removing.items()):
             disk.run_step(removal.step)
             if removal.ended:
                 del self._removing[group_id]
         finished = []
         for group_id, installation in list(self._installing.items()):
-            task = installation.task
-            disk.run_step(task.step)
-            if not task.ended:
-                continue
+            group, task = installation.group, installation.task
             if self._machine is None:
                 raise UnexpectedSnapshot(f"group {group_id} has no state machine to resume with after its snapshot")
+            try:
+                disk.run_step(task.step)
+                if not task.ended:
+                    continue
+                machine = self._machine(group_id)
+            except CorruptionError:
+                del self._installing[group_id]
+                on_damage(group)
+                continue
             del self._installing[group_id]
-            ended = task.group.installed(installation.snapshot, self._machine(group_id))
-            task.group.refresh_view()
-            task.group.view.installs += 1
-            finished.append((task.group, installation.ready, ended))
+            ended = group.installed(installation.snapshot, machine)
+            group.refresh_view()
+            group.view.installs += 1
+            finished.append((group, installation.ready, ended))
         return finished
 
     # Outgoing snapshots
@@ -143,7 +154,10 @@ class ReplicaTasks:
             return
         # A snapshot from before the last membership change may not list its receiver, which would then reject it.
         lowest = max(group.members_since, *(index for _, index in wanted))
-        provided = self._snapshots.request(group.id, wanted[0][0], lowest, group.start.membership)
+        try:
+            provided = self._snapshots.request(group.id, wanted[0][0], lowest, group.start.membership)
+        except CorruptionError:
+            return  # the engine's alarm starts a repair, and the replica asks again
         if provided is not None:
             self._provided[group.id] = provided.manifest
             with suppress(themis_native.StorageError):  # the log was compacted past it; the replica will retry
@@ -170,21 +184,22 @@ class ReplicaTasks:
 
     # Removal
 
-    def remove(self, group: Group) -> None:
+    def remove(self, group_id: int, hard_state: HardState) -> None:
         """Begin to destroy a replica."""
         if (destroy := self._destroy) is None:
             raise ValueError("cannot destroy a replica: the driver has neither a snapshot manager nor `destroy`")
-        self._provided.pop(group.id, None)
-        snapshots, installation = self._snapshots, self._installing.pop(group.id, None)
+        self._provided.pop(group_id, None)
+        snapshots, installation = self._snapshots, self._installing.pop(group_id, None)
 
         def begin() -> Iterator[None]:
-            yield from destroy(group.id, group.hard_state)
+            yield from destroy(group_id, hard_state)
             if snapshots is not None and installation is not None:  # a full disk skips the installation's last steps
                 snapshots.discard(installation.staged)
 
         def after_installation(steps: Iterator[None]) -> Iterator[None]:
-            yield from steps  # finish it first, so that none of its writes follow the removal
+            with suppress(CorruptionError):  # what it could not write would be deleted anyway
+                yield from steps  # finish it first, so that none of its writes follow the removal
             yield from begin()
 
         steps = begin() if installation is None else after_installation(installation.task.steps)
-        self._removing[group.id] = _Task(group, begin, steps)
+        self._removing[group_id] = _Task(begin, steps)

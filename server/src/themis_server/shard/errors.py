@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from enum import StrEnum
 
-from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.errors import ErrorCode, ThemisServerError, data_damaged
 
 
 class Reason(StrEnum):
@@ -29,6 +29,8 @@ class Reason(StrEnum):
     """The replica cannot confirm that it is fresh enough."""
     UNSEEN = "unseen"
     """The replica has not applied the session's version."""
+    DAMAGED = "damaged"
+    """The replica's files are damaged."""
     DISK_FULL = "disk_full"
     """The node accepts no writes and will soon give up leadership. Not sent: derived from the error code."""
 
@@ -40,6 +42,7 @@ _CODES = {
     Reason.UNREACHABLE: ErrorCode.NODE_UNREACHABLE,
     Reason.TOO_OLD: ErrorCode.LAG_EXCEEDED,
     Reason.UNSEEN: ErrorCode.SESSION_NOT_REACHED,
+    Reason.DAMAGED: ErrorCode.DATA_DAMAGED,
     Reason.DISK_FULL: ErrorCode.DISK_FULL,
 }
 
@@ -69,3 +72,8 @@ class ResponseLost(Exception):
 def unreachable(node_id: str, cause: object) -> Rejected:
     """Return the rejection for a node that could not be reached."""
     return Rejected(Reason.UNREACHABLE, f"node {node_id} cannot be reached ({cause})", retry_after_s=1)
+
+
+def damaged(shard_id: str) -> Rejected:
+    """Return the rejection of a replica whose files are damaged."""
+    return Rejected(Reason.DAMAGED, data_damaged(f"the data of {shard_id}").detail, retry_after_s=1)

@@ -12,11 +12,11 @@ import msgspec
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError, outcome_unknown
 from themis_server.indexes.secondary.lookup import lookup_keys, uuids_by_span
-from themis_server.metadata.topology import TopologyView
+from themis_server.metadata.topology import TopologyView, group_name
 from themis_server.shard import feed_reads, points
 from themis_server.shard.barriers import wait_for_barriers
 from themis_server.shard.command_checks import check_change, check_move, checked_mutate, checked_step
-from themis_server.shard.errors import Reason, Rejected
+from themis_server.shard.errors import Reason, Rejected, damaged
 from themis_server.shard.read_guard import Level, ReadGrant, ReadRequirement
 from themis_server.shard.replica import Replica, barrier_timeout_s
 from themis_server.shard.replicas import Replicas
@@ -383,6 +383,8 @@ class LocalHost:
     def _replica(self, group: int) -> Replica:
         replica = self._replicas.by_group.get(group)
         if replica is None:
+            if group in self._replicas.quarantined:
+                raise damaged(group_name(group))
             raise Rejected(
                 Reason.NOT_HOSTED,
                 f"this node has no replica of group {group}",

@@ -12,9 +12,10 @@ import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.replication.group import Busy, Completion, NotLeader, OutcomeUnknown, Stalled, Stopped
+from themis_server.replication.outcome import Damaged
 from themis_server.shard.apply_notifier import ApplyNotifier
 from themis_server.shard.barriers import BarrierScheduler
-from themis_server.shard.errors import Reason, Rejected
+from themis_server.shard.errors import Reason, Rejected, damaged
 from themis_server.shard.freshness import REFRESH_INTERVAL_S, FreshnessRefresher
 from themis_server.shard.write_hold import WriteHold
 from themis_server.statemachine.command import Command, LeaseEnd, LeaseGrant, MetadataTransaction, Result
@@ -236,6 +237,8 @@ def _write_error(error: Exception) -> ThemisServerError:
         return ThemisServerError(
             ErrorCode.TOO_MANY_REQUESTS, f"the shard cannot accept more writes right now ({error})", retry_after_s=1
         )
+    if isinstance(error, Damaged):
+        return damaged("the shard")
     if isinstance(error, Stalled):
         return ThemisServerError(
             ErrorCode.DISK_FULL, "the node's disk is full; nothing was written, but reads still work", retry_after_s=5

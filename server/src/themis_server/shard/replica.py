@@ -14,7 +14,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, key_reused, lock_
 from themis_server.indexes.secondary import layouts
 from themis_server.indexes.secondary.layouts import IndexLayout
 from themis_server.shard.barriers import BarrierBatcher, wait_for_barriers
-from themis_server.shard.errors import Reason, Rejected
+from themis_server.shard.errors import Reason, Rejected, damaged
 from themis_server.shard.lock_queue import LockQueue
 from themis_server.shard.pending import PendingRequests
 from themis_server.shard.read_guard import (
@@ -52,7 +52,7 @@ from themis_server.statemachine.command import (
 from themis_server.statemachine.move_commands import Fenced, Phase
 from themis_server.statemachine.move_rows import points_within
 from themis_server.storage import keys, ownership
-from themis_server.storage.engine import BatchReader
+from themis_server.storage.engine import BatchReader, CorruptionError
 from themis_server.storage.ownership import OwnedRows, RowFilter, ShardOwnership
 
 T = TypeVar("T")
@@ -235,9 +235,16 @@ class Replica:
         before = self.begin_read(need)
         if before is None:
             return None
-        value = read_storage()
+        value = self._read_intact(read_storage)
         served = self.end_read(need, before)
         return None if served is None else (value, served)
+
+    def _read_intact(self, read_storage: Callable[[], T]) -> T:
+        try:
+            return read_storage()
+        except CorruptionError as error:
+            error.__traceback__ = error.__cause__ = error.__context__ = None  # their frames hold iterators open
+            raise damaged(self.shard_id) from None
 
     def begin_read(self, need: ReadRequirement) -> ReadStart | None:
         """Capture the state that `end_read` needs after storage is read; None if a barrier is needed first."""
@@ -328,7 +335,7 @@ class Replica:
         if error is not None:
             raise self._barrier_failure(need) if isinstance(error, Rejected) and need.level != Level.STRONG else error
         before = self.capture_start(confirmed=True)
-        value = read_storage()
+        value = self._read_intact(read_storage)
         verdict = self.check_read(need, before)
         if isinstance(verdict, ReadGrant):
             return value, verdict

@@ -17,6 +17,8 @@ class Replicas:
         """The replicas of data shards; any other shard is hosted only on other nodes."""
         self.by_group: dict[int, Replica] = {}
         """The replicas of data shards, and of the metadata (group 0) if it is hosted here."""
+        self.quarantined: frozenset[int] = frozenset()
+        """The groups whose replica is missing here because it is damaged."""
         for replica in replicas:
             self.add(replica)
 

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from itertools import chain, islice
 from typing import Final, TypeVar
 
-from themis_server.errors import ErrorCode, ThemisServerError, snapshot_lost
+from themis_server.errors import ErrorCode, ThemisServerError, data_damaged, snapshot_lost
 from themis_server.shard import snapshot_intents
 from themis_server.shard.barriers import wait_for_barriers
 from themis_server.shard.errors import Reason, Rejected
@@ -36,7 +36,7 @@ from themis_server.shard.snapshot_wire import (
 from themis_server.shard.write_hold import WriteHold
 from themis_server.statemachine.machine import load_state
 from themis_server.storage import keys, ownership
-from themis_server.storage.engine import Reader, ReadView, ViewLost, multi_get_in_order
+from themis_server.storage.engine import CorruptionError, Reader, ReadView, ViewLost, multi_get_in_order
 
 T = TypeVar("T")
 
@@ -252,3 +252,5 @@ def _reading() -> Iterator[None]:
         yield
     except ViewLost as error:
         raise snapshot_lost("a node that kept part of it closed or reopened its storage") from error
+    except CorruptionError:
+        raise data_damaged() from None

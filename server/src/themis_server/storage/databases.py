@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 from themis_server.config import Storage
-from themis_server.storage import watermark
+from themis_server.storage import file_swap, watermark
 from themis_server.storage.binding import Binding
 from themis_server.storage.engine import CorruptionError, EngineError
 from themis_server.storage.log_gaps import write_ahead_logs
@@ -65,6 +65,8 @@ def dry_run(path: Path, binding: Binding, settings: Storage = _DEFAULTS) -> Iter
 
     An `EngineError`, also one of the `with` block, names the original files.
     """
+    for role in Role:
+        file_swap.recover(path / role.value)  # until then its files are in no state to be checked
     copy = path / _DRY_RUN
     try:
         try:

@@ -208,6 +208,12 @@ class Overlay:
         if start < end:  # RocksDB treats an inverted range as an error, which would be fatal here
             self.ranges.append((start, end))
 
+    def revert(self, ranges: Sequence[tuple[bytes, bytes]]) -> None:
+        """Forget the changes within some ranges."""
+        for start, end in ranges:
+            self.pending = {key: value for key, value in self.pending.items() if not start <= key < end}
+            self.ranges = [deleted for deleted in self.ranges if not start <= deleted[0] < end]
+
     def take(self, other: Overlay) -> None:
         """Merge in the changes of `other`, an overlay on top of this one."""
         for start, end in other.ranges:

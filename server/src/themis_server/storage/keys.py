@@ -39,6 +39,8 @@
       'N' group:2                             marker: the snapshot being installed
       'X' group:2                             marker: the group is being removed
       'P'                                     marker: the recovery plan being applied
+      'R'                                     marker: a repaired state may have a record under 'Trepair'
+      'T'                                     a spare copy of the state's 'T' values, without the hot set
 
 A shard's state is a few contiguous ranges, so it can be counted, sent as a snapshot or dropped by range. Within a
 collection, keys are in uuid order, which is also the order of a listing.
@@ -63,6 +65,11 @@ METADATA_PREFIX = b"K"
 METADATA_GROUP = 0
 TOPOLOGY_KEY = b"T"
 """Key of the node's cached topology, and prefix of its other local state; not replicated and in no snapshot."""
+
+LOCAL_RANGE = (TOPOLOGY_KEY, b"U")
+LOCAL_COPY_KEY = b"T"
+ADOPTION_KEY = TOPOLOGY_KEY + b"repair"
+REPAIR_KEY = b"R"
 
 RECOVERY_KEY = b"P"
 """Marks in the log database that a recovery plan is being applied; the node must not start until it is done."""

@@ -28,6 +28,7 @@ from typing import Final
 from themis_server.storage.binding import PLAINTEXT, Binding, RdictIter, ReadOptions
 from themis_server.storage.engine import EngineError
 from themis_server.storage.pages import PAGE_KEYS, paged, paged_values
+from themis_server.storage.rocks_errors import translate_error
 from themis_server.storage.tuning import Role, options_for
 
 _CACHE_BYTES: Final = 8 << 20
@@ -65,7 +66,9 @@ class ReadOnlyInstance:
     def _current_manifest(self) -> bytes:
         """Return bytes that change with the manifest; they need no decryption."""
         try:
-            return (self._path / "CURRENT").read_bytes()
+            with (self._path / "CURRENT").open("rb") as current:
+                # The database that a repair swaps in may have a manifest of the same name.
+                return b"%d %b" % (os.fstat(current.fileno()).st_mtime_ns, current.read())
         except OSError as error:
             raise EngineError(f"cannot open {self._path} as a read-only instance: {error}") from error
 
@@ -113,7 +116,7 @@ class ReadOnlyInstance:
         try:
             values: list[bytes | None] = self._db.get(keys)  # type: ignore[assignment, arg-type]
         except Exception as error:
-            raise EngineError(f"a read failed: {error}") from error
+            raise translate_error(error, "a read failed") from error
         return values
 
     def scan(self, start: bytes, end: bytes) -> Iterator[list[tuple[bytes, bytes]]]:
@@ -140,7 +143,10 @@ class ReadOnlyInstance:
             yield page
         verifier.seek_to_last()
         has_any = verifier.valid() and verifier.key() >= start
-        _check(verifier, reached_end=verifier.value() == last if has_any else last is None)
+        reached_end = verifier.value() == last if has_any else last is None
+        if not reached_end:
+            verifier.seek(start)  # to learn the error
+        _check(verifier, reached_end=reached_end)
 
     def scan_keys(
         self, start: bytes, end: bytes, *, descends: bool = False, first: int = PAGE_KEYS
@@ -200,9 +206,11 @@ def _options(binding: Binding, end: bytes, *, is_bulk: bool = True) -> ReadOptio
 
 
 def _check(verifier: RdictIter, *, reached_end: bool) -> None:
+    while not reached_end and verifier.valid():
+        verifier.next()
     try:
         verifier.status()
     except Exception as error:
-        raise EngineError(f"a scan failed: {error}") from error
+        raise translate_error(error, "a scan failed") from error
     if not reached_end:
         raise EngineError("a scan stopped before the end of its range")

@@ -9,23 +9,28 @@ flushed first.
 from __future__ import annotations
 
 import contextlib
-import os
+import gc
 import shutil
 import threading
 import time
+from collections import deque
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor, wait
 from functools import partial
 from itertools import count
 from pathlib import Path
+from typing import NamedTuple
 
-from themis_server.storage import bulk_loads, opening
-from themis_server.storage.binding import PLAINTEXT, Binding, Options, RdictIter, ReadOptions, SstFileWriter
+from themis_server.storage import bulk_loads, file_swap, opening
+from themis_server.storage.binding import PLAINTEXT, Binding, Options, RdictIter, ReadOptions
 from themis_server.storage.bulk_loads import LoadDirectory
 from themis_server.storage.cursor import RocksCursor, cursor_options
-from themis_server.storage.engine import DirectoryLocked, DiskFull, EngineError, Overlay, ViewLost
+from themis_server.storage.damage import DamageAlarm
+from themis_server.storage.engine import CorruptionError, DirectoryLocked, DiskFull, EngineError, Overlay
 from themis_server.storage.log_gaps import Gap
 from themis_server.storage.rocks_errors import translate_error
+from themis_server.storage.rocks_load import RocksLoad
+from themis_server.storage.rocks_view import RocksView
 from themis_server.storage.tuning import Role, options_for
 from themis_server.storage.watch import WriteWatch
 from themis_server.storage.watermark import Watermark
@@ -35,16 +40,24 @@ _OPEN_BYTES = 4 << 20
 """What opening a database writes, in addition to the contents of the write-ahead logs."""
 _RELEASED_WITHIN_S = 10.0
 _IDLE_ATTEMPTS = 500
-_VIEW_SLICE_PAIRS = 256
-_VIEW_SLICE_BYTES = 1 << 20
-_LOAD_FILE_BYTES = 256 << 20
+_SLICE_PAIRS = 1024
+_SLICE_BYTES = 256 << 10
+_QUIET_WITHIN_S = 0.1
+_SIMILAR_FILES = 32
+"""Few, because the node's budget of file descriptors counts only two databases."""
 _UNUSED_KEY = b""
 _BACKGROUND_WAIT_S = 0.0002
 """How long a slice waits for a background thread: short enough not to stall others, long enough not to spin."""
-_LOAD_SYNC_BYTES = 4 << 20
-"""A load is synced after this many bytes, because finishing a file syncs the remainder with the GIL held."""
 _LEVEL0_FILES_MAX = 4
 """A load of more files than this compacts its ranges first; see `_delete_ranges`."""
+
+
+class Journal(NamedTuple):
+    """The changes of a database, in the order in which they became visible."""
+
+    writes: deque[Overlay]
+    ingested: deque[tuple[bytes, bytes]]
+    """The ranges that bulk loads have filled."""
 
 
 class RocksEngine:
@@ -75,7 +88,15 @@ class RocksEngine:
             has_watermark: whether a file beside `path` records how far it is durable; it then opens with no less.
         """
         path.mkdir(parents=True, exist_ok=True)
-        self._path = path
+        file_swap.recover(path)
+        self.path = path
+        self.damage = DamageAlarm()
+        self.journal: Journal | None = None
+        self.swaps = 0
+        """How often `swap_files` has replaced the database."""
+        self._compacts = True
+        self._modifying: list[None] = []
+        """An item for each call in progress that changes the database. None begins while `_reopening` is held."""
         self.binding, self._api = binding, binding.api
         self._loads_path = path.parent / "snapshots" if loads_path is None else loads_path
         self._views: set[RocksView] = set()
@@ -98,13 +119,33 @@ class RocksEngine:
             raise
 
     def _open(self, gap: Gap | None = None) -> None:
-        options = options_for(self.binding, *self._settings)
-        database, truncated_bytes = opening.open_database(self._path, self._settings[0], self.binding, options)
+        options = self._options()
+        database, truncated_bytes = opening.open_database(self.path, self._settings[0], self.binding, options)
         opening.verify(database, gap, self._watermark)
         self.truncated_bytes += truncated_bytes
         self._db = database
         self._get = self._db.get
         self._found_full = False
+
+    def _options(self) -> Options:
+        options = options_for(self.binding, *self._settings)
+        if not self._compacts:
+            options.set_disable_auto_compactions(True)
+        return options
+
+    def _failure(self, error: Exception, what: str) -> EngineError:
+        """Translate an error of the binding, and set off the alarm if it means damage."""
+        translated = translate_error(error, what)
+        if isinstance(translated, CorruptionError):
+            self.damage.report(str(translated))
+        return translated
+
+    def _check(self, cursor: RdictIter) -> None:
+        """Raise if an iterator stopped because of an error."""
+        try:
+            cursor.status()
+        except Exception as error:
+            raise self._failure(error, "a scan failed") from error
 
     def get(self, key: bytes) -> bytes | None:
         """Return the value at `key`, or None. About 3 us when the block is cached."""
@@ -112,9 +153,8 @@ class RocksEngine:
             value: bytes | None = self._get(key)
         except Exception as error:
             if self.binding.is_closed(error):
-                with self._reopening:  # wait for the other thread to finish reopening
-                    return self._get(key)
-            raise translate_error(error, "a read failed") from error
+                return self._get_when_reopened([key])[0]
+            raise self._failure(error, "a read failed") from error
         return value
 
     def multi_get(self, keys: list[bytes]) -> list[bytes | None]:
@@ -123,10 +163,31 @@ class RocksEngine:
             values: list[bytes | None] = self._get(keys)  # type: ignore[assignment, arg-type]
         except Exception as error:
             if self.binding.is_closed(error):
-                with self._reopening:
-                    return self._get(keys)  # type: ignore[return-value, arg-type]
-            raise translate_error(error, "a read failed") from error
+                return self._get_when_reopened(keys)
+            raise self._failure(error, "a read failed") from error
         return values
+
+    def _get_when_reopened(self, keys: list[bytes]) -> list[bytes | None]:
+        try:
+            with self._reopening:
+                return self._get(keys)  # type: ignore[return-value, arg-type]
+        except Exception as error:
+            raise self._failure(error, "a read failed") from error
+
+    def read_slice(self, start: bytes, end: bytes) -> list[tuple[bytes, bytes]]:
+        """Return the first pairs of a range, about a millisecond's worth, without filling the block cache."""
+        options = self._api.ReadOptions()
+        options.set_iterate_upper_bound(end)
+        options.set_total_order_seek(True)
+        options.fill_cache(False)
+        cursor, pairs, room = self._cursor(options), list[tuple[bytes, bytes]](), _SLICE_BYTES
+        cursor.seek(start)
+        while room > 0 and len(pairs) < _SLICE_PAIRS and (key := cursor.key()) is not None:
+            pairs.append((key, value := cursor.value()))
+            room -= len(value)
+            cursor.next()
+        self._check(cursor)
+        return pairs
 
     def scan(self, start: bytes, end: bytes, limit: int | None = None) -> Iterator[tuple[bytes, bytes]]:
         """Yield pairs with start <= key < end in key order, at most `limit`; a consistent view as of the first pair."""
@@ -143,7 +204,7 @@ class RocksEngine:
                 break
             yield key, current_value()
             advance()
-        _check(cursor)
+        self._check(cursor)
 
     def _cursor(self, options: ReadOptions) -> RdictIter:
         try:
@@ -165,7 +226,7 @@ class RocksEngine:
                 found.append(key)
                 advance()
             if key is None:  # the next seek would forget an error
-                _check(cursor)
+                self._check(cursor)
             if len(found) == limit:
                 break
         return found
@@ -173,6 +234,43 @@ class RocksEngine:
     def write(self, overlay: Overlay) -> None:
         """Apply what `overlay` collected in one atomic batch: visible at once, durable after `sync()`."""
         self._check_log()
+        try:
+            self._modify(partial(self._write, overlay), "a write failed")
+        except DiskFull:
+            self._found_full = True
+            raise
+
+    def _modify(self, call: Callable[[], None], what: str, *, retries: bool = True) -> None:
+        """Run a call that changes the database.
+
+        Once a compaction has met damage, RocksDB fails all such calls. It is then reopened without compactions.
+        """
+        with self._reopening:
+            self._modifying.append(None)
+            database = self._db
+        try:
+            return call()
+        except Exception as error:
+            failure = self._failure(error, what)
+            if not (retries and isinstance(failure, CorruptionError)):
+                raise failure from error
+        finally:
+            self._modifying.pop()
+        with self._reopening:
+            if self._db is database:  # otherwise another thread has done it
+                self._await_quiet(_RELEASED_WITHIN_S)
+                self._compacts = False
+                self._release_views()
+                self._open_when_released(self._open)
+        return self._modify(call, what, retries=False)
+
+    def _await_quiet(self, timeout_s: float) -> bool:
+        give_up_s = time.monotonic() + timeout_s
+        while self._modifying and time.monotonic() < give_up_s:
+            time.sleep(_BACKGROUND_WAIT_S)
+        return not self._modifying
+
+    def _write(self, overlay: Overlay) -> None:
         batch = self._api.WriteBatch(raw_mode=True)
         for start, end in overlay.ranges:
             batch.delete_range(start, end)
@@ -188,10 +286,8 @@ class RocksEngine:
                 watch.begin(overlay)
         try:
             self._db.write(batch)
-        except Exception as error:
-            translated = translate_error(error, "a write failed")
-            self._found_full = isinstance(translated, DiskFull)
-            raise translated from error
+            if (journal := self.journal) is not None:
+                journal.writes.append(overlay)
         finally:
             with self._watching:
                 self._writing -= 1
@@ -212,10 +308,7 @@ class RocksEngine:
     def sync(self) -> None:
         """Sync the write-ahead log. Releases the GIL."""
         self._check_log()
-        try:
-            self._make_durable(self._db.flush_wal)
-        except Exception as error:
-            raise translate_error(error, "the write-ahead log could not be synced") from error
+        self._modify(lambda: self._make_durable(self._db.flush_wal), "the write-ahead log could not be synced")
 
     def _make_durable(self, flush: Callable[[bool], None]) -> None:
         sequence = self._db.latest_sequence_number()  # first: other threads write meanwhile
@@ -230,7 +323,7 @@ class RocksEngine:
     def _check_log(self) -> None:
         """Raise `DiskFull` while the write-ahead log is in its error state after any write found the disk full."""
         if self._found_full:
-            raise DiskFull(f"{self._path} ran out of disk space and must be reopened")
+            raise DiskFull(f"{self.path} ran out of disk space and must be reopened")
 
     def snapshot(self) -> RocksView:
         """Return a point-in-time view in about 10 us. It pins the current files and memtables until released."""
@@ -239,13 +332,13 @@ class RocksEngine:
         options.set_readahead_size(_SCAN_READAHEAD_BYTES)
         options.fill_cache(False)
         with self._reopening:
-            view = RocksView(self._db.iter(options), self._views.discard)
+            view = RocksView(self._db.iter(options), self._check, self._views.discard)
             self._views.add(view)
         return view
 
     def cursor(self) -> RocksCursor:
         """Return a point-in-time view for short reads."""
-        return RocksCursor(self._cursor(self._short_reads), _check)
+        return RocksCursor(self._cursor(self._short_reads), self._check)
 
     def _release_views(self) -> None:
         for view in list(self._views):
@@ -279,7 +372,7 @@ class RocksEngine:
         try:
             linked = directory.link(files)
         except OSError as error:
-            raise translate_error(error, f"{directory.path} cannot be linked") from error
+            raise self._failure(error, f"{directory.path} cannot be linked") from error
         options = self._api.IngestExternalFileOptions()
         options.set_move_files(True)
         for file in linked:  # one at a time: each holds the GIL for 2 ms, with its sync
@@ -287,7 +380,9 @@ class RocksEngine:
             try:
                 self._db.ingest_external_file([str(file)], options)
             except Exception as error:
-                raise translate_error(error, f"cannot ingest {file}") from error
+                raise self._failure(error, f"cannot ingest {file}") from error
+        if (journal := self.journal) is not None:
+            journal.ingested.extend(ranges)
         # Read-only instances (the workers) see ingested files only after a later write. Once that is flushed, a
         # manifest that has lost them also lacks a sequence number, which the next start notices.
         self._write_noop()
@@ -313,10 +408,7 @@ class RocksEngine:
 
     def flush(self) -> None:
         """Flush the memtables to an SST file. Slow; releases the GIL."""
-        try:
-            self._make_durable(self._db.flush)
-        except Exception as error:
-            raise translate_error(error, "a flush failed") from error
+        self._modify(lambda: self._make_durable(self._db.flush), "a flush failed")
 
     def sequence_number(self) -> int:
         """Return the sequence number of the last write, ensuring that it is in the newest write-ahead log.
@@ -343,7 +435,7 @@ class RocksEngine:
         try:
             self._api.Checkpoint(self._db).create_checkpoint(str(path))
         except Exception as error:
-            raise translate_error(error, f"cannot create a checkpoint at {path}") from error
+            raise self._failure(error, f"cannot create a checkpoint at {path}") from error
 
     def property(self, name: str) -> int | None:
         """Return one of RocksDB's integer properties; None for one that it does not have."""
@@ -357,17 +449,17 @@ class RocksEngine:
         options.set_exclusive_manual_compaction(False)
         # Otherwise a file of tombstones that overlaps nothing is only moved down a level, and stays.
         options.set_bottommost_level_compaction(self._api.BottommostLevelCompaction.force_optimized())
-        try:
-            self._db.compact_range(start, end, options)
-        except Exception as error:
-            raise translate_error(error, "a compaction failed") from error
+        if self.damage.cause is None:  # otherwise the repair frees the space
+            self._modify(lambda: self._db.compact_range(start, end, options), "a compaction failed", retries=False)
 
     def rewrite_table(self, name: str) -> int:
         """Compact an encrypted SST file, unless it is obsolete or busy; return the bytes written. Releases the GIL."""
+        if self.damage.cause is not None:  # the repair rewrites all files
+            return 0
         try:
             return int(self._db.compact_file(name))  # type: ignore[attr-defined]
         except Exception as error:
-            raise translate_error(error, f"{name} could not be compacted") from error
+            raise self._failure(error, f"{name} could not be compacted") from error
 
     def start_new_logs(self) -> None:
         """Reopen an encrypted database, unnoticed by other threads; do nothing if it stays in use for a second."""
@@ -381,8 +473,8 @@ class RocksEngine:
                     if self._db.reopen_if_unused():  # type: ignore[attr-defined]
                         return
                 except Exception as error:
-                    self._open_when_released()
-                    raise translate_error(error, f"cannot reopen {self._path}") from error
+                    self._open_when_released(self._open)
+                    raise self._failure(error, f"cannot reopen {self.path}") from error
             time.sleep(1 / _IDLE_ATTEMPTS)
 
     def reopen(self) -> None:
@@ -393,15 +485,56 @@ class RocksEngine:
         self._check_space_to_reopen()
         self._release_views()
         with self._reopening:
-            self._open_when_released()
+            self._open_when_released(self._open)
+
+    def create_similar(self, path: Path) -> RocksEngine:
+        """Create an empty database with the same role, encryption and directory for bulk loads."""
+        return RocksEngine(
+            path, self._settings[0], max_open_files=_SIMILAR_FILES, loads_path=self._loads_path, binding=self.binding
+        )
+
+    def swap_files(self, complete: Callable[[], None], changed: Overlay) -> bool:
+        """Continue on the files of the replacement (see `file_swap`); False if a flush or compaction is in the way.
+
+        Args:
+            complete: finishes and closes the replacement; nothing is written meanwhile.
+            changed: the ranges in which the replacement differs.
+        """
+        with self._reopening:
+            if not self._await_quiet(_QUIET_WITHIN_S):
+                return False
+            complete()
+            file_swap.commit(self.path)
+            self._release_views()
+            self._compacts = False
+            self._open_when_released(self._check_released)
+            file_swap.recover(self.path)
+            if self._watermark is not None:
+                self._close_watermark()
+                self._watermark = Watermark(self.path)
+            for watch in self._watches:
+                watch.begin(changed)
+                watch.end()
+            self._compacts, self.journal, self.damage.cause = True, None, None
+            self.swaps += 1
+            self._open()
+        return True
+
+    def _check_released(self) -> None:
+        """Raise `DirectoryLocked` while an iterator keeps the closed database alive; it would delete the new files."""
+        try:
+            self.binding.open(self.path, self._options()).close()
+        except Exception as error:  # any other error is due to the damage
+            if isinstance(failure := translate_error(error, f"cannot replace {self.path}"), DirectoryLocked):
+                raise failure from error
 
     def _check_space_to_reopen(self) -> None:
-        needed = _OPEN_BYTES + sum(log.stat().st_size for log in self._path.glob("*.log"))
-        free = shutil.disk_usage(self._path).free
+        needed = _OPEN_BYTES + sum(log.stat().st_size for log in self.path.glob("*.log"))
+        free = shutil.disk_usage(self.path).free
         if free < needed:
-            raise DiskFull(f"cannot reopen {self._path}: {free} bytes are free, up to {needed} are needed")
+            raise DiskFull(f"cannot reopen {self.path}: {free} bytes are free, up to {needed} are needed")
 
-    def _open_when_released(self) -> None:
+    def _open_when_released(self, open_database: Callable[[], None]) -> None:
         """Close and open, waiting for other threads' reads to release the old instance."""
         give_up_s = time.monotonic() + _RELEASED_WITHIN_S
         while True:
@@ -410,10 +543,12 @@ class RocksEngine:
             with contextlib.suppress(Exception):
                 self._db.close()
             try:
-                return self._open()
+                return open_database()
             except DirectoryLocked:
                 if time.monotonic() > give_up_s:
                     raise
+                if self.damage.cause is not None:
+                    gc.collect()  # the traceback of a failed read holds its iterator
                 time.sleep(0.01)
 
     def close(self) -> None:
@@ -424,7 +559,7 @@ class RocksEngine:
             try:
                 self._make_durable(lambda _: self._db.close())
             except Exception as error:
-                raise translate_error(error, f"{self._path} did not close cleanly") from error
+                raise self._failure(error, f"{self.path} did not close cleanly") from error
             finally:
                 self._close_watermark()
 
@@ -432,137 +567,6 @@ class RocksEngine:
         watermark, self._watermark = self._watermark, None
         if watermark is not None:
             watermark.close()
-
-
-class RocksView:
-    """A point-in-time view of a `RocksEngine`. Read in slices, between which it may be released.
-
-    Implemented as an iterator, which keeps its creation-time view across seeks. rocksdict's `Snapshot` would pin less,
-    but in 0.3.29 its `iter`, `items` and `keys` show the current state.
-    """
-
-    def __init__(self, cursor: RdictIter, released: Callable[[RocksView], None]) -> None:
-        self._cursor: RdictIter | None = cursor
-        self._released = released
-        self._reading = threading.Lock()
-
-    def get(self, key: bytes) -> bytes | None:
-        """Return the value at `key`, or None; raises `ViewLost`."""
-        found = self._slice(key, key + b"\0", 1)
-        return found[0][1] if found else None
-
-    def scan(self, start: bytes, end: bytes, limit: int | None = None) -> Iterator[tuple[bytes, bytes]]:
-        """Yield pairs with start <= key < end in key order, at most `limit`; raises `ViewLost`."""
-        left = limit
-        while left is None or left > 0:
-            found = self._slice(start, end, _VIEW_SLICE_PAIRS if left is None else min(left, _VIEW_SLICE_PAIRS))
-            if not found:
-                return
-            yield from found
-            start = found[-1][0] + b"\0"
-            left = None if left is None else left - len(found)
-
-    def _slice(self, start: bytes, end: bytes, wanted: int) -> list[tuple[bytes, bytes]]:
-        with self._reading:
-            cursor = self._cursor
-            if cursor is None:
-                raise ViewLost("the view was released, or its store was closed or reopened")
-            cursor.seek(start)
-            found: list[tuple[bytes, bytes]] = []
-            size = 0
-            while size < _VIEW_SLICE_BYTES and len(found) < wanted and cursor.valid():
-                key: bytes = cursor.key()
-                if key >= end:
-                    break
-                value: bytes = cursor.value()
-                found.append((key, value))
-                size += len(value)
-                cursor.next()
-            try:
-                cursor.status()
-            except Exception as error:
-                raise translate_error(error, "a view could not be read") from error
-            return found
-
-    def release(self) -> None:
-        """Release the view, waiting for a slice that is being read."""
-        with self._reading:
-            self._cursor = None
-        self._released(self)
-
-
-class RocksLoad:
-    """A bulk load for a `RocksEngine`, in SST files of up to 256 MiB.
-
-    A new file starts at each kind of key, so that no file's key range overlaps the files of other groups.
-    """
-
-    def __init__(self, directory: LoadDirectory, options: Options) -> None:
-        self._directory = directory
-        self._options = options
-        self._writer: SstFileWriter | None = None
-        self._file = Path()
-        self._file_bytes = 0
-        self._unsynced_bytes = 0
-        self._last = b""
-        self.size_bytes = 0
-        try:
-            directory.create()
-        except OSError as error:
-            raise translate_error(error, f"cannot create {directory.path}") from error
-
-    def add(self, pairs: Sequence[tuple[bytes, bytes]]) -> None:
-        """Add pairs in key order."""
-        try:
-            for key, value in pairs:
-                if self._writer is None or key[:1] != self._last[:1] or self._file_bytes >= _LOAD_FILE_BYTES:
-                    if key <= self._last:
-                        raise EngineError("the keys of a load must ascend")
-                    self._finish_file()
-                    self._file = self._directory.new_file()
-                    self._writer = self._directory.binding.api.SstFileWriter(self._options)
-                    self._writer.open(str(self._file))
-                self._writer[key] = value
-                self._last = key
-                size = len(key) + len(value)
-                self._file_bytes += size
-                self.size_bytes += size
-                self._unsynced_bytes += size
-                if self._unsynced_bytes >= _LOAD_SYNC_BYTES:
-                    self._sync()
-        except EngineError:
-            raise
-        except Exception as error:
-            raise translate_error(error, f"{self._directory.path} cannot be written") from error
-
-    def _finish_file(self) -> None:
-        writer, self._writer, self._file_bytes = self._writer, None, 0
-        if writer is not None:
-            self._sync()
-            writer.finish()
-
-    def _sync(self) -> None:
-        """Sync what RocksDB has written to the current file, with the GIL released."""
-        # RocksDB's bytes_per_sync would do this, but rocksdict 0.3.29 is built without sync_file_range.
-        file = os.open(self._file, os.O_RDONLY)
-        try:
-            os.fdatasync(file)
-        finally:
-            os.close(file)
-        self._unsynced_bytes = 0
-
-    def seal(self) -> None:
-        """Sync the files and record their checksums."""
-        try:
-            self._finish_file()
-            self._directory.seal()
-        except Exception as error:
-            raise translate_error(error, f"{self._directory.path} cannot be written") from error
-
-    def discard(self) -> None:
-        """Remove its files."""
-        self._writer = None
-        self._directory.remove()
 
 
 def _run_in_background(*calls: Callable[[], None]) -> Iterator[None]:
@@ -573,11 +577,3 @@ def _run_in_background(*calls: Callable[[], None]) -> Iterator[None]:
             yield
         for call in futures:
             call.result()
-
-
-def _check(cursor: RdictIter) -> None:
-    """Raise if an iterator stopped because of an error."""
-    try:
-        cursor.status()
-    except Exception as error:
-        raise translate_error(error, "a scan failed") from error

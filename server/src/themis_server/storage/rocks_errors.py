@@ -15,6 +15,8 @@ def translate_error(error: Exception, what: str) -> EngineError:
         "resource temporarily unavailable" in lowered or "no locks available" in lowered or "lock hold" in lowered
     ):
         return DirectoryLocked(f"{what}: {text}")
-    if "corruption" in lowered:
+    is_bad_sector = "pread" in lowered and "input/output error" in lowered
+    is_lost_table = "for random read" in lowered and "no such file" in lowered
+    if "corruption" in lowered or is_bad_sector or is_lost_table:
         return CorruptionError(f"{what}: {text}")
     return EngineError(f"{what}: {text}")

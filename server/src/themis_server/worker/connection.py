@@ -23,6 +23,7 @@ from themis_server.worker.messages import (
     Outcome,
     Reply,
     Request,
+    RequestFailure,
     RunQuery,
     ToWorker,
     UseDataKeys,
@@ -55,10 +56,11 @@ class WorkerLost(Exception):
 class WorkerConnection(asyncio.Protocol):
     """The node's end of the socket to one worker. Event loop only."""
 
-    def __init__(self, number: int, copies: DecryptedCopies | None) -> None:
+    def __init__(self, number: int, copies: DecryptedCopies | None, on_damage: Callable[[str], None]) -> None:
         """`copies` are those of an encrypted node."""
         self.number = number
         self._copies = copies
+        self._on_damage = on_damage
         self.is_idle = False
         """Whether it waits in the pool."""
         self.pid = 0
@@ -189,6 +191,8 @@ class WorkerConnection(asyncio.Protocol):
         if isinstance(message, LogWarning):
             _log.warning("query.files.unread", why=message.detail)
             return
+        if isinstance(message, RequestFailure) and message.damage:
+            self._on_damage(message.damage)
         if not isinstance(message, Request):
             self._outcomes.append(message)
             self._wake()

@@ -189,6 +189,8 @@ class RequestFailure(msgspec.Struct, array_like=True, frozen=True, tag=3):
     code: str
     detail: str
     fields: dict[str, Any] = {}
+    damage: str = ""
+    """The storage error, if the worker itself found the node's files damaged."""
 
 
 class OutOfMemory(msgspec.Struct, array_like=True, frozen=True, tag=4):

@@ -7,6 +7,7 @@ import os
 import socket
 import subprocess
 import sys
+from collections.abc import Callable
 from pathlib import Path
 from typing import Final
 
@@ -46,6 +47,7 @@ class WorkerPool:
         idle_timeout_s: float = IDLE_TIMEOUT_S,
         fork_server: str = FORK_SERVER,
         copies: DecryptedCopies | None = None,
+        on_damage: Callable[[str], None] = lambda cause: None,
     ) -> None:
         """Create the pool without starting a process.
 
@@ -56,11 +58,13 @@ class WorkerPool:
             idle_timeout_s: an idle worker is killed after this time.
             fork_server: the module that forks workers.
             copies: the decrypted files of an encrypted node. Workers get its data keys over their sockets.
+            on_damage: called when a worker finds the state database damaged.
         """
         self._idle_max = idle_max
         self._keep_bytes_max = keep_bytes_max
         self._data = data
         self._copies = copies
+        self._on_damage = on_damage
         self.files: DerivedFiles = PLAINTEXT_FILES if copies is None else copies.files
         """The node's access to the derived files that the workers write."""
         self._idle_timeout_s = idle_timeout_s
@@ -142,7 +146,7 @@ class WorkerPool:
         if self._control is None:
             raise shutting_down()
         self._last += 1
-        worker = self.all[self._last] = WorkerConnection(self._last, self._copies)
+        worker = self.all[self._last] = WorkerConnection(self._last, self._copies, self._on_damage)
         ours, theirs = socket.socketpair()
         try:
             with theirs:

@@ -13,7 +13,7 @@ from typing import Any, Final, NoReturn, Protocol
 
 import msgspec
 
-from themis_server.errors import ErrorCode
+from themis_server.errors import ErrorCode, data_damaged
 from themis_server.indexes.derived_files import PLAINTEXT_FILES, DerivedFiles, EncryptedFiles
 from themis_server.query.engine import Explanation, QueryExecution, Statement
 from themis_server.query.errors import (
@@ -27,6 +27,7 @@ from themis_server.query.errors import (
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import Store
 from themis_server.security.data_keys import DataKeys
+from themis_server.storage.engine import CorruptionError
 from themis_server.worker import memory
 from themis_server.worker.api_models import query_extra, query_plan
 from themis_server.worker.batches import Batcher
@@ -162,6 +163,9 @@ def _failure_of(error: Exception) -> FromWorker:
     """Return the outcome for an exception that is not an AQL error."""
     if isinstance(error, MemoryError):
         return OutOfMemory()
+    if isinstance(error, CorruptionError):
+        damage = data_damaged()
+        return RequestFailure(damage.code, damage.detail, damage.fields, damage=str(error))
     if isinstance(error, RequestError):
         return RequestFailure(error.code, error.detail, error.fields)
     # The message is omitted: it may contain bind parameters or document values.

@@ -23,7 +23,7 @@ from themis_server import cli
 from themis_server.admin.audit.chain import Chain
 from themis_server.admin.audit.files import AuditFiles
 from themis_server.admin.audit.records import Record, time_of
-from themis_server.admin.encryption.rewriting import FileOwners, finish_in_thread
+from themis_server.admin.encryption.rewriting import FileOwners
 from themis_server.admin.encryption.rotation import KeyRotator
 from themis_server.clock import SystemClock
 from themis_server.config import Config, Encryption, Node, Storage
@@ -37,6 +37,7 @@ from themis_server.security.master_keys import EncryptionKeyError, create_key_fi
 from themis_server.security.reencryption import COPY_NAME, reencrypt
 from themis_server.storage.engine import Overlay
 from themis_server.storage.rocks import RocksEngine
+from themis_server.threads import finish_in_thread
 from tools.matrices import sample
 
 CHECKPOINT = "before-0.4"

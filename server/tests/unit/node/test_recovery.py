@@ -29,7 +29,8 @@ from themis_server.metadata.recovery import (
 )
 from themis_server.metadata.topology import KEY, Node, ReplicaPlacement, Topology
 from themis_server.node import recovery
-from themis_server.node.stores import DiskMetadataCache, open_stores
+from themis_server.node.local_values import DiskMetadataCache
+from themis_server.node.stores import open_stores
 from themis_server.observability.instruments import Instruments
 from themis_server.replication.group import Group, RaftTiming
 from themis_server.replication.log import HardState, Log, LogStart

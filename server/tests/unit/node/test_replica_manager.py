@@ -19,6 +19,7 @@ class Driver:
 
     def __init__(self) -> None:
         self.views: dict[int, object] = {}
+        self.quarantined: dict[int, object] = {}
         self.peers: frozenset[int] = frozenset()
 
     def call(self, do: Callable[[Any], Any]) -> Future[Any]:

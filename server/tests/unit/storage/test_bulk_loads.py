@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from server.tests.crash_images import crash_image
-from themis_server.storage import keys, rocks
+from themis_server.storage import keys, rocks_load
 from themis_server.storage.engine import CorruptionError, DiskFull, Engine, EngineError, Overlay
 from themis_server.storage.memory import MemoryEngine
 from themis_server.storage.rocks import RocksEngine
@@ -315,7 +315,7 @@ def test_a_flipped_byte_goes_unnoticed_only_without_verification(tmp_path: Path)
 
 
 def test_a_replacement_of_many_files_ends_below_everything(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(rocks, "_LOAD_FILE_BYTES", 1000)
+    monkeypatch.setattr(rocks_load, "_LOAD_FILE_BYTES", 1000)
     engine = opened(tmp_path)
     ranges = keys.group_ranges(1)
     prefix = keys.entity_prefix(1, 1)

@@ -138,7 +138,7 @@ class _Removing:
 
 def test_a_state_that_may_have_a_hole_is_read_again(tmp_path: Path, reader: ReadOnlyInstance) -> None:
     (tmp_path / "000001.log").write_bytes(b"something" * 1000)
-    (tmp_path / "CURRENT").write_bytes((tmp_path / "data" / "CURRENT").read_bytes())
+    (tmp_path / "CURRENT").hardlink_to(tmp_path / "data" / "CURRENT")
     reader._path, removing = tmp_path, _Removing(tmp_path, times=2)
     reader._db = removing  # type: ignore[assignment]
     reader._open = lambda: None  # type: ignore[method-assign]

@@ -2638,6 +2638,9 @@ class ClusterStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tru
     findings: list[str]
     """Human-readable problems, most severe first; do not parse them."""
 
+    notes: list[str] | None = None
+    """Past events that deserve attention, such as a repair of damaged data; missing if there are none."""
+
     unreachable: list[UnreachableNode] | None = None
     """The nodes that the responding node cannot reach; missing if there are none."""
 
@@ -2709,6 +2712,9 @@ class ClusterNode(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True)
 
     unreachable_since: datetime.datetime | None = None
     """Since when it has been unreachable (RFC 3339); missing if it is reachable or the time is unknown."""
+
+    repaired_at: datetime.datetime | None = None
+    """When it last repaired damaged data (RFC 3339); missing if it has not since it started."""
 
     replicas: ReplicaCounts
     """The replicas that it holds."""

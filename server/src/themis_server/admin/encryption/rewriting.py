@@ -19,14 +19,13 @@ from dataclasses import dataclass
 from fnmatch import fnmatch
 from functools import partial
 from pathlib import Path
-from typing import Final, Protocol, TypeVar
+from typing import Final, Protocol
 
 from themis_server.admin.audit.chain import Chain
 from themis_server.admin.encryption.checkpoints import CHECKPOINTS
 from themis_server.security.data_keys import DataKeys
 from themis_server.security.reencryption import COPY_NAME, reencrypt
-
-T = TypeVar("T")
+from themis_server.threads import finish_in_thread
 
 _WRITTEN_ONCE: Final = ("columns", "vectors", "words", "history", "tls", "first-login", CHECKPOINTS)
 _STAGED: Final = "snapshots"
@@ -154,14 +153,3 @@ class FileRewriter:
 def _delete(paths: Iterable[Path]) -> None:
     for path in paths:
         path.unlink(missing_ok=True)
-
-
-async def finish_in_thread(work: Callable[[], T]) -> T:
-    """Run `work` in a thread. A cancellation waits for it, so that no lock is released or store closed beneath it."""
-    future = asyncio.get_running_loop().run_in_executor(None, work)
-    try:
-        return await asyncio.shield(future)
-    finally:
-        while not future.done():
-            with suppress(asyncio.CancelledError):  # the first one is still propagating
-                await asyncio.wait([future])

@@ -15,7 +15,7 @@ from typing import Final
 from themis_server._generated import models
 from themis_server.admin.encryption.checkpoints import update_checkpoints
 from themis_server.admin.encryption.inventory import Inventory, take_inventory
-from themis_server.admin.encryption.rewriting import FileOwners, FileRewriter, finish_in_thread
+from themis_server.admin.encryption.rewriting import FileOwners, FileRewriter
 from themis_server.admin.encryption.status import node_status
 from themis_server.clock import Clock
 from themis_server.config import Config
@@ -25,6 +25,7 @@ from themis_server.security.encrypted_files import HeaderError
 from themis_server.security.keyring import Keyring, public_key_of
 from themis_server.security.master_keys import EncryptionKeyError, load_master_keys
 from themis_server.storage.engine import EngineError
+from themis_server.threads import finish_in_thread
 
 _PAUSE_MIN_S: Final = 0.05
 _PAUSE_MAX_S: Final = 10.0

@@ -86,6 +86,7 @@ class ClusterHandlers:
                 why=state.metadata.unwritable_reason,
             ),
             unsettled=list(state.unsettled),
+            notes=[_repair_note(*repair) for repair in state.repaired_ms.items()] or None,
             findings=list(state.findings),
             unreachable=unreachable_nodes(state.unreachable),
             shards_without_keys=sorted(state.shards.keys() - topology.owners) or None,
@@ -213,6 +214,10 @@ def _or_none(value: T | msgspec.UnsetType) -> T | None:
     return None if isinstance(value, msgspec.UnsetType) else value
 
 
+def _repair_note(node_id: str, unix_ms: int) -> str:
+    return f"{node_id} repaired damaged data at {_time(unix_ms):%Y-%m-%dT%H:%M:%SZ}; check its disk"
+
+
 def _time(unix_ms: int) -> datetime:
     return datetime.fromtimestamp(unix_ms / 1000, UTC)
 
@@ -255,6 +260,7 @@ def _node(state: NodeState) -> models.ClusterNode:
             voters=state.voters, learners=state.learners, leaders=state.leaders, lagging=state.lagging
         ),
         unreachable_since=_time_if_known(since_ms),
+        repaired_at=_time(report.repaired_ms) if report is not None and report.repaired_ms else None,
         disk=None if free_bytes is None else models.DiskStatus(free_bytes=free_bytes),
     )
 

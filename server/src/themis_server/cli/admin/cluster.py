@@ -82,6 +82,7 @@ def status(client: Client, options: argparse.Namespace) -> int:
             lines.append(f"no keys   {', '.join(empty)}; to give them some: themis-admin rebalance")
         if response["unsettled"]:
             lines.append(f"changing  {', '.join(response['unsettled'])}")
+        lines += [f"note      {note}" for note in response.get("notes", ())]
         lines += (
             ["", *(f"! {finding}" for finding in response["findings"])]
             if response["findings"]

@@ -12,6 +12,7 @@ index) and does not implement Raft's rules.
                                                        install    atomically replaces the group's state
                                                        destroy    deletes a replica's state and log
                                                        recover    completes interrupted work at startup
+    adoption  fits the log to a state that a repair has copied
     manifest  the wire format
     transfer  runs all this over peer RPC: tasks, `throttle`, deadlines (the only part that uses asyncio)
 

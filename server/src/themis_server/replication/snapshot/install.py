@@ -113,6 +113,12 @@ def pending(log: Engine) -> dict[int, str]:
     return {group: intent.load for group, intent in _pending(log).items()}
 
 
+def pending_index(log: Engine, group: int) -> int:
+    """Return the index of the snapshot that a group has begun to install; 0 if there is none."""
+    intent = _pending(log).get(group)
+    return 0 if intent is None else intent.index
+
+
 def _pending(log: Engine) -> dict[int, _InstallIntent]:
     found = {}
     for key, stored in log.scan(*keys.pending_installs()):
@@ -124,15 +130,20 @@ def _pending(log: Engine) -> dict[int, _InstallIntent]:
     return found
 
 
-def redo(log: Engine, state: Engine) -> list[int]:
+def redo(log: Engine, state: Engine, *, can_repair: bool = False) -> list[int]:
     """Complete the installations that a crash interrupted; return their groups. Call before reading logs or states.
 
     Raises `CorruptionError` if a load is missing or damaged: the old state is gone too, and the node must not continue
-    as if it had never voted.
+    as if it had never voted. With `can_repair`, an installation that fails on damage in `state` stays pending instead.
     """
-    intents = _pending(log)
-    for group, intent in intents.items():
+    installed = []
+    for group, intent in _pending(log).items():
         slices = state.replace(keys.group_ranges(group), intent.load, verify=True)
-        for _ in _finish(log, state, group, intent, slices):
-            pass
-    return list(intents)
+        try:
+            for _ in _finish(log, state, group, intent, slices):
+                pass
+            installed.append(group)
+        except CorruptionError:
+            if not can_repair:
+                raise
+    return installed

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from themis_server.replication.snapshot import destroy, install
+from themis_server.replication.snapshot import adoption, destroy, install
 from themis_server.storage.engine import Engine
 
 
@@ -17,19 +17,22 @@ class Recovery:
     discarded: tuple[str, ...] = ()
 
 
-def recover(log: Engine, state: Engine) -> Recovery:
+def recover(log: Engine, state: Engine, *, can_repair: bool = False) -> Recovery:
     """Complete installations and removals, and discard other received content, whose senders will start over.
 
     Args:
         log: the raft/ database, before anything has been read from it.
         state: the data/ database, likewise.
+        can_repair: whether the caller quarantines the groups whose installation stays pending.
 
     Raises:
         CorruptionError: the content of an interrupted installation is missing or damaged.
     """
+    adoption.redo(log, state)
     removed = destroy.redo(log, state)
-    installed = install.redo(log, state)
-    discarded = tuple(state.bulk_loads())
+    installed = install.redo(log, state, can_repair=can_repair)
+    needed = install.pending(log).values()
+    discarded = tuple([name for name in state.bulk_loads() if name not in needed])
     for name in discarded:
         state.discard_load(name)
     return Recovery(tuple(installed), tuple(removed), discarded)

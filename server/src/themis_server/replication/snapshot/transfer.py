@@ -35,7 +35,7 @@ from themis_server.replication.snapshot.sender import Sender
 from themis_server.replication.snapshot.source import Source
 from themis_server.replication.snapshot.staging import StagedSnapshot
 from themis_server.replication.snapshot.throttle import Throttle
-from themis_server.storage.engine import Engine, ViewLost
+from themis_server.storage.engine import CorruptionError, Engine, ViewLost
 
 _METHOD: Final = "snap."
 _EXPIRE_EVERY_S: Final = 1.0
@@ -284,7 +284,7 @@ class SnapshotTransfers:
             return "timed out waiting for other snapshot transfers"
         try:
             return await self._transfer(sender, to)
-        except ViewLost as error:
+        except (ViewLost, CorruptionError) as error:
             self._withdraw(group)  # otherwise Raft would request the same view forever
             return str(error)
         finally:

@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param reachable whether it responded to the node that served this request
  * @param unreachableSince since when it has been unreachable (RFC 3339); missing if it is reachable
  *     or the time is unknown; null if absent
+ * @param repairedAt when it last repaired damaged data (RFC 3339); missing if it has not since it
+ *     started; null if absent
  * @param replicas the replicas that it holds
  * @param disk its disk; missing if it has never reported; null if absent
  */
@@ -50,6 +52,10 @@ public record ClusterNode(
         @JsonDeserialize(using = InstantReader.class)
         @JsonSerialize(using = ToStringSerializer.class)
         @Nullable Instant unreachableSince,
+    @JsonProperty("repaired_at")
+        @JsonDeserialize(using = InstantReader.class)
+        @JsonSerialize(using = ToStringSerializer.class)
+        @Nullable Instant repairedAt,
     @JsonProperty(value = "replicas", required = true) ReplicaCounts replicas,
     @Nullable DiskStatus disk) {
   /**
@@ -68,6 +74,8 @@ public record ClusterNode(
    * @param reachable whether it responded to the node that served this request
    * @param unreachableSince since when it has been unreachable (RFC 3339); missing if it is
    *     reachable or the time is unknown; null if absent
+   * @param repairedAt when it last repaired damaged data (RFC 3339); missing if it has not since it
+   *     started; null if absent
    * @param replicas the replicas that it holds
    * @param disk its disk; missing if it has never reported; null if absent
    */
@@ -83,5 +91,57 @@ public record ClusterNode(
     reasons = List.copyOf(reasons);
     Objects.requireNonNull(version, "version");
     Objects.requireNonNull(replicas, "replicas");
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param nodeId its id
+   * @param endpoint where clients reach it: scheme, host and port
+   * @param peer where the other nodes reach it: host and port; empty if it has no peer port
+   * @param datacenter the datacenter it is in
+   * @param rack the rack it is in
+   * @param kind what it is for
+   * @param state its lifecycle state
+   * @param health as the cluster sees it, by its registration
+   * @param reasons why it is not healthy
+   * @param version the version of its server
+   * @param reachable whether it responded to the node that served this request
+   * @param unreachableSince since when it has been unreachable (RFC 3339); missing if it is
+   *     reachable or the time is unknown; null if absent
+   * @param replicas the replicas that it holds
+   * @param disk its disk; missing if it has never reported; null if absent
+   */
+  public ClusterNode(
+      String nodeId,
+      String endpoint,
+      String peer,
+      String datacenter,
+      String rack,
+      String kind,
+      String state,
+      String health,
+      List<String> reasons,
+      String version,
+      boolean reachable,
+      @Nullable Instant unreachableSince,
+      ReplicaCounts replicas,
+      @Nullable DiskStatus disk) {
+    this(
+        nodeId,
+        endpoint,
+        peer,
+        datacenter,
+        rack,
+        kind,
+        state,
+        health,
+        reasons,
+        version,
+        reachable,
+        unreachableSince,
+        null,
+        replicas,
+        disk);
   }
 }

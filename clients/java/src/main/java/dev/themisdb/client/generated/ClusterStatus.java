@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param unsettled the shards, including {@code metadata}, whose replicas do not yet match the
  *     desired placement
  * @param findings human-readable problems, most severe first; do not parse them
+ * @param notes past events that deserve attention, such as a repair of damaged data; missing if
+ *     there are none; null if absent
  * @param unreachable the nodes that the responding node cannot reach; missing if there are none;
  *     null if absent
  * @param shardsWithoutKeys the shards that own no keys until a rebalance gives them some; missing
@@ -44,6 +46,7 @@ public record ClusterStatus(
     @JsonProperty(value = "metadata", required = true) MetadataStatus metadata,
     @JsonProperty(value = "unsettled", required = true) List<String> unsettled,
     @JsonProperty(value = "findings", required = true) List<String> findings,
+    @Nullable List<String> notes,
     @Nullable List<UnreachableNode> unreachable,
     @JsonProperty("shards_without_keys") @Nullable List<String> shardsWithoutKeys,
     @JsonProperty("checking_constraints") @Nullable Boolean checkingConstraints) {
@@ -62,6 +65,8 @@ public record ClusterStatus(
    * @param unsettled the shards, including {@code metadata}, whose replicas do not yet match the
    *     desired placement
    * @param findings human-readable problems, most severe first; do not parse them
+   * @param notes past events that deserve attention, such as a repair of damaged data; missing if
+   *     there are none; null if absent
    * @param unreachable the nodes that the responding node cannot reach; missing if there are none;
    *     null if absent
    * @param shardsWithoutKeys the shards that own no keys until a rebalance gives them some; missing
@@ -77,6 +82,7 @@ public record ClusterStatus(
     Objects.requireNonNull(metadata, "metadata");
     unsettled = List.copyOf(unsettled);
     findings = List.copyOf(findings);
+    notes = notes == null ? null : List.copyOf(notes);
     unreachable = unreachable == null ? null : List.copyOf(unreachable);
     shardsWithoutKeys = shardsWithoutKeys == null ? null : List.copyOf(shardsWithoutKeys);
   }
@@ -122,6 +128,7 @@ public record ClusterStatus(
         metadata,
         unsettled,
         findings,
+        null,
         unreachable,
         null,
         null);
@@ -171,6 +178,7 @@ public record ClusterStatus(
         metadata,
         unsettled,
         findings,
+        null,
         unreachable,
         shardsWithoutKeys,
         null);

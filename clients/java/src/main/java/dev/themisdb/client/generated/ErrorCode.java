@@ -709,6 +709,15 @@ public enum ErrorCode {
   INTERNAL("internal", 500, "Internal error", Retryable.NO, false),
 
   /**
+   * 503: The request needs stored data that fails its checksum, and no intact replica could serve
+   * it.
+   *
+   * <p>What to do: Retry; the replica is rebuilt from its peers. If it has none, {@code
+   * themis-admin status} says so; restore a backup.
+   */
+  DATA_DAMAGED("data_damaged", 503, "Data damaged", Retryable.YES, false),
+
+  /**
    * 503: The node is up, but cannot serve yet.
    *
    * <p>What to do: Wait for /health/ready, use another node, or finish the cluster upgrade.

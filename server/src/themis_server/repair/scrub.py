@@ -1,0 +1,114 @@
+"""The background scrub of the state database. What it finds sets off the engine's `DamageAlarm`.
+
+A pass reads every row, for which RocksDB verifies the checksums of the blocks. That misses cached blocks, filters and
+the footers of open files, so it also compares each SST file with the checksum that it had in the pass before.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import errno
+import os
+import random
+import zlib
+from collections.abc import Callable, Iterable
+from contextlib import suppress
+from functools import partial
+from pathlib import Path
+from typing import Final
+
+from themis_server.clock import Clock
+from themis_server.config import Storage
+from themis_server.observability.instruments import Instruments
+from themis_server.repair.ranges import read_through
+from themis_server.replication.snapshot.throttle import Throttle
+from themis_server.storage import keys
+from themis_server.storage.engine import CorruptionError
+from themis_server.storage.rocks import RocksEngine
+from themis_server.threads import finish_in_thread
+
+_CHECK_S: Final = 10.0
+_PIECE_BYTES: Final = 1 << 20
+_LIVE_BYTES: Final = "rocksdb.live-sst-files-size"
+
+
+class Scrubber:
+    """Verifies a database at a limited rate. Event loop only."""
+
+    def __init__(
+        self,
+        state: RocksEngine,
+        groups: Callable[[], Iterable[int]],
+        settings: Storage,
+        clock: Clock,
+        instruments: Instruments,
+    ) -> None:
+        self._state = state
+        self._groups = groups
+        self._interval_s = settings.scrub_interval_s
+        self._throttle = Throttle(settings.scrub_bytes_per_s, clock)
+        self._clock = clock
+        self._instruments = instruments
+        self._checksums: dict[tuple[int, str, int], int] = {}
+        """By the engine's swaps, file name and size: a file that is still being written only grows."""
+
+    async def run(self) -> None:
+        """Start a pass soon after startup, and then once in each interval; until canceled."""
+        due_s = self._clock.monotonic_s()
+        while True:
+            await asyncio.sleep(min(_CHECK_S, self._interval_s))
+            await finish_in_thread(self.check_sizes)
+            if self._state.damage.cause is None and self._clock.monotonic_s() >= due_s:
+                due_s = self._clock.monotonic_s() + self._interval_s
+                await self.scrub()
+
+    def check_sizes(self) -> None:
+        """Look for missing or truncated SST files. A deleted one can be read until it is closed, and then never."""
+        state = self._state
+        expected, found = state.property(_LIVE_BYTES) or 0, 0
+        for file in state.path.glob("*.sst"):
+            with suppress(FileNotFoundError):
+                found += state.binding.size(file)
+        if found < expected == state.property(_LIVE_BYTES):
+            state.damage.report(f"an SST file in {state.path} is missing or truncated: {found} of {expected} bytes")
+
+    async def scrub(self) -> None:
+        """Run one pass; it ends at the first damage."""
+        groups = list(self._groups())
+        random.shuffle(groups)  # so that a node that restarts often still covers all
+        ranges = [bounds for group in groups for bounds in keys.group_ranges(group)]
+        try:
+            await read_through([*ranges, keys.LOCAL_RANGE], self._state.read_slice, self._throttle)
+        except CorruptionError:
+            return  # the engine has set off its alarm
+        await self._compare_files()
+        self._instruments.scrub_passes.inc()
+
+    async def _compare_files(self) -> None:
+        state, swaps, before = self._state, self._state.swaps, self._checksums
+        self._checksums = {}
+        for file in await finish_in_thread(lambda: list(state.path.glob("*.sst"))):
+            try:
+                size, checksum = await self._checksum(file)
+            except FileNotFoundError:
+                continue  # compacted meanwhile
+            except OSError as error:
+                if error.errno != errno.EIO:
+                    raise
+                state.damage.report(f"{file} cannot be read: {error.strerror}")
+                return
+            self._checksums[swaps, file.name, size] = checksum
+            if before.get((state.swaps, file.name, size), checksum) != checksum:
+                state.damage.report(f"{file} has changed since the last scrub")
+                return
+
+    async def _checksum(self, file: Path) -> tuple[int, int]:
+        size = checksum = 0
+        descriptor = os.open(file, os.O_RDONLY)
+        try:
+            while piece := await finish_in_thread(partial(os.read, descriptor, _PIECE_BYTES)):
+                size, checksum = size + len(piece), zlib.crc32(piece, checksum)
+                await asyncio.sleep(self._throttle.take(len(piece)))
+        finally:
+            os.close(descriptor)
+        return size, checksum
