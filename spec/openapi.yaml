@@ -437,6 +437,7 @@ paths:
         '200':
           description: One version or error per item, in request order.
           headers:
+            Themis-Ordered: {$ref: '#/components/headers/Themis-Ordered'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
@@ -497,6 +498,7 @@ paths:
         '200':
           description: One deletion version or error per item, in request order.
           headers:
+            Themis-Ordered: {$ref: '#/components/headers/Themis-Ordered'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
@@ -5510,6 +5512,13 @@ components:
       required: false
       schema: {type: string, minLength: 1, maxLength: 32768, pattern: '^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}:[1-9][0-9]{0,15}(,[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}:[1-9][0-9]{0,15})*$'}
       example: shard_001:347839217664000
+    Themis-Ordered:
+      description: |
+        Present and true if unique indexes or foreign keys make the order of such writes matter, among the collections
+        of the items that succeeded. The requests of a load must then be sent one at a time.
+      required: false
+      schema: {type: string, const: 'true'}
+      example: 'true'
     Idempotency-Replayed:
       description: Present and true if the response replays an earlier request with the same Idempotency-Key.
       required: false
@@ -5819,11 +5828,6 @@ components:
           type: array
           description: The outcomes, in request order.
           items: {$ref: '#/components/schemas/BatchItem'}
-        ordered:
-          type: boolean
-          description: |
-            True if unique indexes or foreign keys make the order of such writes matter, among the collections of the
-            items that succeeded; otherwise absent. The requests of a load must then be sent one at a time.
     BatchItem:
       type: object
       description: The outcome of one item; it has either `version` (and `doc`, if it was read) or `error`.

@@ -332,7 +332,7 @@ def _indexes(collection: Collection) -> str:
 
 def _replayed_part(body: Any) -> Any:
     """Return what a replay must repeat: not the ids of the request, statistics, or advice for the next batch."""
-    return {name: value for name, value in body.items() if name not in ("request_id", "query_id", "extra", "ordered")}
+    return {name: value for name, value in body.items() if name not in ("request_id", "query_id", "extra")}
 
 
 def judge(request: Request, rows: Sequence[Any], expected: Expectation) -> None:

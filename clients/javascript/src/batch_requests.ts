@@ -194,11 +194,11 @@ async function send(core: Core, job: Job, request: BatchRequest): Promise<Sent[]
       halves.map((items) => ({ ...request, items, part: part ?? "0" })),
     );
   }
-  const { items, ordered } = decoded(core, answer, isBatchResponse, "batch answer");
+  const { items } = decoded(core, answer, isBatchResponse, "batch answer");
   if (items.length !== chunk.length) {
     throw answer.malformed(`it has ${String(items.length)} items instead of ${String(chunk.length)}`);
   }
-  return [{ request, outcomes: items, answer, ordered: ordered === true }];
+  return [{ request, outcomes: items, answer, ordered: answer.response.headers["themis-ordered"] === "true" }];
 }
 
 /** Derive the idempotency key of a partial request from the batch's key, the round and a digest of the body. */

@@ -162,7 +162,7 @@ cases:
     faults:
     - match: {operation: batchPut}
       times: always
-      do: {delay_ms: 60, answer: {status: 200, json: {items: {$make: {list: 9, of: {urn: "${urn.k${i}}", version: 1000}}}, ordered: true}}}
+      do: {delay_ms: 60, answer: {status: 200, json: {items: {$make: {list: 9, of: {urn: "${urn.k${i}}", version: 1000}}}}, headers: {Themis-Ordered: "true"}}}
   steps:
   - {call: batch_put, args: {items: {$make: {list: 27, of: ["${urn.k${i}}", {t: {$make: {text: 900000}}}]}}}, value: {$$subset: {ok: {$$len: 27}, failed: []}}}
   wire: {count: {batchPut: 3}, connections: 1}

@@ -681,13 +681,6 @@ export interface BatchItem {
 export interface BatchResponse {
   /** The outcomes, in request order. */
   readonly items: readonly BatchItem[];
-
-  /**
-   * True if unique indexes or foreign keys make the order of such writes
-   * matter, among the collections of the items that succeeded; otherwise
-   * absent. The requests of a load must then be sent one at a time.
-   */
-  readonly ordered?: boolean;
 }
 
 /**

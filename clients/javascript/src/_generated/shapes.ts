@@ -194,7 +194,6 @@ export const isBatchItem: Shape<BatchItem> = record<BatchItem>({
 
 export const isBatchResponse: Shape<BatchResponse> = record<BatchResponse>({
   items: list(isBatchItem),
-  ordered: optional(flag),
 });
 
 export const isTransactionResult: Shape<TransactionResult> = record<TransactionResult>({

@@ -537,7 +537,9 @@ def _send(core: Core, job: _Job, request: _Request) -> Flow[list[_RequestResult]
         ]
         return (yield from _send_sequentially(core, job, halves))
     response = _decode(job, reply, len(chunk))
-    return [_RequestResult(request, list(response.items), reply=reply, ordered=bool(response.ordered))]
+    return [
+        _RequestResult(request, list(response.items), reply=reply, ordered="themis-ordered" in reply.response.headers)
+    ]
 
 
 def _with_part_key(headers: dict[str, str], part: str, body: bytes) -> dict[str, str]:

@@ -533,16 +533,11 @@ class BatchItem(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """Why this item failed."""
 
 
-class BatchResponse(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+class BatchResponse(msgspec.Struct, kw_only=True, frozen=True):
     """The response to a batch, with one item per request item."""
 
     items: list[BatchItem]
     """The outcomes, in request order."""
-
-    ordered: bool | None = None
-    """True if unique indexes or foreign keys make the order of such writes matter, among the collections of the
-    items that succeeded; otherwise absent. The requests of a load must then be sent one at a time.
-    """
 
 
 class TransactionOperation(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):

@@ -134,8 +134,9 @@ class BatchHandlers:
         head = multi_shard_headers(sources, read=False)
         if replayed:
             head += "Idempotency-Replayed: true\r\n"
-        ordered = b',"ordered":true' if self._batches.is_ordered(context, op, results) else b""
-        return Response(200, b'{"items":[%b]%b}' % (body, ordered), head)
+        if self._batches.is_ordered(context, op, results):
+            head += "Themis-Ordered: true\r\n"
+        return Response(200, b'{"items":[%b]}' % body, head)
 
     def _encode_result(self, result: ItemResult, with_key: bool) -> bytes:
         if result.error is not None:

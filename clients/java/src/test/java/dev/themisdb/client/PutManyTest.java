@@ -95,7 +95,8 @@ class PutManyTest {
       arrival.of(batch);
       documents.addAll(batch);
       sizes.add(batch.size());
-      return Responses.json(200, Map.of("items", items, "ordered", ordered));
+      return Responses.json(
+          200, Map.of("items", items), ordered ? Map.of("Themis-Ordered", "true") : Map.of());
     }
 
     @Override

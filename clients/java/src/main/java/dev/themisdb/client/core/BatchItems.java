@@ -25,9 +25,6 @@ final class BatchItems {
     }
   }
 
-  /** The body of a response. */
-  record Response(List<Outcome> outcomes, boolean ordered) {}
-
   /** What became of an item. */
   sealed interface Outcome {}
 
@@ -117,12 +114,10 @@ final class BatchItems {
   }
 
   /** The outcomes of an answer; throws TransportException when it is no answer to a batch. */
-  static Response read(CallResult answer, int expected) {
+  static List<Outcome> read(CallResult answer, int expected) {
     List<Outcome> found = new ArrayList<>(expected);
-    JsonNode body;
     try {
-      body = Json.decodeObject(answer.response().body());
-      JsonNode items = body.path("items");
+      JsonNode items = Json.decodeObject(answer.response().body()).path("items");
       if (!items.isArray()) {
         throw new IOException("it has no items");
       }
@@ -135,7 +130,7 @@ final class BatchItems {
     if (found.size() != expected) {
       throw answer.malformed("it has " + found.size() + " items instead of " + expected);
     }
-    return new Response(found, body.path("ordered").booleanValue());
+    return found;
   }
 
   private static Outcome read(JsonNode item) throws IOException {

@@ -406,8 +406,8 @@ final class BatchRun {
   }
 
   private static Sent answered(Part part, CallResult answer) {
-    BatchItems.Response response = BatchItems.read(answer, part.items.size());
-    return new Sent(part, response.outcomes(), response.ordered(), null, answer);
+    boolean orderMatters = answer.response().header("themis-ordered") != null;
+    return new Sent(part, BatchItems.read(answer, part.items.size()), orderMatters, null, answer);
   }
 
   private Step<List<Sent>> sendHalves(Part part) {
