@@ -331,7 +331,7 @@ def _indexes(collection: Collection) -> str:
 
 
 def _replayed_part(body: Any) -> Any:
-    """Return what a replay must repeat: not the ids of the request, statistics, or advice for the next batch."""
+    """Return what a replay must repeat: not the ids of the request, or statistics."""
     return {name: value for name, value in body.items() if name not in ("request_id", "query_id", "extra")}
 
 
