@@ -29,7 +29,7 @@ def filled(path, *, nodes=3, shards=2, encrypted=False):
     with Cluster.formed(
         path / "cluster", nodes=nodes, replicas=nodes, shards=shards, encrypted=encrypted, settings=settings
     ) as cluster:
-        cluster.expected_errors = {"storage.damaged"}
+        cluster.expected_errors = {"storage.damaged", "task.failed"}  # a background task may meet the damage
         cluster.put_all(cluster.nodes[0], DOCUMENTS)
         assert cluster.admin("verify-shards", "--checksums").returncode == 0  # all replicas have applied them
         yield cluster
@@ -159,6 +159,33 @@ def test_a_node_starts_with_damaged_metadata_and_rebuilds_it(tmp_path):
             assert "the metadata group" in rebuilt(node)
             assert cluster.put(node, urn(1, f"of_{node.id[-1]}"), {}).status_code == 201
             assert_whole(cluster, node)
+
+
+@pytest.mark.slow
+def test_the_metadata_of_its_running_leader_is_rebuilt(tmp_path):
+    with filled(tmp_path) as cluster:
+        node, more = cluster.nodes[0], {urn(n, "more"): {"text": "x" * 100_000} for n in range(60)}
+        cluster.put_all(node, more)
+        # Each ends a block, so the second has one to itself, which no background task keeps in the cache.
+        for collection, text in [("things", "padding"), ("more", "cold-block")]:
+            where, schema = f"/namespaces/app/collections/{collection}/schema", {"description": text + "x" * 20_000}
+            assert cluster.ask(node, "PUT", where, json={"schema": schema}).status_code == 200
+        small_caches = {"storage.block_cache_bytes": str(1 << 20), "storage.entity_cache_bytes": "0"}
+        cluster.stop(node)
+        node.settings = {**node.settings, **small_caches}
+        cluster.start(node)
+        until(lambda: cluster.admin("transfer-leader", "metadata", node.id).returncode == 0, "a transfer", WAIT_S)
+        for name in sorted([*more, *more]):  # blocks that are read twice evict those that the start has read
+            cluster.get(node, name, consistency="eventual")
+
+        damage_at(node, b"cold-block")
+        damage_at(node, b"row-450-")
+        cluster.ask(node, "POST", "/query/aql", json=SUM, timeout_s=60)  # starts the survey
+
+        assert "the metadata group" in rebuilt(node)
+        assert_whole(cluster, node)
+        assert "cold-block" in cluster.ask(node, "GET", where).text
+        assert cluster.put(node, urn(1, "created_later"), {}).status_code == 201
 
 
 @pytest.mark.slow

@@ -175,7 +175,7 @@ def test_a_flipped_byte_in_a_file_of_the_state_is_never_served(fleet: Fleet, par
     assert files, "a clean stop flushes"
     header_bytes = HEADER_BYTES if node_keys.is_default() else 0
     _flip(files[-1], header_bytes + int((files[-1].stat().st_size - header_bytes) * part))
-    node.expected_errors = {"storage.damaged"}
+    node.expected_errors = {"storage.damaged", "task.failed"}
     refused = node.start_or_refusal()
     if refused is not None:
         assert refused.code in (1, 70)
