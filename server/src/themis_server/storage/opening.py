@@ -33,6 +33,7 @@ def prepare(path: Path, role: Role, binding: Binding, watermark: Watermark | Non
             return None
         require_current(path)
         gap = log_gaps.find(path, binding, may_be_ingesting=any(bulk_loads.list_loads(loads_path).values()))
+        _discard_unreadable_identity(path, binding)
         if gap is None:
             return None
         is_unsynced = watermark is not None and 0 < watermark.sequence < gap.expected
@@ -42,6 +43,15 @@ def prepare(path: Path, role: Role, binding: Binding, watermark: Watermark | Non
     except OSError as error:
         raise translate_error(error, f"cannot open {path}") from error
     return None
+
+
+def _discard_unreadable_identity(path: Path, binding: Binding) -> None:
+    """RocksDB replaces a missing IDENTITY file, but fails on one that cannot be decrypted."""
+    file = path / "IDENTITY"
+    try:
+        binding.read(file)
+    except (CorruptionError, FileNotFoundError):
+        file.unlink(missing_ok=True)
 
 
 def open_database(path: Path, role: Role, binding: Binding, options: Options) -> tuple[Rdict, int]:
