@@ -96,16 +96,14 @@ class Node:
             command += ["--set", f"{name}={_text(value)}"]
         self._from = self.log.stat().st_size if self.log.exists() else 0
         inherited = {name: value for name, value in os.environ.items() if not name.startswith("THEMIS_")}
-        with self.log.open("ab") as output:
-            self._process = subprocess.Popen(
-                command,
-                stdin=subprocess.DEVNULL,
-                stdout=output,
-                stderr=output,
-                env={**inherited, **self.environment},
-                start_new_session=True,
-            )
+        self._process = self._launch(command, {**inherited, **self.environment})
         self.starts += 1
+
+    def _launch(self, command: list[str], environment: dict[str, str]) -> subprocess.Popen[bytes]:
+        with self.log.open("ab") as output:
+            return subprocess.Popen(
+                command, stdin=subprocess.DEVNULL, stdout=output, stderr=output, env=environment, start_new_session=True
+            )
 
     def start(self, timeout_s: float = 60.0) -> Node:
         """Start the process and wait until it is ready; raises `StartFailed` if it ends instead."""
