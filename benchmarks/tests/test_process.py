@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
-import time
 from collections.abc import Callable
 from pathlib import Path
 
@@ -145,11 +144,10 @@ def test_the_cpu_of_threads_and_ended_children_counts(burnt: Callable[[str], flo
     assert 0.39 < burnt(how) < 1.0
 
 
-def test_waiting_for_quiet_ends_soon_with_a_process_that_sleeps() -> None:
-    with subprocess.Popen([sys.executable, "-S", "-c", "input()"], stdin=subprocess.PIPE) as child:
-        begun_s = time.monotonic()
-        process.wait_until_quiet(child.pid, timeout_s=20)
-        took_s = time.monotonic() - begun_s
-        child.communicate(b"\n")
+def test_waiting_for_quiet_ends_at_the_first_quiet_interval(monkeypatch: pytest.MonkeyPatch) -> None:
+    readings = iter([0.0, 1.0, 2.0, 2.0, 3.0])
+    monkeypatch.setattr(process, "cpu_s_of", lambda _roots: next(readings))
 
-    assert took_s < 10
+    process.wait_until_quiet(1, timeout_s=3600)
+
+    assert list(readings) == [3.0]

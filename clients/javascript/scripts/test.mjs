@@ -49,4 +49,5 @@ if (values.junit !== undefined) {
   reporters.push("--test-reporter=junit", `--test-reporter-destination=${resolve(values.junit)}`);
 }
 const screenshot = values.screenshot === undefined ? {} : { THEMIS_SCREENSHOT: resolve(values.screenshot) };
-run(["--test", "--test-concurrency=2", ...reporters, ...chosen.map((name) => join("tests", name))], screenshot);
+const limits = ["--test-concurrency=2", "--test-timeout=900000"];
+run(["--test", ...limits, ...reporters, ...chosen.map((name) => join("tests", name))], screenshot);

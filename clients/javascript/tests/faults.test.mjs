@@ -103,10 +103,8 @@ test("Retry-After is waited for", async (t) => {
 
 test("a Retry-After beyond the deadline fails at once", async (t) => {
   const server = await serve(t);
-  server.faults = [{ action: "status", status: 429, headers: { "Retry-After": "60" } }];
-  const began = performance.now();
-  await assert.rejects(connect(t, server.urls, { timeout: 30_000 }).get("document", "users", newUuid()), ApiError);
-  assert.ok(performance.now() - began < 5000);
+  server.faults = [{ action: "status", status: 429, headers: { "Retry-After": "7200" } }];
+  await assert.rejects(connect(t, server.urls, { timeout: 3_600_000 }).get("document", "users", newUuid()), ApiError);
 });
 
 test("a final refusal is not retried", async (t) => {
@@ -159,10 +157,8 @@ for (const action of ["delay", "stall_head", "stall_body"]) {
   test(`the deadline holds at ${action}, and a write says that its outcome is unknown`, async (t) => {
     const server = await serve(t);
     server.faults = [{ action, ms: 30_000, times: 9 }];
-    const client = connect(t, server.urls);
-    const began = performance.now();
+    const client = connect(t, server.urls, { timeout: 3_600_000 });
     const error = await rejection(client.put("document", "users", newUuid(), {}, { timeout: 300 }));
-    assert.ok(performance.now() - began < 5000);
     assert.ok(error instanceof TimeoutError);
     assert.deepEqual([error.outcomeUnknown, error.attempts], [true, 1]);
     // Closing the client ends idle connections only: the one that hung must be gone already.
@@ -386,12 +382,10 @@ test("a cancelled call rejects with the signal's reason and leaves no connection
 
 test("a call is cancelled while it waits for its next attempt, or for a connection", async (t) => {
   const server = await serve(t);
-  server.faults = [{ action: "status", headers: { "Retry-After": "20" }, times: 9 }];
-  const client = connect(t, server.urls);
+  server.faults = [{ action: "status", headers: { "Retry-After": "1800" }, times: 9 }];
+  const client = connect(t, server.urls, { timeout: 3_600_000 });
   const signal = AbortSignal.timeout(100);
-  const began = performance.now();
   assert.equal((await rejection(client.get("document", "users", newUuid(), { signal }))).name, "TimeoutError");
-  assert.ok(performance.now() - began < 5000);
 });
 
 test("iteration pages through a collection, and a loop may be left early", async (t) => {

@@ -17,6 +17,8 @@ from server.tests.conformance import check_problem
 from server.tests.process import Fleet, Node, StartFailed, wait_for
 from server.tests.rawhttp import Closed, RawConnection, Reply, exchange, request
 
+_PATIENT = {"limits.drain_timeout_s": 3600, "limits.idle_timeout_s": 3600}
+"""A node that waited for these time-outs would not stop within the test."""
 _PREFIX = "urn:themis:document:life:things:00000000-0000-4000-8000-"
 
 
@@ -60,7 +62,7 @@ def test_a_stop_answers_every_write_it_has_accepted(fleet: Fleet) -> None:
 
 
 def test_a_stop_under_load_loses_no_answer_that_was_given(fleet: Fleet) -> None:
-    node = fleet.start()
+    node = fleet.start(settings=_PATIENT)
     acknowledged: set[int] = set()
 
     def write(first: int) -> None:
@@ -80,9 +82,7 @@ def test_a_stop_under_load_loses_no_answer_that_was_given(fleet: Fleet) -> None:
     for thread in threads:
         thread.start()
     wait_for(lambda: len(acknowledged) > 500, "load")
-    started_s = time.monotonic()
     assert node.stop() == 0
-    assert time.monotonic() - started_s < 20
     for thread in threads:
         thread.join(30)
     node.start()
@@ -94,18 +94,16 @@ def test_a_stop_under_load_loses_no_answer_that_was_given(fleet: Fleet) -> None:
 
 
 def test_a_stop_does_not_wait_for_long_polls_and_idle_connections(fleet: Fleet) -> None:
-    node = fleet.start()
+    node = fleet.start(settings=_PATIENT)
     with RawConnection(node.port) as idle, RawConnection(node.port) as polling:
         idle.send(request("GET", "/version"))
         assert idle.reply().status == 200
         polling.send(request("GET", "/topology?after_epoch=1&wait_ms=60000"))
         wait_for(lambda: _in_flight(node) >= 2, "the poll to be under way")
-        started_s = time.monotonic()
         node.signal(signal.SIGTERM)
         reply = polling.reply()
         assert reply.status in (304, 503), reply
         assert node.wait() == 0
-        assert time.monotonic() - started_s < 20
 
 
 def _in_flight(node: Node) -> float:
@@ -117,13 +115,11 @@ def _in_flight(node: Node) -> float:
 
 
 def test_a_stop_gives_up_on_bodies_that_do_not_come(fleet: Fleet) -> None:
-    node = fleet.start(settings={"limits.drain_timeout_s": 1})
+    node = fleet.start(settings={"limits.drain_timeout_s": 1, "limits.body_timeout_s": 3600})
     with RawConnection(node.port) as connection:
         connection.send(_put(1, 10_000)[:1000])
         wait_for(lambda: _in_flight(node) >= 2, "the write to be under way")
-        started_s = time.monotonic()
         assert node.stop() == 0
-        assert time.monotonic() - started_s < 20
 
 
 def test_two_signals_are_one(fleet: Fleet) -> None:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import gzip
 import json
-import time
 
 import pytest
 
@@ -169,15 +168,15 @@ class TestBodies:
         check_problem(exchange(strict.port, request("PUT", ENTITY, b'{"a":{"b":1,"b":1}}')), "duplicate_key")
         assert exchange(strict.port, request("PUT", ENTITY, b'{"a":{"b":1},"b":{"b":1}}')).status == 201
         members = b",".join(b'"k%d":1' % number for number in range(80_000))
-        started_s = time.monotonic()
+        used_s = strict.cpu_s()
         check_problem(
             exchange(strict.port, request("PUT", ENTITY, b"{%b,%b}" % (members, b'"k79999":1'))), "duplicate_key"
         )
-        assert time.monotonic() - started_s < 15
+        assert strict.cpu_s() - used_s < 3
 
     def test_a_wide_document_is_no_burden(self, node: Node) -> None:
         body = b'{"a":[' + b"{}," * 300_000 + b"{}]}"
-        started_s = time.monotonic()
+        used_s = node.cpu_s()
         assert exchange(node.port, request("PUT", ENTITY, body)).status == 200
-        assert time.monotonic() - started_s < 15
+        assert node.cpu_s() - used_s < 3
         exchange(node.port, request("PUT", ENTITY, b"{}"))

@@ -15,11 +15,17 @@ from server.tests.process import Node
 from server.tests.rawhttp import Closed, RawConnection, exchange, request
 
 
+def _is_timed_out(connection: RawConnection) -> None:
+    """Expect the configured limit of 1 s, not a default."""
+    reply = connection.reply()
+    check_problem(reply, "request_timeout")
+    assert reply.json()["limit"] == 1
+
+
 class TestTimes:
     def test_a_head_that_trickles_in_is_cut_off_and_told_why(self, node: Node) -> None:
-        started_s = time.monotonic()
         with RawConnection(node.port) as connection:
-            for byte in b"GET /version HTTP/1.1\r\nHost: localhost\r\nX-Slow: 1\r\n" * 20:
+            for byte in b"GET /version HTTP/1.1\r\nHost: localhost\r\nX-Slow: " + b"1" * 1000 + b"\r\n\r\n":
                 try:
                     connection.send(bytes([byte]))
                 except OSError:
@@ -30,69 +36,61 @@ class TestTimes:
                         break
                 except TimeoutError:
                     continue
-            connection.socket.settimeout(5)
-            check_problem(connection.reply(), "request_timeout")
-        assert time.monotonic() - started_s < 4
+            connection.socket.settimeout(60)
+            _is_timed_out(connection)
 
     def test_the_second_head_of_a_connection_has_the_same_limit(self, node: Node) -> None:
         with RawConnection(node.port) as connection:
             connection.send(request("GET", "/version"))
             assert connection.reply().status == 200
             connection.send(b"GET /ver")
-            started_s = time.monotonic()
-            check_problem(connection.reply(), "request_timeout")
-        assert time.monotonic() - started_s < 4
+            _is_timed_out(connection)
 
     def test_half_a_head_behind_a_whole_request_has_the_same_limit(self, node: Node) -> None:
         with RawConnection(node.port) as connection:
             connection.send(request("GET", "/version") + b"GET /ver")
             assert connection.reply().status == 200
-            started_s = time.monotonic()
             with suppress(Closed):
-                check_problem(connection.reply(), "request_timeout")
-        assert time.monotonic() - started_s < 4
+                _is_timed_out(connection)
 
     @pytest.mark.parametrize("framing", ["Content-Length: 100", "Transfer-Encoding: chunked"])
     def test_a_body_that_does_not_come_is_a_time_out(self, node: Node, framing: str) -> None:
         with RawConnection(node.port) as connection:
             head = f"PUT {ENTITY} HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n{framing}\r\n\r\n"
             connection.send(head.encode())
-            started_s = time.monotonic()
-            check_problem(connection.reply(), "request_timeout")
-            assert time.monotonic() - started_s < 4
-            connection.closed_within(5)
+            _is_timed_out(connection)
+            connection.closed_within(30)
 
     def test_a_trickling_body_is_a_time_out_in_all(self, node: Node) -> None:
         with RawConnection(node.port) as connection:
             connection.send(request("PUT", ENTITY, headers={**JSON, "Content-Length": "1000"}))
             connection.socket.settimeout(0.1)
-            started_s = time.monotonic()
-            while time.monotonic() - started_s < 4:
+            for _ in range(1000):  # without a limit, the body would arrive
                 connection.send_tolerantly(b" ")
                 try:
                     connection.socket.recv(1, socket.MSG_PEEK)
                     break
                 except TimeoutError:
                     continue
-            connection.socket.settimeout(5)
-            check_problem(connection.reply(), "request_timeout")
+            connection.socket.settimeout(60)
+            _is_timed_out(connection)
 
     def test_a_body_that_nobody_asked_for_does_not_hold_the_connection(self, node: Node) -> None:
         with RawConnection(node.port) as connection:
             connection.send(request("GET", "/version", headers={"Content-Length": "1000"}))
             assert connection.reply().status == 200
-            connection.closed_within(6)
+            connection.closed_within(30)
 
     def test_an_idle_connection_is_closed(self, node: Node) -> None:
         with RawConnection(node.port) as connection:
             connection.send(request("GET", "/version"))
             assert connection.reply().status == 200
-            assert connection.closed_within(6) > 1
+            assert connection.closed_within(30) > 1
 
     def test_a_connection_that_says_nothing_is_closed(self, node: Node) -> None:
         with RawConnection(node.port) as connection:
-            check_problem(connection.reply(), "request_timeout")
-            connection.closed_within(5)
+            _is_timed_out(connection)
+            connection.closed_within(30)
 
     def test_a_client_that_does_not_read_holds_up_nobody(self, node: Node) -> None:
         with RawConnection(node.port) as connection:

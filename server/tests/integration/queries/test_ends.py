@@ -26,11 +26,9 @@ def test_a_query_is_stopped_by_the_id_that_its_caller_gave(shop: Asking) -> None
     assert not shop.stop("mine")
 
 
-@pytest.mark.parametrize("query", [ENDLESS, "RETURN SLEEP(60)"])
+@pytest.mark.parametrize("query", [ENDLESS, "RETURN SLEEP(3600)"])
 def test_a_query_ends_when_its_time_is_up(shop: Asking, query: str) -> None:
-    began_s = time.monotonic()
     problem = shop.ask(query, options={"max_runtime_ms": 300}, expect="query_limit").json()
-    assert time.monotonic() - began_s < 20
     assert (problem["limit"], problem["error_num"]) == (300, 1500)
     assert "max_runtime_ms" in problem["detail"]
 
@@ -148,9 +146,7 @@ def test_a_node_stops_with_open_cursors_and_running_queries(fleet: Fleet) -> Non
     running = asking.in_background(ENDLESS, query_id="x")
     wait_for(lambda: asking.state_of("x") == "running", "the query to run")
     processes = [asking.fork_server(), *asking.workers()]
-    began_s = time.monotonic()
     assert node.stop() == 0
-    assert time.monotonic() - began_s < 20
     assert running.reply().code == "query_stopped"
     assert not any(is_there(pid) for pid in processes)
 

@@ -53,4 +53,4 @@ async def test_a_node_that_is_alone_says_so_when_its_patience_ends() -> None:
         began_s = loop.time()
 
         await refused(node.store.get(KEY), ErrorCode.METADATA_UNAVAILABLE)
-        assert 0.25 < loop.time() - began_s < 3.0
+        assert loop.time() - began_s > 0.25

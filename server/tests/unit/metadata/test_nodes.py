@@ -234,3 +234,5 @@ async def test_a_leader_that_lost_the_metadata_meanwhile_sweeps_no_more(watched:
     watched.group.down = True
 
     await watched.sweeper.sweep()
+
+    assert len(watched.group.leader.store.leases()) == 1

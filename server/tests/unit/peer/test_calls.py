@@ -2,7 +2,6 @@ from __future__ import annotations
 
 import asyncio
 import socket
-import time
 
 import pytest
 
@@ -158,14 +157,12 @@ async def test_a_refused_connection_is_definitely_not_delivered(certs: Certifica
 async def test_a_host_that_never_answers_is_unreachable_in_the_time_of_the_call(certs: Certificates) -> None:
     mute = socket.create_server(("127.0.0.1", 0))
     async with (
-        PeerNode("a", certs.tls("a"), PeerLimits(connect_timeout_s=60)) as patient,
+        PeerNode("a", certs.tls("a"), PeerLimits(connect_timeout_s=3600)) as patient,
         PeerNode("a", certs.tls("a"), PeerLimits(connect_timeout_s=0.5)) as hasty,
     ):
         where = patient.address._replace(node_id="b", port=mute.getsockname()[1])
-        began_s = time.monotonic()
         with pytest.raises(PeerUnreachable, match="timed out connecting"):
             await patient.calls.call(where, "t.echo", b"", timeout_s=0.1)
-        assert time.monotonic() - began_s < 30, "it took the time of a connection"
         with pytest.raises(PeerUnreachable, match="handshake timed out"):
             await hasty.calls.call(where, "t.echo", b"", timeout_s=60)
     mute.close()

@@ -119,15 +119,13 @@ async def test_what_arrived_while_the_loop_was_blocked_is_all_taken_at_once(cert
 
 
 async def test_a_broken_stream_is_reported_at_once_and_reconnected(certs: Certificates) -> None:
-    async with PeerNode("a", certs.tls("a")) as a:
+    async with PeerNode("a", certs.tls("a"), PeerLimits(silence_s=3600)) as a:
         b = await PeerNode("b", certs.tls("b")).start()
         await connected(a, b)
         a.events.clear()
         port = b.port
-        began_s = time.monotonic()
         await b.stop()
         await until(lambda: a.events.count(("disconnected", "b")) == 2, "both streams' ends")
-        assert time.monotonic() - began_s < 4, "silence would have told as much after 5 s"
 
         dropped = a.counters.envelopes_dropped
         a.streams.send(b.raft_id, b"lost")

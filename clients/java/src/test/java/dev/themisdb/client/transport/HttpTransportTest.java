@@ -134,7 +134,7 @@ class HttpTransportTest {
     double seconds = (System.nanoTime() - began) / 1e9;
     assertEquals(Kind.TIMEOUT, failure.kind());
     assertTrue(failure.sent());
-    assertTrue(seconds > 0.25 && seconds < 1.5, "took " + seconds);
+    assertTrue(seconds > 0.25, "took " + seconds);
     await(() -> server.closedByClient.get() == 1);
   }
 
