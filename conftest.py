@@ -9,7 +9,7 @@ import pytest
 from hypothesis import HealthCheck, settings
 
 from tools import node_keys
-from tools.matrices import is_sampled
+from tools.matrices import is_due, is_sampled
 
 # No property is refuted by a machine that is busy with something else.
 settings.register_profile(
@@ -31,3 +31,14 @@ def pytest_configure(config: pytest.Config) -> None:
     """Apply them."""
     if config.getoption("--encrypted"):
         os.environ[node_keys.VARIABLE] = "1"
+
+
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    """Reduce the tests to the sample, unless `-k` or `-m` selects them."""
+    if is_sampled() and not config.option.keyword and not config.option.markexpr:
+        config.hook.pytest_deselected(items=[item for item in items if not _is_in_sample(item)])
+        items[:] = filter(_is_in_sample, items)
+
+
+def _is_in_sample(item: pytest.Item) -> bool:
+    return not item.get_closest_marker("full") and (not item.get_closest_marker("slow") or is_due(item.nodeid))

@@ -115,14 +115,15 @@ def _parser() -> argparse.ArgumentParser:
 
     test = verbs.add_parser(
         "test",
-        help="run all checks and tests, or some parts",
-        description="Run the parts of the test suite in their fixed order, with times, and end with the counts.",
+        help="run the checks and tests, or some parts",
+        description="Run the parts of the test suite as CI does: all quick tests, and a sample of the slow ones.",
         epilog="parts:\n"
         + "".join(f"  {part.name:<22} {part.about}\n" for part in PARTS)
         + "\nArguments after -- go to the part's programs:  ./themis test unit -- -k placement",
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
     test.add_argument("names", metavar="NAME", nargs="*", help="a part, see below (default: all)")
+    test.add_argument("--full", action="store_true", help="run every test and whole matrices, which takes hours")
     test.set_defaults(verb=_test, passes_on=True)
 
     conformance = verbs.add_parser(
@@ -322,7 +323,7 @@ def _test(options: argparse.Namespace, rest: list[str]) -> int:
         return 2
     names = options.names or known
     bootstrap.ensure("tests", needs(names))
-    return run_suite(names, rest)
+    return run_suite(names, rest, full=options.full)
 
 
 def _conformance(options: argparse.Namespace, _rest: list[str]) -> int:

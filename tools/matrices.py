@@ -1,21 +1,36 @@
-"""Large test matrices: run in full, unless CI asks for a fixed sample of each."""
+"""Decides what the sample of `./themis test` has of slow tests and large matrices. Other runs have everything."""
 
 from __future__ import annotations
 
+import hashlib
 import os
 from collections.abc import Mapping, Sequence
-from typing import TypeVar
+from typing import Final, TypeVar
 
 T = TypeVar("T")
 
-_EVERY = "TEST_ONE_OF"
+ROTATION: Final = 0
+"""Selects the sample. It is in the tree so that CI runs what its author ran; raise it by one with each feature."""
+ONE_OF: Final = 16
+VARIABLE: Final = "TEST_ONE_OF"
+
+
+def one_of(environment: Mapping[str, str] = os.environ) -> int:
+    """Return of how many cases one is run."""
+    return int(environment.get(VARIABLE, "1"))
 
 
 def is_sampled(environment: Mapping[str, str] = os.environ) -> bool:
-    """Whether a fixed sample is asked for."""
-    return _EVERY in environment
+    """Whether this run is a sample."""
+    return one_of(environment) > 1
 
 
 def sample(cases: Sequence[T], environment: Mapping[str, str] = os.environ) -> Sequence[T]:
-    """Return one of so many cases as `TEST_ONE_OF` says, the same each time; all without it."""
-    return cases[:: int(environment.get(_EVERY, "1"))]
+    """Return the cases of a matrix that are due: at least one, and each within `one_of` rotations."""
+    step = max(1, min(one_of(environment), len(cases)))
+    return cases[ROTATION % step :: step]
+
+
+def is_due(name: str, environment: Mapping[str, str] = os.environ) -> bool:
+    """Whether a slow test is in the sample. It depends on the name alone, so a new test displaces no other."""
+    return (int.from_bytes(hashlib.sha256(name.encode()).digest()) + ROTATION) % one_of(environment) == 0

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import heapq
 import xml.etree.ElementTree as ET
 from collections.abc import Iterable, Iterator
 from pathlib import Path
@@ -29,13 +30,22 @@ def failures(reports: Iterable[Path]) -> list[str]:
     return [*found[:_FAILURES_SHOWN], *([f"and {left_out} more"] if left_out > 0 else [])]
 
 
+def slowest(reports: Iterable[Path], count: int) -> list[tuple[float, str]]:
+    """Return the seconds and the names of the tests that took longest."""
+    cases = (case for report in reports for case in ET.parse(report).getroot().iter("testcase"))
+    return heapq.nlargest(count, ((float(case.get("time", 0)), _name(case)) for case in cases if case.get("time")))
+
+
+def _name(case: ET.Element) -> str:
+    return "::".join(filter(None, (case.get("classname"), case.get("name"))))
+
+
 def _failures(root: ET.Element) -> Iterator[str]:
     for case in root.iter("testcase"):
         reason = next((found for found in map(case.find, ("failure", "error")) if found is not None), None)
         if reason is not None:
-            group, name = case.get("classname") or "", case.get("name") or ""
             said = (reason.get("message") or reason.text or "").strip().splitlines()[:_LINES_SHOWN]
-            yield "\n  ".join([f"{group}::{name}" if group else name, *(line[:_LINE_SHOWN] for line in said)])
+            yield "\n  ".join([_name(case), *(line[:_LINE_SHOWN] for line in said)])
 
 
 def _count(root: ET.Element) -> tuple[int, int, int]:

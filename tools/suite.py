@@ -14,9 +14,9 @@ import time
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import IO
+from typing import IO, NamedTuple
 
-from tools import bootstrap, programs, reports, sdks, tree
+from tools import bootstrap, matrices, programs, reports, sdks, tree
 from tools.machine import Need
 from tools.programs import Program
 from tools.progress import seconds
@@ -25,8 +25,12 @@ from tools.sdks import Sdk
 
 # Linux shares a core among sessions first, and `nice` counts only within one.
 _LOW_PRIORITY = ("sh", "-c", 'echo 10 2>/dev/null >/proc/self/autogroup; exec nice -n 10 "$@"', "sh")
-_NO_TEST_FAILED = "no test of its own: see what it said above"
+_NO_TEST_FAILED = "it failed outside of a test; see its output above"
 _BRIEF_CHARACTERS = 240
+_SLOWEST_SHOWN = 10
+_SEEDS = 1000
+_SAMPLED_SEEDS = 24
+_CALIBRATION_STEPS = 10_000_000
 _BOTH: tuple[Sdk, ...] = ("javascript", "java")
 _TOOLS: tuple[Program, ...] = ("promtool", "strace", "wrk")
 
@@ -57,7 +61,7 @@ PARTS = (
     Part("samples", "every sample program runs, in all languages", _BOTH),
     Part("browser", "themis-js in headless Chromium against a real node", ("javascript",), ("chromium",)),
     Part("console", "the web console: lint, types, unit tests, sizes; built again, the same bytes", timing=Timing.NONE),
-    Part("simulation-seeds", "1,000 seeded clusters on simulated clocks, networks and disks", timing=Timing.NONE),
+    Part("simulation-seeds", "seeded clusters on simulated clocks, networks and disks", timing=Timing.NONE),
     Part("package", "what users install: built, installed and run in empty environments", _BOTH, timing=Timing.NONE),
     # Built for it are those whose generated code it compiles.
     Part("spec", "the API description, its vectors, its compatibility", _BOTH, timing=Timing.NONE),
@@ -83,6 +87,7 @@ class Result:
     failed: int
     skipped: int
     took_s: float
+    cpu_s: float = 0.0
 
     @property
     def verdict(self) -> str:
@@ -90,22 +95,44 @@ class Result:
         return "FAILED" if self.failed else "ok"
 
 
-def run_suite(names: Sequence[str], passed_on: Sequence[str]) -> int:
+class Invocation(NamedTuple):
+    """How the parts are run: the arguments for their programs, and whether they run every test."""
+
+    passed_on: Sequence[str] = ()
+    full: bool = False
+
+    def environment(self) -> dict[str, str]:
+        """Return the variables of a part. The caller's own may resize a sample, but not reduce a full run."""
+        if self.full:
+            return {**bootstrap.environment(), matrices.VARIABLE: "1", "TEST_SEEDS": str(_SEEDS)}
+        return {matrices.VARIABLE: str(matrices.ONE_OF), "TEST_SEEDS": str(_SAMPLED_SEEDS), **bootstrap.environment()}
+
+
+class ProcessExit(NamedTuple):
+    """The exit status of a part, and the CPU time of all processes that it waited for."""
+
+    status: int
+    cpu_s: float = 0.0
+
+
+def run_suite(names: Sequence[str], passed_on: Sequence[str], *, full: bool = False) -> int:
     """Run the named parts, show a table in the suite's own order and the sums.
 
     Args:
         names: Which parts.
         passed_on: Arguments for the parts' programs.
+        full: Whether to run every test instead of the sample.
 
     Returns:
         0 if everything passed, else 1.
     """
     begun_s = time.monotonic()
+    invocation = Invocation(passed_on, full)
     chosen = [part for part in PARTS if part.name in names]
     programs.install(program for part in chosen for program in part.programs)
     try:
         run = _run if len(chosen) == 1 else _run_captured
-        results = list(overlapped(chosen, lambda part: run(part, passed_on)))
+        results = list(overlapped(chosen, lambda part: run(part, invocation)))
     except BaseException:
         for process in list(_running):
             os.killpg(process.pid, signal.SIGTERM)
@@ -118,7 +145,9 @@ def run_suite(names: Sequence[str], passed_on: Sequence[str]) -> int:
     }
     for name, why in failures.items():
         print("\n".join([f"\nWhat failed in {name}:", *why]))
-    print(f"\n{table(results)}\nAll in {seconds(time.monotonic() - begun_s)}.")
+    _print_times(results, time.monotonic() - begun_s)
+    if not full:
+        print("Slow tests were sampled; --full runs them all.")
     # Again in brief, since only the end of a long log may be kept.
     for name, why in failures.items():
         for failure in why:
@@ -127,12 +156,30 @@ def run_suite(names: Sequence[str], passed_on: Sequence[str]) -> int:
     return 1 if any(result.failed for result in results) else 0
 
 
+def _print_times(results: Sequence[Result], took_s: float) -> None:
+    written = [path for result in results for path in reports_of(result.name, tree.REPORTS)]
+    if slowest := reports.slowest(written, _SLOWEST_SHOWN):
+        print("\nThe slowest tests:")
+        print("\n".join(f"{seconds(test_s):>12}  {name}"[:_BRIEF_CHARACTERS] for test_s, name in slowest))
+    print(f"\n{table(results)}\nAll in {seconds(took_s)}, with {seconds(sum(r.cpu_s for r in results))} of CPU time.")
+    if len(results) == len(PARTS):
+        print(f"The calibration loop takes {_calibration_s():.2f} s on this host.")
+
+
+def _calibration_s() -> float:
+    """Time a fixed loop, which tells a slow host from a suite that has grown."""
+    begun_s = time.monotonic()
+    sum(number * number % 7 for number in range(_CALIBRATION_STEPS))
+    return time.monotonic() - begun_s
+
+
 def table(results: Sequence[Result]) -> str:
     """Draw what each part came to."""
     wide = max(len("part"), *(len(r.name) for r in results))
-    lines = [f"{'part':<{wide}} {'':<7} {'passed':>7} {'failed':>7} {'skipped':>8} {'time':>12}"]
+    lines = [f"{'part':<{wide}} {'':<7} {'passed':>7} {'failed':>7} {'skipped':>8} {'time':>12} {'CPU':>12}"]
     lines += [
-        f"{r.name:<{wide}} {r.verdict:<7} {r.passed:>7} {r.failed:>7} {r.skipped:>8} {seconds(r.took_s):>12}"
+        f"{r.name:<{wide}} {r.verdict:<7} {r.passed:>7} {r.failed:>7} {r.skipped:>8} {seconds(r.took_s):>12} "
+        f"{seconds(r.cpu_s):>12}"
         for r in results
     ]
     return "\n".join(lines)
@@ -164,45 +211,47 @@ def read_reports(name: str, folder: Path) -> tuple[int, int, int]:
     return reports.count(reports_of(name, folder))
 
 
-def judge(name: str, counts: tuple[int, int, int], *, status: int, took_s: float) -> Result:
+def judge(name: str, counts: tuple[int, int, int], *, status: int, took_s: float, cpu_s: float = 0.0) -> Result:
     """Make a part's result of its tests' counts and its exit status, which has the last word."""
     passed, failed, skipped = counts
     if status and not failed:
         failed = 1  # it failed outside of a test, or has none: the part itself counts as one
     elif not status and not passed and not skipped:
         passed = 1
-    return Result(name, passed, failed, skipped, took_s)
+    return Result(name, passed, failed, skipped, took_s, cpu_s)
 
 
-def _run(part: Part, passed_on: Sequence[str]) -> Result:
+def _run(part: Part, invocation: Invocation) -> Result:
     print(f"\n=== {part.name}: {part.about}", flush=True)
-    result = _measured(part, passed_on, None)
+    result = _measured(part, invocation, None)
     print(f"=== {part.name}: {result.verdict} in {seconds(result.took_s)}", flush=True)
     return result
 
 
-def _run_captured(part: Part, passed_on: Sequence[str]) -> Result:
+def _run_captured(part: Part, invocation: Invocation) -> Result:
     """Run a part beside others, and print its output when it has ended."""
     print(f"--- {part.name} has started", flush=True)
     with tempfile.TemporaryFile("w+", encoding="utf-8", errors="replace") as output:
-        result = _measured(part, passed_on, output)
+        result = _measured(part, invocation, output)
         output.seek(0)
         verdict = f"=== {part.name}: {result.verdict} in {seconds(result.took_s)}"
         print(f"\n=== {part.name}: {part.about}\n{output.read()}{verdict}", flush=True)
     return result
 
 
-def _measured(part: Part, passed_on: Sequence[str], output: IO[str] | None) -> Result:
+def _measured(part: Part, invocation: Invocation, output: IO[str] | None) -> Result:
     tree.REPORTS.mkdir(parents=True, exist_ok=True)
     for stale in reports_of(part.name, tree.REPORTS):
         stale.unlink()
     begun = time.monotonic()
-    status = _execute(part, passed_on, output)
-    return judge(part.name, read_reports(part.name, tree.REPORTS), status=status, took_s=time.monotonic() - begun)
+    status, cpu_s = _execute(part, invocation, output)
+    return judge(
+        part.name, read_reports(part.name, tree.REPORTS), status=status, took_s=time.monotonic() - begun, cpu_s=cpu_s
+    )
 
 
-def _execute(part: Part, passed_on: Sequence[str], output: IO[str] | None = None) -> int:
-    """Build what a part needs and run it; returns its exit status. What cannot be built fails this part alone.
+def _execute(part: Part, invocation: Invocation, output: IO[str] | None = None) -> ProcessExit:
+    """Build what a part needs and run it. What cannot be built fails this part alone.
 
     With `output` it runs beside others, and all it prints goes there.
     """
@@ -210,24 +259,24 @@ def _execute(part: Part, passed_on: Sequence[str], output: IO[str] | None = None
         sdks.ensure(part.sdks)
     except bootstrap.BootstrapError as error:
         print(error, file=output, flush=True)
-        return 1
+        return ProcessExit(1)
     tox = [str(tree.VENV / "bin" / "tox"), "run", "-q", "-e", part.name, "-c", str(tree.ROOT / "tox.ini")]
-    command = [*tox, *(("--", *passed_on) if passed_on else ())]
-    if output is None:
-        return subprocess.run(
-            command, cwd=tree.ROOT, env=bootstrap.environment(), stdin=subprocess.DEVNULL, check=False
-        ).returncode
+    command = [*tox, *(("--", *invocation.passed_on) if invocation.passed_on else ())]
+    is_captured = output is not None
     with subprocess.Popen(
-        [*(_LOW_PRIORITY if part.timing is Timing.NONE else ()), *command],
+        [*(_LOW_PRIORITY if is_captured and part.timing is Timing.NONE else ()), *command],
         cwd=tree.ROOT,
-        env=bootstrap.environment(),
+        env=invocation.environment(),
         stdin=subprocess.DEVNULL,
         stdout=output,
-        stderr=subprocess.STDOUT,
-        start_new_session=True,
+        stderr=output,
+        start_new_session=is_captured,
     ) as process:
-        _running.add(process)
+        if is_captured:
+            _running.add(process)
         try:
-            return process.wait()
+            _, status, usage = os.wait4(process.pid, 0)
         finally:
             _running.discard(process)
+        process.returncode = os.waitstatus_to_exitcode(status)
+        return ProcessExit(process.returncode, usage.ru_utime + usage.ru_stime)

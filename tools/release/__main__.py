@@ -84,6 +84,7 @@ def _publishing_commands(built: Sequence[Package]) -> list[str]:
         return [f"dist/{package.path.name}" for package in built if package.kind in kinds]
 
     return [
+        "./themis test --full",
         f"git tag --annotate --message 'ThemisDB {themis_server.__version__}' v{themis_server.__version__}",
         ".venv/bin/twine upload \\",
         *(f"    {path} \\" for path in paths("wheel", "sdist")[:-1]),

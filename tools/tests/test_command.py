@@ -52,17 +52,18 @@ def test_an_unknown_part_is_named_before_anything_is_installed(
 
 
 def test_what_follows_two_hyphens_goes_to_the_parts(monkeypatch: pytest.MonkeyPatch) -> None:
-    called: list[tuple[list[str], list[str]]] = []
+    called: list[tuple[list[str], list[str], bool]] = []
 
-    def note(names: list[str], rest: list[str]) -> int:
-        called.append((names, rest))
+    def note(names: list[str], rest: list[str], *, full: bool) -> int:
+        called.append((names, rest, full))
         return 0
 
     monkeypatch.setattr("tools.bootstrap.ensure", lambda *_: None)
     monkeypatch.setattr(command, "run_suite", note)
 
     assert command.main(["test", "unit", "--", "-k", "placement"]) == 0
-    assert called == [(["unit"], ["-k", "placement"])]
+    assert command.main(["test", "--full", "unit"]) == 0
+    assert called == [(["unit"], ["-k", "placement"], False), (["unit"], [], True)]
 
 
 @pytest.mark.parametrize("line", [["cluster", "--quick"], ["--", "cluster", "--quick"]])

@@ -11,8 +11,8 @@ from typing import IO
 
 import pytest
 
-from tools import bootstrap, rust_tests, suite, tree
-from tools.suite import PARTS, Result, closing_line, judge, read_reports
+from tools import bootstrap, matrices, rust_tests, suite, tree
+from tools.suite import PARTS, Invocation, ProcessExit, Result, closing_line, judge, read_reports
 
 REPORT = """<?xml version="1.0"?>
 <testsuites name="pytest tests">
@@ -63,11 +63,11 @@ def test_what_failed_is_said_at_the_end_with_its_reason(
     case = f'<testcase classname="a" name="{{0}}">{why}</testcase>'
     cases = "".join(case.format(number) for number in range(1, 25, 2))
 
-    def execute(*_arguments: object) -> int:
+    def execute(*_arguments: object) -> ProcessExit:
         (tmp_path / "browser.xml").write_text(
             f'<testsuite><testcase name="well"/>{cases}</testsuite>', encoding="utf-8"
         )
-        return 1
+        return ProcessExit(1)
 
     monkeypatch.setattr(tree, "REPORTS", tmp_path)
     monkeypatch.setattr(suite, "_execute", execute)
@@ -84,10 +84,10 @@ def test_a_part_that_fails_outside_of_a_test_says_where_to_look(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], tmp_path: Path
 ) -> None:
     monkeypatch.setattr(tree, "REPORTS", tmp_path)
-    monkeypatch.setattr(suite, "_execute", lambda *_arguments: 1)
+    monkeypatch.setattr(suite, "_execute", lambda *_arguments: ProcessExit(1))
 
     assert suite.run_suite(["browser"], []) == 1
-    assert "What failed in browser:\nno test of its own: see what it said above\n" in capsys.readouterr().out
+    assert "What failed in browser:\nit failed outside of a test; see its output above\n" in capsys.readouterr().out
 
 
 def test_what_cannot_be_built_fails_its_part_alone(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -97,7 +97,7 @@ def test_what_cannot_be_built_fails_its_part_alone(monkeypatch: pytest.MonkeyPat
     monkeypatch.setattr("tools.sdks.ensure", refuse)
     part = next(part for part in PARTS if part.name == "sdk-java")
 
-    assert suite._execute(part, []) == 1
+    assert suite._execute(part, Invocation()).status == 1
 
 
 def test_the_named_parts_say_what_they_need_of_the_machine() -> None:
@@ -147,6 +147,25 @@ def test_every_part_is_an_environment_of_tox() -> None:
     assert {f"testenv:{name}" for name in listed} <= set(settings.sections())
 
 
+def test_every_test_file_belongs_to_a_part() -> None:
+    lines = (tree.ROOT / "tox.ini").read_text(encoding="utf-8").splitlines()
+    named = {
+        word for line in lines if not line.lstrip().startswith(("--", "#")) for word in line.split() if "/" in word
+    }
+    named |= {"clients/java/tests", "integrations"}  # by tools.sdk_suites and tools.integrations
+    files = [path.relative_to(tree.ROOT) for path in tree.tracked_files(tree.ROOT) if path.match("test_*.py")]
+
+    assert [file for file in files if named.isdisjoint(map(str, (file, *file.parents)))] == []
+
+
+def test_a_full_run_ignores_the_variables_of_a_sample(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.delenv("TEST_ONE_OF", raising=False)
+    assert matrices.one_of(Invocation().environment()) == matrices.ONE_OF
+    monkeypatch.setenv("TEST_ONE_OF", "2")
+    assert matrices.one_of(Invocation().environment()) == 2
+    assert not matrices.is_sampled(Invocation(full=True).environment())
+
+
 def test_arguments_passed_on_leave_each_part_its_commands() -> None:
     def commands(*passed_on: str) -> dict[str, int]:
         tox = [str(tree.VENV / "bin" / "tox"), "config", "-c", str(tree.ROOT / "tox.ini"), "-k", "commands", *passed_on]
@@ -162,10 +181,10 @@ def test_parts_run_side_by_side_and_all_count(
 ) -> None:
     together = threading.Barrier(2, timeout=10)
 
-    def execute(part: suite.Part, _passed_on: object, output: IO[str] | None = None) -> int:
+    def execute(part: suite.Part, _passed_on: object, output: IO[str] | None = None) -> ProcessExit:
         together.wait()  # each waits until the other runs
         print(f"{part.name} speaks", file=output)
-        return 1 if part.name == "gen-check" else 0
+        return ProcessExit(1 if part.name == "gen-check" else 0)
 
     monkeypatch.setattr(suite, "_execute", execute)
 
