@@ -158,7 +158,7 @@ class ClusterOperations:
         reports = [status.constraints for status in statuses.values() if status is not None]
         if is_checking := any(report.is_checking for report in reports):
             findings.append("constraints are being rebuilt after a recovery: writes of new unique values may fail")
-        findings += max((report.violations for report in reports), key=len, default=())  # every survivor checks all
+        findings += dict.fromkeys(violation for report in reports for violation in report.violations)
         return ClusterState(
             topology=topology,
             coordinator=self._coordinator(),
