@@ -24,7 +24,9 @@ if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     """Add the options that all tests have."""
-    parser.getgroup("themis").addoption("--encrypted", action="store_true", help="encrypt the nodes that tests start")
+    group = parser.getgroup("themis")
+    group.addoption("--all-slow", action="store_true", help="treat every test as slow that is not marked core")
+    group.addoption("--encrypted", action="store_true", help="encrypt the nodes that tests start")
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -41,4 +43,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 
 def _is_in_sample(item: pytest.Item) -> bool:
-    return not item.get_closest_marker("full") and (not item.get_closest_marker("slow") or is_due(item.nodeid))
+    if item.get_closest_marker("full"):
+        return False
+    is_slow = item.get_closest_marker("slow") or item.config.getoption("--all-slow")
+    return not is_slow or bool(item.get_closest_marker("core")) or is_due(item.nodeid)

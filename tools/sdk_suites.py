@@ -7,10 +7,10 @@ from __future__ import annotations
 
 import shutil
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from tools import sdks, tree
+from tools import matrices, sdks, tree
 
 _REPORTS = tree.CACHE / "sdk-tests"
 _CONSOLE = (str(tree.PYTHON), "-m", "tools.console")
@@ -29,6 +29,7 @@ class Check:
         environment: What it gets beside this process's own.
         needs_node: Whether THEMIS_ENDPOINT has to name a real node.
         absent: Why it cannot be made on this machine; empty if it can.
+        is_full_only: Whether the sample of `./themis test` leaves it out.
     """
 
     name: str
@@ -38,6 +39,7 @@ class Check:
     environment: Mapping[str, str] = field(default_factory=dict)
     needs_node: bool = False
     absent: str = ""
+    is_full_only: bool = False
 
 
 def _script(name: str) -> Check:
@@ -53,7 +55,8 @@ def _tests(part: str, *options: str, absent: str = "") -> Check:
 
 
 def _javascript() -> list[Check]:
-    return [_script("lint"), _script("types"), _script("pack-check"), _tests("unit"), _tests("package"), _tests("live")]
+    packaging = [replace(check, is_full_only=True) for check in (_script("pack-check"), _tests("package"))]
+    return [_script("lint"), _script("types"), _tests("unit"), _tests("live"), *packaging]
 
 
 def _no_browser() -> str:
@@ -77,7 +80,9 @@ def _console() -> list[Check]:
 
 def _console_browser() -> list[Check]:
     report = _REPORTS / "console-browser.xml"
-    command = (*_CONSOLE, "--run", "e2e", "--reporter=list,junit")
+    shards = matrices.one_of()
+    sample = ("--fully-parallel", f"--shard={matrices.ROTATION % shards + 1}/{shards}") if shards > 1 else ()
+    command = (*_CONSOLE, "--run", "e2e", "--reporter=list,junit", *sample)
     environment = {"PLAYWRIGHT_JUNIT_OUTPUT_FILE": str(report)}
     return [Check("pages", command, tree.ROOT, ((report.parent, report.name),), environment, absent=_no_browser())]
 
@@ -98,7 +103,13 @@ def _java() -> list[Check]:
     return [
         Check("verify", (*sdks.MAVEN, "verify"), tree.JAVA, ((tests, "TEST-*.xml"),)),
         *map(_jackson, ("2.13.3", "2.18.1", "2.23.0")),  # of Spring Boot 2.7.0 and 3.4.0, and the newest
-        Check("package", (*pytest, "--deselect", JAVA_SAMPLES), tree.ROOT, ((package.parent, package.name),)),
+        Check(
+            "package",
+            (*pytest, "--deselect", JAVA_SAMPLES),
+            tree.ROOT,
+            ((package.parent, package.name),),
+            is_full_only=True,
+        ),
     ]
 
 

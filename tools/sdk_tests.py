@@ -20,7 +20,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from tools import scratch_node, sdk_suites, tree
+from tools import matrices, scratch_node, sdk_suites, tree
 from tools.demo.node import NodeError
 from tools.progress import seconds
 from tools.sdk_suites import Check
@@ -50,7 +50,10 @@ def main(arguments: Sequence[str] | None = None) -> int:
     checks = sdk_suites.SUITES[suite]()
     if unknown := sorted(set(options.names) - {check.name for check in checks}):
         parser.error(f"{suite} has no {', '.join(unknown)}; it has {', '.join(check.name for check in checks)}")
-    checks = [check for check in checks if not options.names or check.name in options.names]
+    if options.names:
+        checks = [check for check in checks if check.name in options.names]
+    elif matrices.is_sampled():
+        checks = [check for check in checks if not check.is_full_only]
     try:
         outcomes = run(suite, checks)
     except NodeError as error:

@@ -2,10 +2,7 @@ import { expect } from "@playwright/test";
 import { entity, LINK, test } from "./fixtures";
 import { SCENES } from "./scenes";
 
-// Continuous integration takes a fixed sample, as of all long matrices.
-const ONE_OF = Number(process.env.TEST_ONE_OF ?? 1);
-
-for (const [name, scene] of Object.entries(SCENES).filter((_, at) => at % ONE_OF === 0)) {
+for (const [name, scene] of Object.entries(SCENES)) {
   test(`${name}: no barrier in either theme, and no scrolling sideways on a phone`, async ({ user, page, cluster }) => {
     await scene(user, cluster);
     expect(await user.barriers()).toEqual([]);

@@ -22,7 +22,11 @@ from robustness.model_based.writes import Write
 @pytest.mark.timeout(1500)
 @pytest.mark.parametrize(
     ("nodes", "length"),
-    [(1, "brief"), pytest.param(1, "writes", marks=pytest.mark.slow), pytest.param(3, "small", marks=pytest.mark.slow)],
+    [
+        pytest.param(1, "brief", marks=pytest.mark.core),
+        pytest.param(1, "writes", marks=pytest.mark.slow),
+        pytest.param(3, "small", marks=pytest.mark.slow),
+    ],
 )
 def test_nodes_agree_with_the_model_in_every_fallback(nodes: int, length: str) -> None:
     assert re.search(r"statements in parts: \d\d", run(Options(1, nodes, length, low_thresholds=True)))
@@ -35,6 +39,7 @@ def test_a_fault_in_large_statements_is_found(fault: str) -> None:
         run(Options(1, length="writes", planted=fault, low_thresholds=True))
 
 
+@pytest.mark.core
 def test_every_threshold_is_a_constant_of_the_server() -> None:
     for module, constants in thresholds.CONSTANTS.items():
         assert constants.keys() <= vars(importlib.import_module(module)).keys(), module

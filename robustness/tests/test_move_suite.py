@@ -29,6 +29,7 @@ def play(out: Path, *flags: str) -> tuple[set[str], dict[str, int]]:
 
 
 @pytest.mark.timeout(600)
+@pytest.mark.core
 def test_no_request_fails_while_ranges_move(tmp_path: Path) -> None:
     moves = 3 if matrices.is_sampled() else 12
     checkers, counts = play(tmp_path, "--no-crashes", "--moves", str(moves))

@@ -1,7 +1,7 @@
 """Real etcd servers for tests: of two releases, alone or three of them, with TLS both ways, to be killed and restored.
 
 Debian's `etcd-server` is release 3.4; 3.6 is built from its Go module, once, by what the benchmarks do for themselves.
-That takes minutes, so `python -m server.tests.etcd` does it before the tests.
+That takes minutes, so `python -m server.tests.etcd` does it before the tests, and a sample uses 3.4 instead.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ from benchmarks.peers.etcd import built
 from benchmarks.peers.peer import PeerMissingError
 from server.tests.integration.certificates import Authority
 from themis_server.metadata.etcd import EtcdSettings
-from tools import ports
+from tools import matrices, ports
 
 Release = Literal["3.4", "3.6"]
 
@@ -35,7 +35,7 @@ _POLL_S: Final = 0.02
 
 def program(release: Release) -> Path:
     """Return the program of a release, or skip the test and say what is missing."""
-    if release == "3.6":
+    if release == "3.6" and not matrices.is_sampled():
         try:
             return built(_PROGRAMS)
         except PeerMissingError as missing:
@@ -192,6 +192,6 @@ def running(release: Release, directory: Path, size: int = 1) -> Iterator[EtcdCl
         cluster.kill()
 
 
-if __name__ == "__main__":
+if __name__ == "__main__" and not matrices.is_sampled():
     with contextlib.suppress(PeerMissingError):  # the tests that need it say so
         built(_PROGRAMS)

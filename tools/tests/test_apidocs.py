@@ -23,6 +23,7 @@ def plant(root: Path, files: dict[str, str]) -> Path:
     return root
 
 
+@pytest.mark.slow
 def test_every_public_name_is_documented() -> None:
     counted = program.count()
 
@@ -78,6 +79,7 @@ def test_a_python_name_that_leads_nowhere_is_an_error(tmp_path: Path) -> None:
         python.symbols("astray", tmp_path)
 
 
+@pytest.mark.slow
 def test_javascript_names_without_documentation_are_found(tmp_path: Path) -> None:
     source = """
 class Base { inherited(): void {} }

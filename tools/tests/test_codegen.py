@@ -77,6 +77,7 @@ def test_the_tree_is_as_generated(capsys: pytest.CaptureFixture[str]) -> None:
 
 
 @pytest.mark.parametrize("name", ["server/src/themis_server/_generated/models.py", "docs/reference/errors.md"])
+@pytest.mark.slow
 def test_a_changed_file_is_found_and_shown(name: str, copied_tree: Path, capsys: pytest.CaptureFixture[str]) -> None:
     with (copied_tree / name).open("a", encoding="utf-8") as file:
         file.write("# edited by hand\n")
@@ -92,6 +93,7 @@ def test_a_changed_file_is_found_and_shown(name: str, copied_tree: Path, capsys:
         "clients/java/src/main/java/dev/themisdb/client/generated/Operation.java",
     ],
 )
+@pytest.mark.slow
 def test_a_missing_and_a_surplus_file_are_found(name: str, copied_tree: Path) -> None:
     file = copied_tree / name
     file.unlink()
@@ -288,6 +290,7 @@ def anchors(page: str) -> list[str]:
     return [re.sub(r"[^a-z0-9_ -]", "", heading.lower()).replace(" ", "-") for heading in headings]
 
 
+@pytest.mark.slow
 def test_every_link_between_the_pages_leads_somewhere() -> None:
     pages = {
         name: (ROOT / "docs/reference" / name).read_text(encoding="utf-8") for name in ("http-api.md", "errors.md")

@@ -266,6 +266,7 @@ def java(program: str, *arguments: str) -> subprocess.CompletedProcess[str]:
 SOURCES = sorted(str(path) for path in GENERATED.glob("*.java"))
 
 
+@pytest.mark.slow
 def test_it_compiles_with_every_warning_on_and_reads_json(tmp_path: Path) -> None:
     classes, jars = str(tmp_path / "classes"), class_path()
     options = ["--release", "17", "-Xlint:all", "-Werror", "-d", classes, "-cp"]
@@ -280,6 +281,7 @@ def test_it_compiles_with_every_warning_on_and_reads_json(tmp_path: Path) -> Non
     assert ran.stdout == PROBED, ran.stderr
 
 
+@pytest.mark.slow
 def test_its_comments_are_complete(tmp_path: Path) -> None:
     done = java("javadoc", "-quiet", "-Xdoclint:all", "-Werror", "-d", str(tmp_path), "-cp", class_path(), *SOURCES)
     assert done.returncode == 0, done.stderr[-2000:]

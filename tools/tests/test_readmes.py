@@ -133,6 +133,7 @@ def test_the_javascript_of_the_first_page(javascript: Callable[[str], str]) -> N
     assert "Alice" in javascript(first_lines("javascript", "README.md"))
 
 
+@pytest.mark.slow
 def test_the_java_of_the_first_page(java: Callable[[str], str]) -> None:
     program = f"""\
 import dev.themisdb.client.ThemisClient;

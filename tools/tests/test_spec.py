@@ -205,6 +205,7 @@ def date_without_time(document: dict[str, Any]) -> None:
         date_without_time,
     ],
 )
+@pytest.mark.slow
 def test_a_planted_fault_in_an_example_is_found(
     plant: Callable[[dict[str, Any]], None], document: dict[str, Any]
 ) -> None:
@@ -231,6 +232,7 @@ def test_redocly_has_no_finding(document: dict[str, Any]) -> None:
 
 
 @needs_node
+@pytest.mark.slow
 def test_redocly_finds_a_planted_fault(document: dict[str, Any]) -> None:
     del entity(document, "get")["summary"]
     assert redocly_faults(document) == [

@@ -430,6 +430,7 @@ def other_words(document: Document) -> None:
 
 
 @pytest.mark.parametrize("name", BREAKING)
+@pytest.mark.slow
 def test_a_breaking_change_is_refused(name: str, published: Document) -> None:
     change, message = BREAKING[name]
     changed = copy.deepcopy(published)
@@ -439,6 +440,7 @@ def test_a_breaking_change_is_refused(name: str, published: Document) -> None:
 
 
 @pytest.mark.parametrize("name", ADDITIVE)
+@pytest.mark.slow
 def test_an_addition_is_allowed(name: str, published: Document) -> None:
     changed = copy.deepcopy(published)
     ADDITIVE[name](changed)

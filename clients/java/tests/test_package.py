@@ -100,6 +100,7 @@ def _ready(url: str) -> bool:
         return False
 
 
+@pytest.mark.full
 def test_the_repository_has_the_jar_its_sources_and_its_documentation(repository: Path) -> None:
     names = {path.name for path in (repository / ARTIFACT).iterdir()}
     assert {
@@ -116,12 +117,14 @@ def test_the_repository_has_the_jar_its_sources_and_its_documentation(repository
 
 
 @pytest.mark.parametrize("sample", SAMPLES)
+@pytest.mark.full
 def test_samples_run_from_the_class_path(samples: Path, endpoint: str, sample: str) -> None:
     done = _java(endpoint, "-cp", str(samples / "samples.jar"), f"dev.themisdb.samples.{sample}")
     assert done.returncode == 0, done.stdout + done.stderr
     assert done.stdout
 
 
+@pytest.mark.full
 def test_the_sdk_is_a_module(samples: Path, endpoint: str) -> None:
     path = f"{samples / 'samples.jar'}{os.pathsep}{samples / 'lib'}"
     done = _java(endpoint, "-p", path, "-m", "dev.themisdb.samples/dev.themisdb.samples.FirstSteps")

@@ -20,7 +20,8 @@ const ADDED =
 const HISTORY = /; readonly (nodes|span)\?: string\b|readonly history\?: .*?step_ms: number \}; /g;
 const REFERRERS = /; readonly referenced_by\?: .*?on_delete: string \}>/g;
 const KEYLESS = /; readonly shards_without_keys\?: ReadonlyArray<string>/g;
-const LATER = [ADDED, HISTORY, REFERRERS, KEYLESS];
+const RECOVERY = /readonly checking_constraints\?: boolean; /g;
+const LATER = [ADDED, HISTORY, REFERRERS, KEYLESS, RECOVERY];
 
 test("released methods that are generated have exactly the types that they had", () => {
   const today = surface(program, index, "ThemisClient");

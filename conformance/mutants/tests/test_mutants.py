@@ -35,6 +35,7 @@ def test_there_are_enough(target: Target) -> None:
 
 
 @pytest.mark.parametrize("target", TARGETS)
+@pytest.mark.slow
 def test_the_unharmed_passes_all_cases_that_are_named(target: Target, tmp_path: Path) -> None:
     mutants = [mutant for mutant in MUTANTS if mutant.target == target] if target == "access" else load(target)
     named = {case for mutant in mutants for case in mutant.cases}

@@ -29,6 +29,7 @@ def tally() -> RunStatistics:
     return tally
 
 
+@pytest.mark.slow
 def test_everything_holds(tally: RunStatistics) -> None:
     assert tally.seeds == SEEDS
 

@@ -7,6 +7,8 @@ import signal
 import time
 from pathlib import Path
 
+import pytest
+
 from server.tests.cluster.harness import Cluster, Written, load, until, urn
 from tools.cluster import process
 from tools.cluster.state import NodeState
@@ -31,6 +33,7 @@ def _all_there(cluster: Cluster, written: Written) -> None:
             assert item.get("version") == written.acknowledged[name], item
 
 
+@pytest.mark.core
 def test_a_leader_that_is_killed_costs_no_write(own_cluster: Cluster) -> None:
     cluster = own_cluster
     for _ in range(2):

@@ -365,6 +365,7 @@ def test_each_shard_goes_on_with_what_is_left_of_it(tmp_path: Path) -> None:
         assert len(missing) < len(written.acknowledged) * (len(gone) + 1) / len(held)
 
 
+@pytest.mark.core
 def test_constraints_are_rebuilt_and_violations_listed_after_shards_are_lost(tmp_path: Path) -> None:
     names = [f"p{number}" for number in range(60)]
     with Cluster.formed(tmp_path / "cluster", nodes=5, replicas=1, shards=5) as cluster:

@@ -27,6 +27,7 @@ def _dump(cluster: Cluster) -> dict:
 
 @pytest.mark.usefixtures("nodes_of_both_kinds")
 @pytest.mark.parametrize("name", _RELEASES)
+@pytest.mark.core
 def test_a_crashed_directory_opens_and_its_backups_restore_and_can_be_continued(tmp_path: Path, name: str) -> None:
     release, folder = previous.prepare(name), tmp_path / "backups"
     plan = {"nodes": 1, "encrypted": node_keys.is_default()}

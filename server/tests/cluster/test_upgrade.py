@@ -125,7 +125,7 @@ def nothing_lost(cluster: Cluster, told: Told) -> None:
         assert {copy.urn.rpartition(":")[2]: copy.version for copy in copies} == told.acknowledged, node_id
 
 
-@pytest.mark.parametrize("encrypted", [False, pytest.param(True, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("encrypted", [pytest.param(False, marks=pytest.mark.core), True])
 def test_a_rolling_upgrade_under_load_fails_no_call_and_loses_nothing(
     tmp_path: Path, before: str, encrypted: bool
 ) -> None:

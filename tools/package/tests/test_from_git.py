@@ -32,6 +32,7 @@ def repository_fixture(tmp_path: Path) -> Path:
     return repository
 
 
+@pytest.mark.full
 def test_pip_installs_the_server_and_then_the_sdk_from_a_git_url(repository: Path, tmp_path: Path) -> None:
     run(sys.executable, "-m", "venv", tmp_path / "env")
     programs = tmp_path / "env" / "bin"
