@@ -4,7 +4,7 @@ Their sources are in the tree as archives (`robustness/upgrade/`), so a checkout
 each archive, `.cache/previous/` gets them with an environment of their own: packages by the locks of that release, its
 native modules, and its `themis-server` and `themis-admin`.
 
-    python -m tools.previous              prepare the previous release and say where its themis-server is
+    python -m tools.previous              prepare all of them, so that no test waits for a compiler
     python -m tools.previous --pack REV   add the archive of REV: done once for each release, at its tag
 """
 
@@ -235,11 +235,12 @@ def main() -> int:
     parser.add_argument("--pack", metavar="REV", help="make REV the release before")
     arguments = parser.parse_args()
     try:
-        previous = prepare() if arguments.pack is None else pack(arguments.pack)
+        releases = list(map(prepare, RELEASES)) if arguments.pack is None else [pack(arguments.pack)]
     except PreviousError as error:
         print(error, file=sys.stderr)
         return 1
-    print(f"{previous.version} ({previous.commit[:12]}): {previous.program if arguments.pack is None else 'packed'}")
+    for release in releases:
+        print(f"{release.version} ({release.commit[:12]}): {release.program if arguments.pack is None else 'packed'}")
     return 0
 
 

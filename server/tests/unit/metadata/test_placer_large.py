@@ -34,6 +34,7 @@ def described(counted: Counter[str]) -> str:
 
 
 @pytest.mark.timeout(900)
+@pytest.mark.full
 def test_a_hundred_nodes_and_three_thousand_shards(capsys: pytest.CaptureFixture[str]) -> None:
     lines = []
     nodes = [node(n, rack=f"r{n % 10}", datacenter=f"dc{n % 3}") for n in range(1, NODES + 1)]
