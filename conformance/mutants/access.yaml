@@ -596,6 +596,14 @@
   cases:
   - integration/test_access.py::test_imports_and_exports_run_with_the_rights_of_their_creator
 
+- name: upload-outlives-namespace
+  about: "An upload is not bound to the namespaces of its creator."
+  file: themis_server/files/imports.py
+  find: "if not self._access.allows(principal, \"writer\", ALL):"
+  replace: "if False:"
+  cases:
+  - integration/access/test_next_tenant.py::test_imports_are_not_inherited
+
 - name: import-outlives-grant
   about: "An import outlives its grant."
   file: themis_server/files/imports.py

@@ -21,7 +21,8 @@ const HISTORY = /; readonly (nodes|span)\?: string\b|readonly history\?: .*?step
 const REFERRERS = /; readonly referenced_by\?: .*?on_delete: string \}>/g;
 const KEYLESS = /; readonly shards_without_keys\?: ReadonlyArray<string>/g;
 const RECOVERY = /readonly checking_constraints\?: boolean; /g;
-const LATER = [ADDED, HISTORY, REFERRERS, KEYLESS, RECOVERY];
+const REPAIR = /; readonly repaired_at\?: string\b|; readonly notes\?: ReadonlyArray<string>/g;
+const LATER = [ADDED, HISTORY, REFERRERS, KEYLESS, RECOVERY, REPAIR];
 
 test("released methods that are generated have exactly the types that they had", () => {
   const today = surface(program, index, "ThemisClient");
