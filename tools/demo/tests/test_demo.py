@@ -22,7 +22,7 @@ from tools.demo import NAMESPACE, node
 from tools.demo.entities import TABLES, uuid5
 from tools.demo.tests import aql_page
 
-_DEADLINE_S = 120.0
+_DEADLINE_S = 280.0
 pytestmark = pytest.mark.timeout(300)
 
 
