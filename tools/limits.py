@@ -100,14 +100,14 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
     "Indexes and schemas": (
         Limit("indexes of a collection", "metadata.indexes:INDEXES_MAX"),
         Limit("fields of an index", "IndexCreate/fields/maxItems"),
-        Limit("array elements of a document in a unique index", "gateway.unique.claims:VALUES_MAX"),
-        Limit("unique values that a transaction adds or removes", "gateway.unique.constraint:CLAIMS_MAX"),
-        Limit("duplicates that a failed build lists", "gateway.unique.builder:DUPLICATES_MAX"),
+        Limit("array elements of a document in a unique index", "gateway.transactions.unique.claims:VALUES_MAX"),
+        Limit("unique values that a transaction adds or removes", "gateway.transactions.unique.constraint:CLAIMS_MAX"),
+        Limit("duplicates that a failed build lists", "gateway.transactions.unique.builder:DUPLICATES_MAX"),
         Limit("stored fields of an index", "IndexCreate/stored/maxItems"),
         Limit("columns of a primary key", "CollectionSchemaChange/primary_key/maxItems"),
         Limit("foreign keys of a schema", "api.foreign_keys:FOREIGN_KEYS_MAX"),
         Limit("fields of a foreign key", "api.foreign_keys:FOREIGN_KEY_FIELDS_MAX"),
-        Limit("levels of a cascading delete", "gateway.foreign_keys.violations:CASCADE_DEPTH_MAX"),
+        Limit("levels of a cascading delete", "gateway.transactions.foreign_keys.violations:CASCADE_DEPTH_MAX"),
         Limit("checks of a schema", "api.handlers.schemas:_CHECKS_MAX"),
         Limit("one check", "query.check_constraints:TEXT_MAX", "characters"),
         Limit(
@@ -177,7 +177,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("shards, including removed ones that are not deleted yet", "metadata.shard_changes:SHARDS_MAX"),
         Limit("hash ranges of one rebalance", "metadata.rebalance.job:RANGES_MAX"),
         Limit("moves at once", "metadata.rebalance.scheduler:PARALLEL_MAX"),
-        Limit("running verifications of a node", "gateway.verify.replicas:SCANS_MAX"),
+        Limit("running verifications of a node", "maintenance.verify.replicas:SCANS_MAX"),
     ),
     "Imports and exports over HTTP": (
         Limit("file of an import, as it is sent", "files.import_bytes_max", "bytes"),

@@ -29,8 +29,8 @@ from themis_server._generated.placement import TokenTable
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.gateway.provenance import Provenance
-from themis_server.gateway.rerouting import PageRequest
 from themis_server.gateway.resolve import Action, CollectionHandle
+from themis_server.gateway.routing.rerouting import PageRequest
 from themis_server.gateway.session import EPOCH, for_table
 from themis_server.gateway.transactions.service import Options
 from themis_server.gateway.transactions.transaction import Item, Retry

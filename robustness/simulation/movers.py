@@ -17,11 +17,11 @@ from random import Random
 from typing import TYPE_CHECKING, Final, TypeVar
 
 from themis_server.errors import ThemisServerError, outcome_unknown
-from themis_server.gateway.dispatcher import Dispatcher
-from themis_server.gateway.moves.mover import Rest, StepSize
-from themis_server.gateway.moves.service import MoveService
-from themis_server.gateway.routing import Routing
+from themis_server.gateway.routing.dispatcher import Dispatcher
+from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.gateway.shards import Shards
+from themis_server.maintenance.moves.mover import Rest, StepSize
+from themis_server.maintenance.moves.service import MoveService
 from themis_server.metadata.topology import Move, Pace, Topology
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.move_commands import MoveCommand, MoveResult, Seal

@@ -423,7 +423,7 @@
 - name: adopt before release
   about: The target writes while the source still serves reads.
   changes:
-    - function: themis_server.gateway.moves.mover:_Mover._hand_over
+    - function: themis_server.maintenance.moves.mover:_Mover._hand_over
       old: "release = ReleaseRanges("
       new: |
         yield from self._send(move.target, AdoptRanges(move.id, move.committed_at, move.source, 1))
@@ -434,7 +434,7 @@
 - name: unseal before the attempt is abandoned
   about: The source accepts writes again although the commit may have happened, or still may.
   changes:
-    - function: themis_server.gateway.moves.mover:_Mover._reopen
+    - function: themis_server.maintenance.moves.mover:_Mover._reopen
       old: "move = self._move"
       new: |
         move = self._move

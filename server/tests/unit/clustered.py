@@ -15,8 +15,8 @@ from themis_server.admin.cluster import ClusterOperations, MetadataState
 from themis_server.admin.node_status import StatusService
 from themis_server.clock import ManualClock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.cluster_health import ClusterHealth
-from themis_server.gateway.node_calls import NodeCalls
+from themis_server.gateway.routing.cluster_health import ClusterHealth
+from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.metadata.store import Delete, Listing, Put, Value
 from themis_server.metadata.topology import Node, NodeReport, ReplicaPlacement, Shard, Topology, TopologyView
 from themis_server.peer.errors import PeerRefused

@@ -22,13 +22,13 @@ from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.commands import WriteLimits
 from themis_server.gateway.context import BACKGROUND, RequestContext
-from themis_server.gateway.dispatcher import Dispatcher, DispatchLimits
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.hedge import Hedge
 from themis_server.gateway.metadata_group import MetadataGroup
 from themis_server.gateway.resolve import Action, CollectionHandle
-from themis_server.gateway.routing import METADATA, Routing
-from themis_server.gateway.routing_changes import RoutingChanges
+from themis_server.gateway.routing.changes import RoutingChanges
+from themis_server.gateway.routing.dispatcher import Dispatcher, DispatchLimits
+from themis_server.gateway.routing.hedge import Hedge
+from themis_server.gateway.routing.replica_selection import METADATA, Routing
 from themis_server.gateway.shards import Shards
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.catalog import Catalog, Collection

@@ -19,7 +19,7 @@ from themis_server.errors import ThemisServerError
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND, RequestContext
 from themis_server.gateway.entities import Found, Written
-from themis_server.gateway.hedge import Hedge
+from themis_server.gateway.routing.hedge import Hedge
 from themis_server.metadata import topology as topologies
 from themis_server.peer.errors import PeerLost, PeerRefused, PeerUnreachable
 from themis_server.peer.identity import Identity, PeerAddress

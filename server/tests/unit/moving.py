@@ -4,7 +4,7 @@ import asyncio
 from contextlib import asynccontextmanager
 
 from themis_server.clock import SystemClock
-from themis_server.gateway.moves.service import MoveService
+from themis_server.maintenance.moves.service import MoveService
 from themis_server.metadata import moves
 from themis_server.metadata.topology import Pace, shard_id
 from themis_server.storage.hash_ranges import HashRanges

@@ -28,9 +28,9 @@ from themis_server.admin.node_status import (
 )
 from themis_server.admin.shard_state import ShardState, assemble
 from themis_server.errors import ErrorCode, ThemisServerError, no_leader
-from themis_server.gateway.cluster_health import ClusterHealth, Health, Leader, NodeHealth
-from themis_server.gateway.node_calls import STATUS_TIMEOUT_S, NodeCalls, Unreachable
-from themis_server.gateway.routing import METADATA
+from themis_server.gateway.routing.cluster_health import ClusterHealth, Health, Leader, NodeHealth
+from themis_server.gateway.routing.node_calls import STATUS_TIMEOUT_S, NodeCalls, Unreachable
+from themis_server.gateway.routing.replica_selection import METADATA
 from themis_server.metadata import transitions
 from themis_server.metadata.topology import Node, NodeReport, ReplicaPlacement, Shard, Topology
 from themis_server.replication.views import GroupStatus

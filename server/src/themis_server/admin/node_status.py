@@ -17,7 +17,7 @@ import msgspec
 
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.constraint_recovery import ConstraintReport
+from themis_server.maintenance.constraint_recovery import ConstraintReport
 from themis_server.peer.identity import Identity
 from themis_server.replication.outcome import NotLeader
 from themis_server.replication.views import GroupStatus

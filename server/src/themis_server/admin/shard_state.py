@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Literal, NamedTuple, TypeAlias
 
-from themis_server.gateway.cluster_health import Health, Leader
+from themis_server.gateway.routing.cluster_health import Health, Leader
 from themis_server.metadata.topology import ReplicaPlacement, Topology
 from themis_server.replication.views import GroupStatus
 

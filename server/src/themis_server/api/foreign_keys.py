@@ -11,7 +11,7 @@ import msgspec
 from themis_server._generated import models
 from themis_server.api.codec import check_count
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.foreign_keys.validation import ReferenceStatus
+from themis_server.gateway.transactions.foreign_keys.validation import ReferenceStatus
 from themis_server.indexes.secondary.entries import InvalidField, parse_field
 from themis_server.metadata.foreign_keys import ForeignKey
 from themis_server.metadata.schemas import ForeignKeyRecord, OnDelete, Schema

@@ -22,7 +22,7 @@ from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature, is_enabled
-from themis_server.gateway.node_calls import NodeCalls
+from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.metadata.catalog import NO_EXTRAS, TransactionExtras
 from themis_server.metadata.store import MetadataStore, Put
 from themis_server.observability.log import get_logger

@@ -19,7 +19,7 @@ import msgspec
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.provenance import Provenance, ServedBy
-from themis_server.gateway.routing import Placement, Routing
+from themis_server.gateway.routing.replica_selection import Placement, Routing
 from themis_server.query.store import FragmentRows, StepProfile
 from themis_server.security.rights import Principal
 from themis_server.shard.read_guard import SnapshotRef

@@ -12,8 +12,8 @@ import msgspec
 
 from themis_server.derived.search_index import IndexKey
 from themis_server.derived.search_indexes import BuildStatus, SearchIndexes
-from themis_server.gateway.cluster_health import ClusterHealth
-from themis_server.gateway.node_calls import NodeCalls
+from themis_server.gateway.routing.cluster_health import ClusterHealth
+from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.indexes.fulltext.inverted_index import Field, field_names
 from themis_server.indexes.vector.vector_segment import vector_name
 from themis_server.metadata.catalog import Catalog

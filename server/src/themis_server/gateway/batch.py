@@ -15,11 +15,11 @@ from themis_server.gateway.batch_writes import INVALID_DOCUMENT, BatchWriter, Wr
 from themis_server.gateway.commands import outcome_error
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.features import Feature
-from themis_server.gateway.foreign_keys.write_order import prerequisites
 from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.resolve import Action, CollectionHandle, Resolver
-from themis_server.gateway.router import Router
+from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards import Shards
+from themis_server.gateway.transactions.foreign_keys.write_order import prerequisites
 from themis_server.gateway.write import Applied, EntityWrite
 from themis_server.shard.barriers import wait_for_barriers
 from themis_server.shard.errors import Rejected

@@ -15,11 +15,11 @@ import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError, key_reused
 from themis_server.gateway.features import Feature
-from themis_server.gateway.foreign_keys.write_order import Stages, in_stages
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.records import Records
 from themis_server.gateway.resolve import CollectionHandle, Resolver
-from themis_server.gateway.router import Router
+from themis_server.gateway.routing.router import Router
+from themis_server.gateway.transactions.foreign_keys.write_order import Stages, in_stages
 from themis_server.gateway.transactions.service import TransactionService, not_attempted
 from themis_server.gateway.transactions.transaction import Item
 from themis_server.gateway.write import Applied, EntityWrite, WriteOptions, WritePath

@@ -14,7 +14,7 @@ from themis_server.gateway.context import RequestContext
 from themis_server.gateway.features import Feature
 from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.resolve import Action, CollectionHandle, Resolver
-from themis_server.gateway.router import Router
+from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.validation import (
     UNVALIDATED,

@@ -10,28 +10,28 @@ from themis_server.gateway.batch import Batches
 from themis_server.gateway.batch_writes import BatchWriter
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.commands import CommandBuilder, WriteLimits
-from themis_server.gateway.constraint_inspector import ConstraintInspector
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.entities import Entities
 from themis_server.gateway.features import Feature
 from themis_server.gateway.feed.reader import FeedReader
-from themis_server.gateway.foreign_keys.constraint import ForeignKeyConstraint
-from themis_server.gateway.foreign_keys.validation import ReferenceValidator
 from themis_server.gateway.quotas.requests import RequestQuotas
 from themis_server.gateway.quotas.storage import StorageQuotas
 from themis_server.gateway.read_session import ReadSession
 from themis_server.gateway.records import Records
 from themis_server.gateway.resolve import Action, CollectionHandle, CollectionName, Resolver
-from themis_server.gateway.router import Router
+from themis_server.gateway.routing.router import Router
 from themis_server.gateway.scan import Scanner
 from themis_server.gateway.schemas import SchemaMonitor
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.snapshots.manager import Snapshots
+from themis_server.gateway.transactions.constraint_inspector import ConstraintInspector
+from themis_server.gateway.transactions.foreign_keys.constraint import ForeignKeyConstraint
+from themis_server.gateway.transactions.foreign_keys.validation import ReferenceValidator
 from themis_server.gateway.transactions.operations import Transactions
 from themis_server.gateway.transactions.recovery import TransactionRecovery
 from themis_server.gateway.transactions.service import TransactionService
-from themis_server.gateway.unique.aliases import AliasFinder
-from themis_server.gateway.unique.constraint import UniqueConstraint
+from themis_server.gateway.transactions.unique.aliases import AliasFinder
+from themis_server.gateway.transactions.unique.constraint import UniqueConstraint
 from themis_server.gateway.write import WritePath
 from themis_server.security.rights import NOBODY, Principal
 from themis_server.shard.read_guard import STRONG, Consistency

@@ -11,7 +11,7 @@ from themis_server._generated.urn import UrnPrefix
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import within_namespace
 from themis_server.gateway.catalog_sync import CatalogSync
-from themis_server.gateway.foreign_keys.validation import ReferenceStatus, ReferenceValidator
+from themis_server.gateway.transactions.foreign_keys.validation import ReferenceStatus, ReferenceValidator
 from themis_server.metadata.catalog import NO_EXTRAS, Catalog, Collection, TransactionExtras
 from themis_server.metadata.catalog_records import CollectionOptions
 from themis_server.metadata.foreign_key_changes import plan_graph

@@ -8,9 +8,9 @@ from typing import Final, Protocol, TypeVar
 import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway import rerouting
-from themis_server.gateway.dispatcher import Job
 from themis_server.gateway.provenance import ServedBy
+from themis_server.gateway.routing import rerouting
+from themis_server.gateway.routing.dispatcher import Job
 from themis_server.shard.wire import MutatePart, WriteResult
 from themis_server.statemachine.command import KeyReused, MutateResult, Outcome
 

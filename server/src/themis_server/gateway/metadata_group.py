@@ -6,8 +6,8 @@ import asyncio
 from typing import Final
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.dispatcher import Dispatcher, Job, Operation
-from themis_server.gateway.routing import Routing
+from themis_server.gateway.routing.dispatcher import Dispatcher, Job, Operation
+from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.shard.errors import Reason, Rejected, damaged
 from themis_server.shard.host import ShardHost
 from themis_server.shard.wire import ChangePart, ChangeResult, Failure, ShardRequest

@@ -15,14 +15,14 @@ from typing import Final, NamedTuple
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found
-from themis_server.gateway import rerouting
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.local_state import LocalState, generation, intact_shards
 from themis_server.gateway.provenance import Provenance, ServedBy
-from themis_server.gateway.rerouting import PageRequest
 from themis_server.gateway.resolve import Action, QualifiedName, Resolver
-from themis_server.gateway.router import Router
-from themis_server.gateway.routing import Placement
+from themis_server.gateway.routing import rerouting
+from themis_server.gateway.routing.replica_selection import Placement
+from themis_server.gateway.routing.rerouting import PageRequest
+from themis_server.gateway.routing.router import Router
 from themis_server.gateway.scan import Scanner
 from themis_server.gateway.shards import Shards
 from themis_server.indexes.secondary.entries import Span

@@ -6,7 +6,7 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.commands import digest, rules_too_old
 from themis_server.gateway.features import Feature
-from themis_server.gateway.router import Router
+from themis_server.gateway.routing.router import Router
 from themis_server.gateway.transactions.service import Identity, unwrap_value, wrap_value
 from themis_server.gateway.write import WritePath
 from themis_server.statemachine.command import CompareAndSwap, Mutate, MutateResult, Status, Write, WriteOp

@@ -7,11 +7,11 @@ from collections.abc import Awaitable, Callable, Iterable, Mapping
 from typing import NamedTuple, TypeVar
 
 from themis_server.gateway.index_progress import build_progress
-from themis_server.gateway.node_calls import STATUS_TIMEOUT_S
 from themis_server.gateway.provenance import Provenance, ServedBy
-from themis_server.gateway.rerouting import PageRequest
 from themis_server.gateway.resolve import CollectionHandle, Resolver
-from themis_server.gateway.routing import Placement
+from themis_server.gateway.routing.node_calls import STATUS_TIMEOUT_S
+from themis_server.gateway.routing.replica_selection import Placement
+from themis_server.gateway.routing.rerouting import PageRequest
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.read_guard import STRONG, Consistency

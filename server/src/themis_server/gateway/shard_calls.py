@@ -6,7 +6,7 @@ import math
 from collections.abc import Awaitable, Callable
 from typing import TypeVar
 
-from themis_server.gateway.dispatcher import Operation
+from themis_server.gateway.routing.dispatcher import Operation
 from themis_server.shard.host import ShardHost
 from themis_server.shard.read_guard import (
     Consistency,

@@ -18,13 +18,14 @@ import msgspec
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit, ranges_moved
-from themis_server.gateway import rerouting, shard_calls
+from themis_server.gateway import shard_calls
 from themis_server.gateway.coalescing import Coalescer
-from themis_server.gateway.dispatcher import Dispatcher, Job, Operation
 from themis_server.gateway.job_results import merge_served, require_complete, response_of, served_by, write_result
 from themis_server.gateway.provenance import ServedBy
-from themis_server.gateway.rerouting import PageRequest
-from themis_server.gateway.routing import Placement, Routing
+from themis_server.gateway.routing import rerouting
+from themis_server.gateway.routing.dispatcher import Dispatcher, Job, Operation
+from themis_server.gateway.routing.replica_selection import Placement, Routing
+from themis_server.gateway.routing.rerouting import PageRequest
 from themis_server.metadata.topology import shard_id as shard_name
 from themis_server.shard.errors import Rejected
 from themis_server.shard.host import ShardHost

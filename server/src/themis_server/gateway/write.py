@@ -24,9 +24,9 @@ from themis_server.gateway.commands import CommandBuilder, batch_fingerprint, ke
 from themis_server.gateway.features import Feature
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.quotas.storage import StorageQuotas, sizes_of
-from themis_server.gateway.rerouting import has_moved
 from themis_server.gateway.resolve import CollectionHandle, Resolver
-from themis_server.gateway.router import Router
+from themis_server.gateway.routing.rerouting import has_moved
+from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.validation import Validation, revision_of, validate_put, validate_put_inline
 from themis_server.metadata.catalog import Collection

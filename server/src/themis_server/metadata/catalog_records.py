@@ -79,7 +79,7 @@ class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
 
 
 class Uniqueness(StrEnum):
-    """The state of a unique index (see `gateway.unique.builder`)."""
+    """The state of a unique index (see `gateway.transactions.unique.builder`)."""
 
     RELEASING = "releasing"
     """Writers release claims, but make none."""

@@ -4,7 +4,7 @@
                 '------cancel--> canceling --end--> canceled
 
 `commit` is the commit point of a move: it changes the token table. It and `cancel` exclude each other, because the
-topology changes by compare-and-swap. The source shard's leader does the work (see `gateway.moves.mover`).
+topology changes by compare-and-swap. The source shard's leader does the work (see `maintenance.moves.mover`).
 """
 
 from __future__ import annotations

@@ -19,7 +19,7 @@ from themis_server.api.handlers.oidc import OidcHandlers
 from themis_server.clock import Clock
 from themis_server.config import Config
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.node_calls import NodeCalls
+from themis_server.gateway.routing.node_calls import NodeCalls
 
 
 @dataclass(frozen=True)

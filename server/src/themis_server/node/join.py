@@ -14,7 +14,7 @@ from themis_server.admin.encryption.cluster import remote_status
 from themis_server.admin.join_tokens import JoinTokens
 from themis_server.config import Config
 from themis_server.errors import StartRefusedError
-from themis_server.gateway.node_calls import NodeCalls
+from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.metadata.join import METHOD, JoinRequest, JoinResponse, JoinService, decode_response
 from themis_server.metadata.store import MetadataStore
 from themis_server.metadata.topology import Node, TopologyView

@@ -21,13 +21,13 @@ from themis_server.clock import SystemClock
 from themis_server.config import Config
 from themis_server.errors import StartRefusedError, ThemisServerError, disk_full, not_ready, shutting_down
 from themis_server.gateway.catalog_sync import CatalogSync
-from themis_server.gateway.cluster_health import ClusterHealth
-from themis_server.gateway.dispatcher import Dispatcher, DispatchLimits
-from themis_server.gateway.hedge import Hedge
 from themis_server.gateway.metadata_group import MetadataGroup
-from themis_server.gateway.node_calls import NodeCalls
-from themis_server.gateway.routing import Routing
-from themis_server.gateway.routing_changes import RoutingChanges
+from themis_server.gateway.routing.changes import RoutingChanges
+from themis_server.gateway.routing.cluster_health import ClusterHealth
+from themis_server.gateway.routing.dispatcher import Dispatcher, DispatchLimits
+from themis_server.gateway.routing.hedge import Hedge
+from themis_server.gateway.routing.node_calls import NodeCalls
+from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.gateway.shards import Shards
 from themis_server.ids import raft_id
 from themis_server.metadata import topology as topologies

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from themis_server.clock import Clock
-from themis_server.gateway.moves.pacing import LoadMonitor
-from themis_server.gateway.moves.service import MoveService
 from themis_server.gateway.shards import Shards
+from themis_server.maintenance.moves.pacing import LoadMonitor
+from themis_server.maintenance.moves.service import MoveService
 from themis_server.metadata.topology_manager import TopologyManager
 from themis_server.observability.instruments import Instruments
 from themis_server.storage.engine import ReadView

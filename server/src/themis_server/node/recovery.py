@@ -20,8 +20,8 @@ from typing import Final, NamedTuple
 from themis_server.admin import join_tokens
 from themis_server.clock import SystemClock
 from themis_server.config import Encryption
-from themis_server.gateway.constraint_recovery import mark_recovered
 from themis_server.ids import raft_id
+from themis_server.maintenance.constraint_recovery import mark_recovered
 from themis_server.metadata import catalog
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.fencing import NAME as SEEN

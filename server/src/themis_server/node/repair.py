@@ -9,7 +9,7 @@ from typing import Final
 from themis_server.clock import Clock
 from themis_server.config import Config
 from themis_server.errors import StartRefusedError
-from themis_server.gateway.node_calls import NodeCalls
+from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.metadata.topology import TopologyView
 from themis_server.node.replication import ReplicationService, fatal
 from themis_server.node.stores import Stores

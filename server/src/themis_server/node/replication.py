@@ -14,7 +14,7 @@ from typing import Final, Protocol
 
 from themis_server.clock import Clock
 from themis_server.config import Config
-from themis_server.gateway.routing import METADATA
+from themis_server.gateway.routing.replica_selection import METADATA
 from themis_server.ids import raft_id
 from themis_server.metadata.topology import shard_id
 from themis_server.node.driver_observer import DriverObserver

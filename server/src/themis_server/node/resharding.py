@@ -11,11 +11,11 @@ from themis_server.admin.rebalance.runner import RebalanceRunner
 from themis_server.admin.rebalance.status import ProgressReader
 from themis_server.api.handlers.rebalance import RebalanceHandlers
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.moves.service import MoveService
-from themis_server.gateway.shard_reaper import ShardReaper
-from themis_server.gateway.shard_usage import UsageMeter
-from themis_server.gateway.verify.replicas import ReplicaScans
-from themis_server.gateway.verify.verifier import ShardVerifier
+from themis_server.maintenance.moves.service import MoveService
+from themis_server.maintenance.shard_reaper import ShardReaper
+from themis_server.maintenance.shard_usage import UsageMeter
+from themis_server.maintenance.verify.replicas import ReplicaScans
+from themis_server.maintenance.verify.verifier import ShardVerifier
 from themis_server.node.shard_sizes import ShardSizes
 from themis_server.peer import Handler
 

@@ -66,21 +66,21 @@ from themis_server.files.imports import Imports
 from themis_server.files.spool import Spool
 from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.catalog_sync import CatalogSync
-from themis_server.gateway.cluster_health import ClusterHealth
 from themis_server.gateway.commands import WriteLimits
-from themis_server.gateway.constraint_recovery import ConstraintRecovery
-from themis_server.gateway.expiry import ExpiryWriter
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.local_state import LocalShards, LocalState, StateDatabase
-from themis_server.gateway.node_calls import NodeCalls
+from themis_server.gateway.routing.cluster_health import ClusterHealth
+from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.series.downsampling import Downsampler
 from themis_server.gateway.series.executor import SeriesExecutor
 from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import PointWriter
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.snapshots.manager import Snapshots
-from themis_server.gateway.unique.builder import UniqueIndexBuilder
+from themis_server.gateway.transactions.unique.builder import UniqueIndexBuilder
 from themis_server.indexes.fulltext import analyzers
+from themis_server.maintenance.constraint_recovery import ConstraintRecovery
+from themis_server.maintenance.expiry import ExpiryWriter
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.local_cache import LocalCache
 from themis_server.metadata.store import MetadataStore

@@ -20,7 +20,7 @@ from themis_server.admin.node_status import STATUS, NodeStatus, decode_status, e
 from themis_server.clock import SystemClock
 from themis_server.config import Config
 from themis_server.errors import StartRefusedError, ThemisServerError
-from themis_server.gateway.node_calls import NodeCalls
+from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.metadata import catalog, controller, writeback
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.fencing import Fence

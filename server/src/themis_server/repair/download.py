@@ -10,7 +10,7 @@ from typing import Final, TypeVar
 import msgspec
 
 from themis_server.errors import ThemisServerError, not_ready
-from themis_server.gateway.node_calls import NodeCalls
+from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.metadata.topology import Node, Topology, group_name
 from themis_server.repair.donor import OPEN, PROBE, READ, Offer, Piece
 from themis_server.replication.snapshot.adoption import StatePosition

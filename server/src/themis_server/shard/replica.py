@@ -80,7 +80,7 @@ class ValidationReports(NamedTuple):
     schemas: dict[int, SchemaReport]
     """By collection (see `shard.schema_validation`)."""
     references: dict[tuple[int, int], ReferenceReport]
-    """By collection and revision (see `gateway.foreign_keys.validation`)."""
+    """By collection and revision (see `gateway.transactions.foreign_keys.validation`)."""
 
 
 def owned_rows(storage: BatchReader, shards: Iterable[tuple[int, ShardOwnership]]) -> BatchReader:

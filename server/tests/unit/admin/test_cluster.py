@@ -13,7 +13,7 @@ from server.tests.unit.inprocess import refused
 from themis_server.admin.cluster import MetadataState
 from themis_server.admin.shard_state import ReplicaState
 from themis_server.errors import ErrorCode
-from themis_server.gateway.cluster_health import Leader
+from themis_server.gateway.routing.cluster_health import Leader
 from themis_server.metadata import transitions
 from themis_server.metadata.topology import ReplicaPlacement
 from themis_server.peer.errors import PeerLost, PeerUnreachable

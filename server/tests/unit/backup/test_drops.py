@@ -26,8 +26,8 @@ from themis_server.config import Backup
 from themis_server.errors import ErrorCode
 from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.node_calls import NodeCalls
 from themis_server.gateway.resolve import Action
+from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.series.writer import PointWriter
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.observability.instruments import Instruments

@@ -22,9 +22,9 @@ from themis_server.clock import ManualClock, SystemClock
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.bulk_loader import BulkLoader
 from themis_server.gateway.context import BACKGROUND, RequestContext
-from themis_server.gateway.moves.service import MoveService
 from themis_server.gateway.read_session import query_collection
 from themis_server.gateway.series.executor import SeriesRequest
+from themis_server.maintenance.moves.service import MoveService
 from themis_server.metadata import moves
 from themis_server.metadata.topology import Pace, Topology, shard_id
 from themis_server.shard.read_guard import STRONG, Consistency

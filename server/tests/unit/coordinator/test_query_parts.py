@@ -12,8 +12,8 @@ from server.tests.unit.coordinator.database import Database, is_commit
 from server.tests.unit.gateway.references import CASCADE, RESTRICT, SET_NULL, foreign_key
 from server.tests.unit.inprocess import InProcess
 from server.tests.unit.query.helpers import tight_space
-from themis_server.gateway.foreign_keys import violations
 from themis_server.gateway.transactions import transaction
+from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.query.errors import Number, QueryError, RefusedWriteError, UnsupportedError
 from themis_server.query.parts import staging
 from themis_server.worker.channel import RequestError

@@ -11,9 +11,9 @@ from server.tests.unit.inprocess import prefix, refused, urn
 from server.tests.unit.inprocess_cluster import InProcessCluster
 from themis_server._generated.urn import split_urn
 from themis_server.errors import ErrorCode, ThemisServerError, disk_full, shutting_down
-from themis_server.gateway import dispatcher, leader_watch
 from themis_server.gateway.context import BACKGROUND, RequestContext
-from themis_server.gateway.hedge import Hedge
+from themis_server.gateway.routing import dispatcher, leader_watch
+from themis_server.gateway.routing.hedge import Hedge
 from themis_server.shard.read_guard import STRONG, Consistency, Level
 from themis_server.statemachine.command import WriteOp
 

@@ -18,10 +18,10 @@ from server.tests.unit.inprocess import refused, uuid
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.errors import ErrorCode
 from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.expiry import ExpiryWriter
-from themis_server.gateway.foreign_keys import validation, violations
 from themis_server.gateway.transactions import transaction
+from themis_server.gateway.transactions.foreign_keys import validation, violations
 from themis_server.gateway.transactions.operations import TransactionItem
+from themis_server.maintenance.expiry import ExpiryWriter
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import IndexRecord

@@ -4,7 +4,7 @@ import random
 
 import pytest
 
-from themis_server.gateway.hedge import Hedge
+from themis_server.gateway.routing.hedge import Hedge
 
 
 def test_the_delay_is_about_the_ninety_fifth_percentile() -> None:

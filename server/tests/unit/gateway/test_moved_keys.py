@@ -10,9 +10,9 @@ import pytest
 from server.tests.unit.inprocess import InProcess, refused, urn, uuid
 from themis_server._generated.urn import split_urn
 from themis_server.errors import ErrorCode
-from themis_server.gateway import router
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.routing import router
 from themis_server.metadata.topology import Topology
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.command import SetOwnership, WriteOp, encode_command

@@ -6,7 +6,7 @@ import msgspec
 import pytest
 
 from server.tests.unit.inprocess_cluster import InProcessCluster
-from themis_server.gateway.routing import Placement
+from themis_server.gateway.routing.replica_selection import Placement
 
 
 @pytest.fixture

@@ -13,13 +13,13 @@ from server.tests.unit.inprocess_cluster import InProcessCluster, document, get,
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.expiry import ExpiryWriter
 from themis_server.gateway.resolve import Action
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.gateway.transactions.transaction import Transaction
-from themis_server.gateway.unique import builder, constraint
-from themis_server.gateway.unique.claims import VALUES_MAX, IndexClaims, holder_of
-from themis_server.gateway.unique.verifier import verify_claims
+from themis_server.gateway.transactions.unique import builder, constraint
+from themis_server.gateway.transactions.unique.claims import VALUES_MAX, IndexClaims, holder_of
+from themis_server.gateway.transactions.unique.verifier import verify_claims
+from themis_server.maintenance.expiry import ExpiryWriter
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import Duplicate, IndexRecord, Uniqueness

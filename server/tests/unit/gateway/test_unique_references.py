@@ -8,7 +8,7 @@ import pytest
 from server.tests.unit.gateway.references import EDGES, address, foreign_key, shop_on_one_node
 from server.tests.unit.inprocess import refused
 from themis_server.errors import ErrorCode
-from themis_server.gateway.unique.builder import UniqueIndexBuilder
+from themis_server.gateway.transactions.unique.builder import UniqueIndexBuilder
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import IndexRecord, Uniqueness

@@ -12,7 +12,7 @@ import pytest
 
 from server.tests.unit.inprocess import InProcess, prefix
 from server.tests.unit.inprocess_cluster import put
-from themis_server.gateway.expiry import ExpiryWriter
+from themis_server.maintenance.expiry import ExpiryWriter
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import IndexRecord

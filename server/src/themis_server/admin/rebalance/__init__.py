@@ -1,4 +1,4 @@
-"""Adds, removes and rebalances shards; `metadata.rebalance` has the decisions, and `gateway.moves` moves the data.
+"""Adds, removes and rebalances shards; `metadata.rebalance` has the decisions, and `maintenance.moves` moves the data.
 
 operations  the operators' requests
 status      the progress of a rebalance

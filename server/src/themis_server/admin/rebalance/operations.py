@@ -12,9 +12,9 @@ from themis_server._generated.placement import TokenTable
 from themis_server.admin.rebalance.records import JobRecords
 from themis_server.clock import Clock
 from themis_server.gateway import features
-from themis_server.gateway.cluster_health import ClusterHealth
 from themis_server.gateway.features import Feature
-from themis_server.gateway.shard_usage import UsageMeter
+from themis_server.gateway.routing.cluster_health import ClusterHealth
+from themis_server.maintenance.shard_usage import UsageMeter
 from themis_server.metadata import shard_changes, transitions
 from themis_server.metadata.rebalance import job as jobs
 from themis_server.metadata.rebalance import planner, scheduler

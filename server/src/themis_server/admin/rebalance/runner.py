@@ -17,7 +17,7 @@ from themis_server.admin.rebalance.records import JobRecords
 from themis_server.admin.rebalance.status import ProgressReader
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.cluster_health import ClusterHealth
+from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.metadata.rebalance.job import Job, State, StepState
 from themis_server.metadata.topology import Topology, TopologyView
 from themis_server.observability.instruments import Instruments

@@ -8,7 +8,7 @@ from typing import Final, NamedTuple, Protocol
 
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.cluster_health import ClusterHealth
+from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.metadata.rebalance import scheduler
 from themis_server.metadata.rebalance.job import Job, Step
 from themis_server.metadata.topology import Move

@@ -17,8 +17,8 @@ from themis_server.api.codec import decode_body
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.node_calls import Unreachable
-from themis_server.gateway.routing import METADATA
+from themis_server.gateway.routing.node_calls import Unreachable
+from themis_server.gateway.routing.replica_selection import METADATA
 from themis_server.metadata.topology import ReplicaPlacement, Topology, shard_id
 from themis_server.replication.views import GroupStatus
 

@@ -28,9 +28,9 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
-from themis_server.gateway.unique.builder import UniqueIndexBuilder
-from themis_server.gateway.unique.claims import IndexClaims
-from themis_server.gateway.unique.verifier import verify_claims
+from themis_server.gateway.transactions.unique.builder import UniqueIndexBuilder
+from themis_server.gateway.transactions.unique.claims import IndexClaims
+from themis_server.gateway.transactions.unique.verifier import verify_claims
 from themis_server.indexes.secondary.entries import FIELDS_MAX, InvalidField, parse_field
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import Collection, TransactionExtras

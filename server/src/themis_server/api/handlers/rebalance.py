@@ -18,7 +18,7 @@ from themis_server.api.codec import decode_body
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.files.messages import or_default
-from themis_server.gateway.verify.verifier import ShardVerifier, checksum
+from themis_server.maintenance.verify.verifier import ShardVerifier, checksum
 from themis_server.metadata.rebalance import job as jobs
 from themis_server.metadata.rebalance.job import Job
 from themis_server.metadata.topology import shard_id

@@ -21,10 +21,10 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
-from themis_server.gateway.foreign_keys.validation import ReferenceStatus
 from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.gateway.schemas import SchemaStatus
 from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
+from themis_server.gateway.transactions.foreign_keys.validation import ReferenceStatus
 from themis_server.metadata import schema_calls, schemas
 from themis_server.metadata.foreign_key_changes import plan_schema
 from themis_server.metadata.schemas import Schema, SchemaRecord

@@ -24,7 +24,6 @@ from msgspec.structs import replace
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, shutting_down
-from themis_server.gateway import rerouting
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.features import Feature
 from themis_server.gateway.feed import position as positions
@@ -32,8 +31,9 @@ from themis_server.gateway.feed.batch import BATCH_BYTES_MAX, Batch, BatchBuilde
 from themis_server.gateway.feed.position import Position, invalid_position, position_expired
 from themis_server.gateway.feed.watcher import WriteWatcher
 from themis_server.gateway.resolve import Action, QualifiedName, Resolver
-from themis_server.gateway.router import Router
-from themis_server.gateway.routing import Placement
+from themis_server.gateway.routing import rerouting
+from themis_server.gateway.routing.replica_selection import Placement
+from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.topology import shard_id

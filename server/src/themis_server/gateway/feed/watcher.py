@@ -12,7 +12,7 @@ from contextlib import suppress
 from typing import Final
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.routing import Routing
+from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.shard.errors import ResponseLost
 from themis_server.shard.wire import Failure, ShardRequest, WatchPart
 

@@ -13,10 +13,10 @@ from typing import Final, NamedTuple
 
 import msgspec
 
-from themis_server.gateway.cluster_health import ClusterHealth
-from themis_server.gateway.node_calls import NodeCalls
 from themis_server.gateway.quotas.requests import RequestQuotas
-from themis_server.gateway.routing import Routing
+from themis_server.gateway.routing.cluster_health import ClusterHealth
+from themis_server.gateway.routing.node_calls import NodeCalls
+from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.gateway.series.writer import MODEL
 from themis_server.metadata.catalog import Catalog
 from themis_server.peer import Handler

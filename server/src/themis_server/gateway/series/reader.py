@@ -16,8 +16,8 @@ from themis_server.gateway.context import RequestContext
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.provenance import Provenance
-from themis_server.gateway.rerouting import repeat_after_moves
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
+from themis_server.gateway.routing.rerouting import repeat_after_moves
 from themis_server.gateway.series.range_extension import extended, surrounding
 from themis_server.gateway.series.writer import MODEL
 from themis_server.gateway.shards import Shards

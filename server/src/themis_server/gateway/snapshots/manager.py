@@ -9,8 +9,8 @@ from typing import Any, Final
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.features import Feature
-from themis_server.gateway.rerouting import repeat_after_moves
-from themis_server.gateway.router import Router
+from themis_server.gateway.routing.rerouting import repeat_after_moves
+from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.snapshots.pacing import Pacer
 from themis_server.gateway.snapshots.rounds import Round

@@ -8,7 +8,7 @@ from typing import Final
 import msgspec
 
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.gateway.rerouting import PageRequest
+from themis_server.gateway.routing.rerouting import PageRequest
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.shard_map import ShardMap
 from themis_server.metadata.topology import Topology

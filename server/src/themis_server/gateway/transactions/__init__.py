@@ -11,4 +11,7 @@ idempotency key only after it is recorded there. The protocol: docs/internals/tr
     service        retries and idempotency; the entry point of the layers above
     operations     transactions that a client describes by URNs
     recovery       the background jobs that resolve abandoned intents and delete old records
+    unique/        unique indexes
+    foreign_keys/  references between documents: checks, cascades, validation
+    constraint_inspector  predicts what constraints require of the writes of a large query
 """

@@ -12,9 +12,9 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import SLICE, ItemResult, invalid_urn
 from themis_server.gateway.commands import WriteLimits, outcome_error
 from themis_server.gateway.context import RequestContext
-from themis_server.gateway.foreign_keys.constraint import ForeignKeyConstraint
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.resolve import Action, CollectionHandle, Resolver
+from themis_server.gateway.transactions.foreign_keys.constraint import ForeignKeyConstraint
 from themis_server.gateway.transactions.service import Options, TransactionService, is_conflict
 from themis_server.gateway.transactions.transaction import WRITES_MAX, Item, Transaction, too_large
 from themis_server.gateway.write import Applied, EntityWrite

@@ -23,8 +23,8 @@ from themis_server.gateway.features import Feature
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.quotas.storage import StorageQuotas, size_of_write
 from themis_server.gateway.resolve import CollectionHandle, Resolver
-from themis_server.gateway.router import Router
-from themis_server.gateway.routing import Placement
+from themis_server.gateway.routing.replica_selection import Placement
+from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.attempts import LEASE_MAX_MS, LEASE_MS, Attempts
 from themis_server.gateway.transactions.driver import Driver

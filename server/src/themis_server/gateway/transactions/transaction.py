@@ -21,7 +21,7 @@ from themis_server.gateway.context import RequestContext
 from themis_server.gateway.edge_endpoints import with_normalized_ends
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.resolve import CollectionHandle
-from themis_server.gateway.router import Router
+from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.coordinator import Coordinator, Reply
 from themis_server.gateway.transactions.driver import Driver

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from typing import Final
 
 from themis_server.clock import Clock
-from themis_server.gateway.moves.mover import Rest, StepSize
+from themis_server.maintenance.moves.mover import Rest, StepSize
 from themis_server.metadata.topology import Pace
 
 BUSY_SHARE: Final = 0.01

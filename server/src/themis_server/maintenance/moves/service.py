@@ -11,9 +11,9 @@ from typing import Final, NamedTuple
 
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.moves import mover, pacing
-from themis_server.gateway.moves.mover import AwaitSeal, ChangeTopology, Effect, Interrupted, ReadSource, Rest, Send
 from themis_server.gateway.shards import Shards
+from themis_server.maintenance.moves import mover, pacing
+from themis_server.maintenance.moves.mover import AwaitSeal, ChangeTopology, Effect, Interrupted, ReadSource, Rest, Send
 from themis_server.metadata.topology import Move, Pace, Topology, shard_id
 from themis_server.observability.log import get_logger
 from themis_server.shard.read_guard import is_state_intact

@@ -12,7 +12,7 @@ from themis_server._generated.placement import TokenTable
 from themis_server.errors import ThemisServerError
 from themis_server.gateway import features
 from themis_server.gateway.features import Feature
-from themis_server.gateway.rerouting import ATTEMPTS_MAX, has_moved
+from themis_server.gateway.routing.rerouting import ATTEMPTS_MAX, has_moved
 from themis_server.metadata.topology import TopologyView
 
 T = TypeVar("T")

@@ -15,10 +15,10 @@ from xxhash import xxh3_64_hexdigest
 from themis_server._generated.placement import TokenTable
 from themis_server.errors import ErrorCode, ThemisServerError, no_leader, not_ready
 from themis_server.gateway import features
-from themis_server.gateway.cluster_health import ClusterHealth
 from themis_server.gateway.features import Feature
-from themis_server.gateway.verify.replicas import OPEN, SCAN, Capture, Opened, ReplicaScans
-from themis_server.gateway.verify.scan import ScanReport
+from themis_server.gateway.routing.cluster_health import ClusterHealth
+from themis_server.maintenance.verify.replicas import OPEN, SCAN, Capture, Opened, ReplicaScans
+from themis_server.maintenance.verify.scan import ScanReport
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.shard_changes import require_shard
 from themis_server.metadata.topology import Shard, Topology

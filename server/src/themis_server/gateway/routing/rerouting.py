@@ -16,7 +16,7 @@ import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.provenance import ServedBy
-from themis_server.gateway.routing import Placement, Routing
+from themis_server.gateway.routing.replica_selection import Placement, Routing
 from themis_server.shard.wire import PageResult
 
 T = TypeVar("T")

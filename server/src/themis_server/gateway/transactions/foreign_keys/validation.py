@@ -18,12 +18,12 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.index_progress import build_progress
-from themis_server.gateway.rerouting import PageRequest
-from themis_server.gateway.router import Router
+from themis_server.gateway.routing.rerouting import PageRequest
+from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.service import TransactionService
-from themis_server.gateway.unique.aliases import AliasFinder, is_within
-from themis_server.gateway.unique.claims import IndexClaims, holder_of
+from themis_server.gateway.transactions.unique.aliases import AliasFinder, is_within
+from themis_server.gateway.transactions.unique.claims import IndexClaims, holder_of
 from themis_server.metadata import schema_calls
 from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.metadata.foreign_keys import ForeignKey, InvalidReference, Reference

@@ -7,7 +7,7 @@ from collections.abc import AsyncIterator, Container, Mapping, Sequence
 from itertools import compress, product
 from typing import Any, Final, NamedTuple
 
-from themis_server.gateway.routing import Placement
+from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.transaction import RowChange
 from themis_server.indexes.secondary.entries import Span

@@ -25,8 +25,15 @@ from themis_server.gateway.resolve import Action, CollectionHandle
 from themis_server.gateway.scan import Scanner
 from themis_server.gateway.transactions.service import TransactionService
 from themis_server.gateway.transactions.transaction import Transaction
-from themis_server.gateway.unique.aliases import AliasFinder, read_claims
-from themis_server.gateway.unique.claims import Holder, IndexClaims, Value, conditional_write, holder_of, parse
+from themis_server.gateway.transactions.unique.aliases import AliasFinder, read_claims
+from themis_server.gateway.transactions.unique.claims import (
+    Holder,
+    IndexClaims,
+    Value,
+    conditional_write,
+    holder_of,
+    parse,
+)
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.metadata.catalog_records import BuildFailure, Duplicate, IndexRecord, Uniqueness

@@ -17,9 +17,9 @@ from typing import Any, Final, TypeVar
 import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError, no_leader, not_ready, snapshot_lost
-from themis_server.gateway.node_calls import NodeCalls
-from themis_server.gateway.routing import Routing
-from themis_server.gateway.verify.scan import Finding, Scan, ScanReport
+from themis_server.gateway.routing.node_calls import NodeCalls
+from themis_server.gateway.routing.replica_selection import Routing
+from themis_server.maintenance.verify.scan import Finding, Scan, ScanReport
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.topology import shard_id
 from themis_server.metadata.transitions import node_not_found

@@ -8,8 +8,15 @@ from typing import Final, NamedTuple
 
 from themis_server.errors import ThemisServerError, not_ready
 from themis_server.gateway.transactions.transaction import RowChange, Transaction, too_large
-from themis_server.gateway.unique.aliases import AliasFinder, read_claims
-from themis_server.gateway.unique.claims import Holder, IndexClaims, Value, conditional_write, holder_of, parse
+from themis_server.gateway.transactions.unique.aliases import AliasFinder, read_claims
+from themis_server.gateway.transactions.unique.claims import (
+    Holder,
+    IndexClaims,
+    Value,
+    conditional_write,
+    holder_of,
+    parse,
+)
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.catalog_records import Uniqueness
 from themis_server.statemachine.command import WriteOp

@@ -10,15 +10,15 @@ from typing import Final
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.foreign_keys import violations
-from themis_server.gateway.foreign_keys.children import IndexNotReady, candidates
 from themis_server.gateway.resolve import CollectionHandle
-from themis_server.gateway.router import Router
+from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards import Shards
+from themis_server.gateway.transactions.foreign_keys import violations
+from themis_server.gateway.transactions.foreign_keys.children import IndexNotReady, candidates
 from themis_server.gateway.transactions.service import TransactionService
 from themis_server.gateway.transactions.transaction import RowChange
-from themis_server.gateway.unique.aliases import AliasFinder
-from themis_server.gateway.unique.claims import IndexClaims, Value, holder_of, parse
+from themis_server.gateway.transactions.unique.aliases import AliasFinder
+from themis_server.gateway.transactions.unique.claims import IndexClaims, Value, holder_of, parse
 from themis_server.metadata.catalog_records import Uniqueness
 from themis_server.metadata.foreign_keys import ForeignKey, InvalidReference, Reference
 from themis_server.metadata.schemas import OnDelete

@@ -11,8 +11,8 @@ from functools import partial
 from typing import Final
 
 from themis_server.errors import ThemisServerError, no_leader
-from themis_server.gateway.cluster_health import ClusterHealth
-from themis_server.gateway.node_calls import NodeCalls
+from themis_server.gateway.routing.cluster_health import ClusterHealth
+from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.shards import Shards
 from themis_server.metadata import shard_changes
 from themis_server.metadata.topology import Shard, shard_id

@@ -26,11 +26,11 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.commands import PRESENT
-from themis_server.gateway.foreign_keys import violations
-from themis_server.gateway.foreign_keys.children import IndexNotReady, candidates
-from themis_server.gateway.foreign_keys.sequential import SequentialWriter
 from themis_server.gateway.resolve import Action, CollectionHandle
 from themis_server.gateway.shards import Shards
+from themis_server.gateway.transactions.foreign_keys import violations
+from themis_server.gateway.transactions.foreign_keys.children import IndexNotReady, candidates
+from themis_server.gateway.transactions.foreign_keys.sequential import SequentialWriter
 from themis_server.gateway.transactions.transaction import Item, Retry, RowChange, Transaction
 from themis_server.gateway.validation import validate_patch
 from themis_server.gateway.write import EntityWrite

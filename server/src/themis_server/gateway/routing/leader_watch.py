@@ -12,7 +12,7 @@ from types import TracebackType
 from typing import Final, Self
 
 from themis_server.clock import Clock
-from themis_server.gateway.routing import Placement, Routing
+from themis_server.gateway.routing.replica_selection import Placement, Routing
 
 _CHECK_INTERVAL_S: Final = 0.05
 _AGE_MIN_S: Final = 0.2

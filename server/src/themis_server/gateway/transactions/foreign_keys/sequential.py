@@ -16,10 +16,10 @@ from typing import Final, NamedTuple
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.commands import CommandBuilder
-from themis_server.gateway.foreign_keys import violations
-from themis_server.gateway.foreign_keys.children import candidates
 from themis_server.gateway.resolve import CollectionHandle
 from themis_server.gateway.shards import Shards
+from themis_server.gateway.transactions.foreign_keys import violations
+from themis_server.gateway.transactions.foreign_keys.children import candidates
 from themis_server.gateway.transactions.steps import EntityState
 from themis_server.gateway.transactions.transaction import (
     WRITES_MAX,

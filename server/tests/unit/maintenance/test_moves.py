@@ -14,10 +14,10 @@ from themis_server._generated.urn import uuid_to_bytes
 from themis_server.clock import ManualClock
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.moves import pacing
-from themis_server.gateway.moves.mover import Rest, StepSize
 from themis_server.gateway.resolve import Action
 from themis_server.gateway.transactions.operations import TransactionItem
+from themis_server.maintenance.moves import pacing
+from themis_server.maintenance.moves.mover import Rest, StepSize
 from themis_server.metadata import moves
 from themis_server.metadata.topology import Pace
 from themis_server.shard.read_guard import STRONG

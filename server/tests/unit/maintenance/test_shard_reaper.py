@@ -4,9 +4,9 @@ from msgspec.structs import replace
 
 from server.tests.unit.gateway.test_transactions import abandoned, group_of, recover, spread
 from server.tests.unit.inprocess import InProcess
-from themis_server.gateway.cluster_health import ClusterHealth
-from themis_server.gateway.node_calls import NodeCalls
-from themis_server.gateway.shard_reaper import ShardReaper
+from themis_server.gateway.routing.cluster_health import ClusterHealth
+from themis_server.gateway.routing.node_calls import NodeCalls
+from themis_server.maintenance.shard_reaper import ShardReaper
 from themis_server.shard import changefeed, replica
 
 

@@ -12,9 +12,9 @@ from typing import Final
 import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.cluster_health import ClusterHealth
-from themis_server.gateway.node_calls import NodeCalls
-from themis_server.gateway.router import Router
+from themis_server.gateway.routing.cluster_health import ClusterHealth
+from themis_server.gateway.routing.node_calls import NodeCalls
+from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.rebalance.planner import Usage

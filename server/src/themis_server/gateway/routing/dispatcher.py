@@ -32,10 +32,10 @@ from themis_server.errors import (
     snapshot_lost,
     wrong_shard,
 )
-from themis_server.gateway.hedge import Hedge
-from themis_server.gateway.leader_watch import LeaderWatch
-from themis_server.gateway.routing import Placement, Routing
-from themis_server.gateway.routing_changes import RoutingChanges
+from themis_server.gateway.routing.changes import RoutingChanges
+from themis_server.gateway.routing.hedge import Hedge
+from themis_server.gateway.routing.leader_watch import LeaderWatch
+from themis_server.gateway.routing.replica_selection import Placement, Routing
 from themis_server.shard.errors import Reason, Rejected, ResponseLost
 from themis_server.shard.host import ShardHost
 from themis_server.shard.read_guard import Level, SnapshotRef

@@ -1,0 +1,11 @@
+"""Background work on whole shards. No client's read or write goes through this package.
+
+Must not know: HTTP, query plans.
+
+    moves/                  moves hash ranges between shards
+    verify/                 checks the rows of a shard, and compares its replicas
+    shard_usage             the size and load of shards
+    shard_reaper            deletes removed shards
+    expiry                  the deletes of TTL indexes
+    constraint_recovery     rebuilds constraints after the loss of a shard
+"""
