@@ -12,7 +12,7 @@ from robustness.model_based.model.values import identity
 from robustness.model_based.writes import Prediction, Write
 
 
-class Oversized:
+class OversizedWrite:
     """Judges such a write against the state before it."""
 
     def __init__(self, database: Database, write: Write, prediction: Prediction) -> None:

@@ -18,7 +18,7 @@ from robustness.model_based.model.constraints import UniqueIndex
 from robustness.model_based.model.draft import Draft
 from robustness.model_based.model.values import Document, merged
 from robustness.model_based.oracle import Rows
-from robustness.model_based.parts import Oversized
+from robustness.model_based.parts import OversizedWrite
 from robustness.model_based.related import FOREIGN_KEYS, KNOWS, ORDERS, RELATED, UNIQUE_INDEXES, USERS, fresh
 from robustness.model_based.session import Session
 from robustness.model_based.statements import Statements
@@ -101,7 +101,7 @@ class Scenario:
         for _ in range(30):
             write = self._aimed(kind, outcome, random, drafts=1)
             prediction = write.predict(self._database)
-            if outcome in prediction.outcomes and Oversized(self._database, write, prediction).applies:
+            if outcome in prediction.outcomes and OversizedWrite(self._database, write, prediction).applies:
                 self._write_and_compare(write)
                 if None in prediction.edits.values():
                     self._refill(random)

@@ -19,7 +19,7 @@ from robustness.model_based.model.draft import Draft, Edits
 from robustness.model_based.model.values import Document, identity
 from robustness.model_based.nodes import Nodes
 from robustness.model_based.oracle import Expectation, Rows, names_violation, shown
-from robustness.model_based.parts import Oversized
+from robustness.model_based.parts import OversizedWrite
 from robustness.model_based.related import related_ids
 from robustness.model_based.transactions import TRANSACTIONS
 from robustness.model_based.writes import Prediction, Write
@@ -158,7 +158,7 @@ class Session:
     def write(self, write: Write, fault: Callable[[], None] | None = None) -> None:
         """Send a write. If its outcome is unknown, heal the cluster; then retry it under its key, or read."""
         prediction, has_key = write.predict(self.database), IDEMPOTENCY_KEY in write.request.headers
-        oversized = Oversized(self.database, write, prediction) if write.is_atomic else None
+        oversized = OversizedWrite(self.database, write, prediction) if write.is_atomic else None
         response = self._send(write.request, self.node, fault or (lambda: None))
         self.counts["writes"] += 1
         if response.is_transient:
@@ -186,7 +186,7 @@ class Session:
             self._replayable.append((write, response))
 
     def _finish_oversized(
-        self, write: Write, prediction: Prediction, oversized: Oversized, response: Response, *, had_fault: bool
+        self, write: Write, prediction: Prediction, oversized: OversizedWrite, response: Response, *, had_fault: bool
     ) -> None:
         """A statement has the result of one transaction, or its error tells which of its source rows are written."""
         if response.is_transient and IDEMPOTENCY_KEY in write.request.headers:

@@ -13,7 +13,7 @@ from robustness.model_based.builder import AQL
 from robustness.model_based.client import Request
 from robustness.model_based.coverage import PLANTED_LARGE_FAULTS
 from robustness.model_based.model.database import Database
-from robustness.model_based.parts import Oversized
+from robustness.model_based.parts import OversizedWrite
 from robustness.model_based.related import USERS
 from robustness.model_based.run import Failure, Options, run
 from robustness.model_based.writes import Write
@@ -62,7 +62,7 @@ def test_a_failed_move_leaves_whole_rows_and_says_how_many(present: str, problem
     database = Database({})
     database.apply("old", {"a": {}, "b": {}})
     write = Write(USERS, Request("POST", AQL), [], source_rows=[{f"old/{key}": None, f"new/{key}": {}} for key in "ab"])
-    oversized = Oversized(database, write, write.predict(database))
+    oversized = OversizedWrite(database, write, write.predict(database))
     found: dict[str, Any] = {one: {} if one in present.split() else None for one in oversized.ids}
     said = oversized.objection(found, {"code": "unique_violation", "detail": "", **problem})
     assert said is None if objection is None else objection in str(said)

@@ -24,7 +24,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway import session
 from themis_server.shard.read_guard import Consistency
 from themis_server.storage.attributes import is_ordinary_document
-from themis_server.worker.offload import LimitExceeded, offload
+from themis_server.worker.offload import OffloadLimitError, offload
 
 T = TypeVar("T")
 
@@ -81,7 +81,7 @@ class QueryRequestParser:
             with call.reserve_body(raw):
                 work = partial(_parse_anew, self._settings, parse, strict=self._strict_json)
                 return await offload(f"user {call.principal.user}", work)
-        except LimitExceeded as error:
+        except OffloadLimitError as error:
             detail = f"parsing the body takes more than {error}; send fewer bind parameters"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/params") from None
 

@@ -65,18 +65,18 @@ from themis_server.worker.messages import (
     make_reply,
 )
 from themis_server.worker.write_messages import (
-    ApplySchema,
+    ChildrenRequest,
     Commit,
-    ExtendTimeLimit,
-    FindChildren,
-    FindConstraints,
-    FindRequirements,
+    ConstraintsRequest,
+    DocumentLock,
     Lock,
-    LockDocuments,
-    Refresh,
-    SwapRecord,
-    Unlock,
-    WriteChanges,
+    LockRelease,
+    MutationRequest,
+    RecordSwap,
+    RefreshRequest,
+    RequirementsRequest,
+    TimeLimitExtension,
+    ValidationRequest,
 )
 
 _PAGE_ITEMS: Final = 500
@@ -87,7 +87,16 @@ _FRAGMENTS_SINCE: Final = "0.3"
 _INDEX_ENTRIES_MAX: Final = 2000
 """This many index entries of a shard take the event loop about a millisecond."""
 _WRITES: Final = frozenset(
-    {WriteChanges, Commit, ApplySchema, Lock, LockDocuments, ExtendTimeLimit, FindConstraints, FindChildren}
+    {
+        MutationRequest,
+        Commit,
+        ValidationRequest,
+        Lock,
+        DocumentLock,
+        TimeLimitExtension,
+        ConstraintsRequest,
+        ChildrenRequest,
+    }
 )
 """Requests that write or lock, which only a writer's query may make."""
 _ABSENT: Final = (ErrorCode.COLLECTION_NOT_FOUND, ErrorCode.NAMESPACE_NOT_FOUND)
@@ -186,18 +195,18 @@ class QueryDataService:
             Fetch: self._fetch,
             CountEntities: self._count,
             ReadPoints: self._points,
-            WriteChanges: self._write,
-            Refresh: self._refresh,
-            SwapRecord: self._swap_record,
+            MutationRequest: self._write,
+            RefreshRequest: self._refresh,
+            RecordSwap: self._swap_record,
             Lock: self._lock,
-            Unlock: self._unlock,
+            LockRelease: self._unlock,
             Commit: self._commit,
-            ApplySchema: self.transaction.apply_schema,
-            LockDocuments: self.transaction.lock,
-            ExtendTimeLimit: self._extend_time_limit,
-            FindConstraints: self._find_constraints,
-            FindRequirements: self._find_requirements,
-            FindChildren: self._find_children,
+            ValidationRequest: self.transaction.apply_schema,
+            DocumentLock: self.transaction.lock,
+            TimeLimitExtension: self._extend_time_limit,
+            ConstraintsRequest: self._find_constraints,
+            RequirementsRequest: self._find_requirements,
+            ChildrenRequest: self._find_children,
             Gather: self._gather,
             ReserveSpill: self._reserve_spill,
         }
@@ -403,10 +412,10 @@ class QueryDataService:
 
     # Writing
 
-    async def _refresh(self, _: Refresh) -> None:
+    async def _refresh(self, _: RefreshRequest) -> None:
         self.reads.refresh()
 
-    async def _swap_record(self, request: SwapRecord) -> bytes:
+    async def _swap_record(self, request: RecordSwap) -> bytes:
         access, principal = self._services.gateway.access, self.reads.context.principal
         if request.expected is not None:
             await access.require(principal, "writer", self._namespace)
@@ -421,18 +430,18 @@ class QueryDataService:
             self._held = HeldLocks(self._services.locks, request.namespace, request.collections)
             await self._held.acquired()
 
-    async def _unlock(self, _: Unlock) -> None:
+    async def _unlock(self, _: LockRelease) -> None:
         if self._held is not None:
             self._held.release()
 
-    async def _find_constraints(self, request: FindConstraints) -> list[Constraints]:
+    async def _find_constraints(self, request: ConstraintsRequest) -> list[Constraints]:
         return await self._services.gateway.constraint_inspector.constraints([one.id for one in request.collections])
 
-    async def _find_requirements(self, request: FindRequirements) -> list[Requirements]:
+    async def _find_requirements(self, request: RequirementsRequest) -> list[Requirements]:
         handle = await self._services.writer.resolve(self.reads.context, request.collection)
         return await self._services.gateway.constraint_inspector.requirements(handle, request.changes)
 
-    async def _find_children(self, request: FindChildren) -> list[Child] | None:
+    async def _find_children(self, request: ChildrenRequest) -> list[Child] | None:
         if request.parents or self._children is None:
             self._children = self._services.gateway.constraint_inspector.children(request.parents, request.written)
         return await anext(self._children, None)
@@ -455,7 +464,7 @@ class QueryDataService:
                 self.is_in_doubt |= error.code == ErrorCode.OUTCOME_UNKNOWN
                 raise
 
-    async def _extend_time_limit(self, request: ExtendTimeLimit) -> None:
+    async def _extend_time_limit(self, request: TimeLimitExtension) -> None:
         self._earn_time(request.writes)
 
     def _earn_time(self, writes: int) -> None:
@@ -474,7 +483,7 @@ class QueryDataService:
                 self._record_written(sum([operation.kind != "check" for operation in request.operations]))
             return result
 
-    async def _write(self, request: WriteChanges) -> object:
+    async def _write(self, request: MutationRequest) -> object:
         reads = self.reads
         async with self._write_access():
             summary = await self._services.writer.apply(

@@ -24,7 +24,7 @@ from themis_server.coordinator.statements import InlineHistory, StatementCache
 from themis_server.coordinator.time_slice import SliceExpired, TimeSlice
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.read_session import BarrierRequired, ReadSession
-from themis_server.metadata.schema_calls import TooCostly
+from themis_server.metadata.schema_calls import InlineCostError
 from themis_server.observability.log import get_logger
 from themis_server.query.atomic_executor import StagedCommit
 from themis_server.query.engine import QueryExecution
@@ -52,7 +52,7 @@ _PLAIN_EXTRA: Final = (
     b'"documents_looked_up":%d,"execution_time_s":%.6f,"memory_bytes_max":0}}'
 )
 """The usual `QueryExtra`, as a template: building and encoding the model costs as much as reading a document."""
-_OVER_BUDGET: Final = (NeedsWorker, TooCostly, SliceExpired, NotAtomic, EngineError, RecursionError)
+_OVER_BUDGET: Final = (NeedsWorker, InlineCostError, SliceExpired, NotAtomic, EngineError, RecursionError)
 _FOR_A_WORKER_TO_REPORT: Final = (QueryError, ThemisServerError, Conflict)
 _RANDOM: Final = SystemRandom()
 """Shared by all callers, so it must not be predictable."""

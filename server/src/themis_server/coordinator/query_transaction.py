@@ -24,7 +24,7 @@ from themis_server.gateway.write import Applied, EntityWrite
 from themis_server.metadata.catalog import Collection
 from themis_server.query.store import CommitResult, CommitStatus, Mutation, Operation, TransactionLimits
 from themis_server.statemachine.command import SUCCEEDED, Outcome, Status, Write, WriteOp
-from themis_server.worker.write_messages import ApplySchema, Commit, LockDocuments
+from themis_server.worker.write_messages import Commit, DocumentLock, ValidationRequest
 
 _OPS: Final = {"put": WriteOp.PUT, "delete": WriteOp.DELETE, "check": WriteOp.CHECK}
 _RETRIED: Final = {
@@ -83,7 +83,7 @@ class QueryTransaction:
         deadline_s = self._gateway.deadline_in(when - asyncio.get_running_loop().time())
         return msgspec.structs.replace(self._context, deadline_s=deadline_s)
 
-    async def apply_schema(self, request: ApplySchema) -> list[bytes]:
+    async def apply_schema(self, request: ValidationRequest) -> list[bytes]:
         """Validate documents, and return each with its defaults; empty if it has none."""
         collection = (await self._writer.resolve(self._context, request.collection)).collection
         documents, pacer = [], Pacer()
@@ -96,7 +96,7 @@ class QueryTransaction:
         return documents
 
     def with_defaults(self, collection: Collection, put: Mutation) -> bytes:
-        """Like `apply_schema` for one document of an inline query; also raises `schema_calls.TooCostly`."""
+        """Like `apply_schema` for one document of an inline query; also raises `schema_calls.InlineCostError`."""
         write = self._to_validate(collection, put)
         completed = self._gateway.writes.with_defaults_inline(collection, write, is_update=put.is_update)
         return b"" if completed == put.document else completed
@@ -107,7 +107,7 @@ class QueryTransaction:
         self._writer.validate(put.document)
         return Write(WriteOp.PUT, collection.id, put.uuid, put.document)
 
-    async def lock(self, request: LockDocuments) -> None:
+    async def lock(self, request: DocumentLock) -> None:
         """Replace the locks. They only avoid conflicts, so the query goes on without them if they cannot be had."""
         self._unlock()
         prefixes = [max(collection.id, 0).to_bytes(4) for collection in request.collections]

@@ -17,7 +17,7 @@ from themis_server.schema.defaults import TooLarge
 from themis_server.schema.validator import Violation
 from themis_server.statemachine.command import VIOLATED, Write, WriteOp
 from themis_server.storage import values
-from themis_server.worker.offload import LimitExceeded
+from themis_server.worker.offload import OffloadLimitError
 
 _REPORTED_MAX: Final = 3
 
@@ -57,13 +57,13 @@ async def validate_put(
         prepared = await schema_calls.call(collection.namespace, schema, write.document, work)
     except TooLarge:
         raise _too_large(bytes_max) from None
-    except LimitExceeded as error:
+    except OffloadLimitError as error:
         prepared, enforce = PreparedDocument(write.document, "", [_over_limit(error)]), True  # it lacks its defaults
     return _accept(collection, schema, write, prepared if enforce else prepared._replace(violations=[]))
 
 
 def validate_put_inline(collection: Collection, write: Write, now_ms: int, bytes_max: int, *, is_update: bool) -> Write:
-    """Like `validate_put`, for a caller that cannot wait; also raises `schema_calls.TooCostly`."""
+    """Like `validate_put`, for a caller that cannot wait; also raises `schema_calls.InlineCostError`."""
     schema = collection.schema
     if schema is None or not schema.is_enforced:
         return write
@@ -115,7 +115,7 @@ async def validate_patch(
         changes, violations = await schema_calls.call(collection.namespace, schema, document + write.document, work)
     except TooLarge:
         raise _too_large(bytes_max) from None
-    except LimitExceeded as error:
+    except OffloadLimitError as error:
         changes, violations, enforce = write.document, [_over_limit(error)], True
     if enforce:
         _raise_violations(violations, collection, values.name_of(stored))
@@ -128,7 +128,7 @@ def replay_only(requested: Write) -> Validation:
     return Validation(VIOLATED, requested=(requested,))
 
 
-def _over_limit(error: LimitExceeded) -> Violation:
+def _over_limit(error: OffloadLimitError) -> Violation:
     return Violation("", "", "limit", f"validating it takes more than {error}; shorten it, or simplify the schema")
 
 

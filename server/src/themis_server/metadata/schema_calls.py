@@ -13,7 +13,7 @@ from functools import lru_cache, partial
 from typing import Final, TypeVar
 
 from themis_server.metadata.schemas import Schema, decode
-from themis_server.worker.offload import LimitExceeded, offload
+from themis_server.worker.offload import OffloadLimitError, offload
 
 T = TypeVar("T")
 
@@ -24,21 +24,21 @@ _SLICE_S: Final = 0.005
 _COMPILED_MAX: Final = 16
 
 
-class TooCostly(Exception):
+class InlineCostError(Exception):
     """The work may take too long for the event loop."""
 
 
 def call_inline(schema: Schema, text: bytes, work: Callable[[Schema], T]) -> T:
-    """Return `work(schema)`, which validates no more than the JSON in `text`; raises `TooCostly`."""
+    """Return `work(schema)`, which validates no more than the JSON in `text`; raises `InlineCostError`."""
     cost, deadline = schema.cost, schema.deadline
     if cost is None or not cost.of_document(text) <= _INLINE_US_MAX:
-        raise TooCostly
+        raise InlineCostError
     deadline.limit_s, timeouts = _BACKTRACKING_S, deadline.timeouts
     try:
         return work(schema)
     finally:
         if deadline.timeouts != timeouts:  # neither its result nor its error counts
-            raise TooCostly
+            raise InlineCostError
 
 
 async def call(namespace: str, schema: Schema, text: bytes, work: Callable[[Schema], T]) -> T:
@@ -50,7 +50,7 @@ async def call(namespace: str, schema: Schema, text: bytes, work: Callable[[Sche
     began_s = time.perf_counter()
     try:
         return call_inline(schema, text, work)
-    except TooCostly:
+    except InlineCostError:
         remote = partial(_call_decoded, schema.encoded, work, is_edge_schema=schema.is_edge_schema)
     finally:
         if not spent_s:
@@ -63,7 +63,7 @@ async def conforms(namespace: str, schema: Schema, document: bytes, uuid: str) -
     """Whether a stored document could be written under a schema; raises not_ready."""
     try:
         return await call(namespace, schema, document, partial(Schema.conforms, document=document, uuid=uuid))
-    except LimitExceeded:
+    except OffloadLimitError:
         return False
 
 

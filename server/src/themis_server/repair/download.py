@@ -27,12 +27,12 @@ _PROBE_S: Final = 2.0
 _CALL_S: Final = 30.0
 
 
-class RepairBlocked(Exception):
+class RepairBlockedError(Exception):
     """The repair cannot go on now; the message tells an operator why."""
 
 
 class Downloader:
-    """The client of other nodes' `Donor`. Event loop only; methods raise `RepairBlocked`."""
+    """The client of other nodes' `Donor`. Event loop only; methods raise `RepairBlockedError`."""
 
     def __init__(self, me: str, topology: Callable[[], Topology], calls: NodeCalls, throttle: Throttle) -> None:
         self._me = me
@@ -50,7 +50,7 @@ class Downloader:
         """Return the peers with an intact replica that has applied `lowest_index`, the most current first."""
         peers = self._peers(group)
         if not peers:
-            raise RepairBlocked(f"{group_name(group)} has no other replica; restore a backup")
+            raise RepairBlockedError(f"{group_name(group)} has no other replica; restore a backup")
         applied: dict[str, int] = {}
         failures: dict[str, str] = {}
 
@@ -115,8 +115,8 @@ def _check_index(index: int, lowest_index: int) -> None:
         raise not_ready("its replica is too far behind")
 
 
-def _no_donor(group: int, failures: dict[str, str]) -> RepairBlocked:
+def _no_donor(group: int, failures: dict[str, str]) -> RepairBlockedError:
     reasons = "; ".join(f"{node_id}: {why}" for node_id, why in sorted(failures.items()))
-    return RepairBlocked(
+    return RepairBlockedError(
         f"no intact replica of {group_name(group)} is available ({reasons}); bring one back, or restore a backup"
     )

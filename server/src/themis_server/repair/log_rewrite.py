@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from themis_server.repair.download import RepairBlocked
+from themis_server.repair.download import RepairBlockedError
 from themis_server.repair.ranges import read_through
 from themis_server.repair.switchover import try_swap
 from themis_server.replication.driver import Driver
@@ -25,7 +25,7 @@ from themis_server.threads import finish_in_thread
 async def rewrite_log(
     log: RocksEngine, thread: DriverThread, throttle: Throttle, fatal: Callable[[BaseException], None]
 ) -> None:
-    """Replace the database by a copy; raises `RepairBlocked`, `EngineError` or `OSError` and leaves it as it is."""
+    """Replace the database by a copy; raises `RepairBlockedError`, `EngineError` or `OSError` and changes nothing."""
     file_swap.mark_damaged(log.path)
     replacement = Replacement(log)
 
@@ -41,6 +41,8 @@ async def rewrite_log(
         while not await try_swap(thread, swap):
             await finish_in_thread(replacement.catch_up)
     except CorruptionError:
-        raise RepairBlocked("the damaged part of the Raft log is in use; if that lasts, replace the node") from None
+        raise RepairBlockedError(
+            "the damaged part of the Raft log is in use; if that lasts, replace the node"
+        ) from None
     finally:
         await finish_in_thread(replacement.close)

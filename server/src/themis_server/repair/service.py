@@ -25,7 +25,7 @@ from themis_server.clock import Clock
 from themis_server.metadata.topology import Node, Topology, group_name
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
-from themis_server.repair.download import Downloader, RepairBlocked
+from themis_server.repair.download import Downloader, RepairBlockedError
 from themis_server.repair.log_rewrite import rewrite_log
 from themis_server.repair.ranges import Ranges, read_through
 from themis_server.repair.switchover import try_swap
@@ -70,7 +70,7 @@ class RepairContext:
     instruments: Instruments
 
 
-class _MoreDamage(Exception):
+class _MoreDamageError(Exception):
     """Another group turned out to be damaged, so the attempt starts over."""
 
 
@@ -151,9 +151,9 @@ class RepairService:
                 else:
                     await self._attempt()
                 continue
-            except _MoreDamage:
+            except _MoreDamageError:
                 obstacle = ""
-            except (RepairBlocked, EngineError, OSError) as error:
+            except (RepairBlockedError, EngineError, OSError) as error:
                 obstacle = str(error)
             if obstacle and obstacle != self.obstacle:
                 _log.warning("repair.blocked", why=obstacle)
@@ -217,7 +217,7 @@ class RepairService:
     def _check_space(self, needed_bytes: int) -> None:
         space = self._context.space
         if space.is_low() or space.free_bytes < needed_bytes + space.reserve_bytes:
-            raise RepairBlocked(
+            raise RepairBlockedError(
                 f"a second copy of {self._state.path} does not fit above storage.disk_reserve_bytes = "
                 f"{space.reserve_bytes}; make room, or replace the node"
             )
@@ -239,7 +239,7 @@ class RepairService:
             await read_through(ranges, copy_slice, self._throttle)
         except CorruptionError:
             self._unread.clear()
-            raise _MoreDamage from None
+            raise _MoreDamageError from None
 
     async def _download(self, replacement: Replacement, group: int, donors: list[Node]) -> StatePosition:
         def between_chunks() -> None:
@@ -279,7 +279,7 @@ class RepairService:
             try:
                 driver.quarantine(group)
             except Busy:
-                raise RepairBlocked(f"the replica of {group_name(group)} is being installed or removed") from None
+                raise RepairBlockedError(f"the replica of {group_name(group)} is being installed or removed") from None
             self._suspended.add(group)
 
     def _resume_suspended(self, driver: Driver) -> None:
@@ -290,7 +290,7 @@ class RepairService:
     def _swap(self, replacement: Replacement, positions: Mapping[int, StatePosition], driver: Driver) -> bool:
         context = self._context
         if driver.quarantined.keys() != positions.keys():
-            raise _MoreDamage
+            raise _MoreDamageError
         if driver.has_tasks:
             return False
         abandoned_loads = install.pending(context.log).values()

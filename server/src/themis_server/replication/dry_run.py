@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from themis_server.replication.outcome import Completion, Damaged, Proposal
+from themis_server.replication.outcome import Completion, DamagedStateError, Proposal
 from themis_server.statemachine.command import encode_entry
 from themis_server.statemachine.machine import Machine
 from themis_server.storage.engine import CorruptionError, Overlay, Reader
@@ -23,7 +23,7 @@ def split_applicable(
             machine, entry = load_machine(), encode_entry(proposed, [proposal.command])
             machine.apply(machine.state.applied_index + 1, machine.state.applied_term, entry, Overlay(state))
         except CorruptionError:
-            rejected.append(Completion(proposal.handle, Damaged()))
+            rejected.append(Completion(proposal.handle, DamagedStateError()))
         else:
             applicable.append(proposal)
     return applicable, rejected

@@ -27,7 +27,7 @@ class Stalled(Exception):
     """The disk is full; the request had no effect."""
 
 
-class Damaged(Exception):
+class DamagedStateError(Exception):
     """The command would read damaged rows; it had no effect."""
 
 

@@ -12,7 +12,7 @@ import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.replication.group import Busy, Completion, NotLeader, OutcomeUnknown, Stalled, Stopped
-from themis_server.replication.outcome import Damaged
+from themis_server.replication.outcome import DamagedStateError
 from themis_server.shard.apply_notifier import ApplyNotifier
 from themis_server.shard.barriers import BarrierScheduler
 from themis_server.shard.errors import Reason, Rejected, damaged
@@ -237,7 +237,7 @@ def _write_error(error: Exception) -> ThemisServerError:
         return ThemisServerError(
             ErrorCode.TOO_MANY_REQUESTS, f"the shard cannot accept more writes right now ({error})", retry_after_s=1
         )
-    if isinstance(error, Damaged):
+    if isinstance(error, DamagedStateError):
         return damaged("the shard")
     if isinstance(error, Stalled):
         return ThemisServerError(

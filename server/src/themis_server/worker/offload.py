@@ -34,7 +34,7 @@ _OUT_OF_MEMORY: Final = (-signal.SIGABRT, -signal.SIGSEGV)
 """How native code ends without heap or stack."""
 
 
-class LimitExceeded(Exception):
+class OffloadLimitError(Exception):
     """A call needed too much time or memory; the message is the limit."""
 
 
@@ -42,7 +42,7 @@ async def offload(tenant: str, call: Callable[[], T]) -> T:
     """Return the result of a call that can be pickled and has no effects.
 
     Raises:
-        Exception: what the call raises; `LimitExceeded`; not_ready if no process could run it.
+        Exception: what the call raises; `OffloadLimitError`; not_ready if no process could run it.
     """
     reply = await _pool(asyncio.get_running_loop()).exchange(tenant, pickle.dumps((call, CPU_S_MAX)))
     result, error = pickle.loads(reply)
@@ -51,8 +51,8 @@ async def offload(tenant: str, call: Callable[[], T]) -> T:
     return cast(T, result)
 
 
-def _out_of_memory() -> LimitExceeded:
-    return LimitExceeded(f"{MEMORY_BYTES_MAX >> 20:,} MiB of memory")
+def _out_of_memory() -> OffloadLimitError:
+    return OffloadLimitError(f"{MEMORY_BYTES_MAX >> 20:,} MiB of memory")
 
 
 class _Process:
@@ -107,7 +107,7 @@ class _Pool:
             except (OSError, EOFError):
                 status = await process.end()
                 if status == -signal.SIGPROF:
-                    raise LimitExceeded(f"{CPU_S_MAX:g} s of CPU time") from None
+                    raise OffloadLimitError(f"{CPU_S_MAX:g} s of CPU time") from None
                 if status in _OUT_OF_MEMORY:
                     raise _out_of_memory() from None
                 raise not_ready(f"a helper process of the node exited with status {status}; retry") from None

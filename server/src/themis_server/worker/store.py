@@ -66,18 +66,18 @@ from themis_server.worker.neighbor_search import NeighborSearch
 from themis_server.worker.search_indexes import SearchIndexProvider
 from themis_server.worker.snapshot import Snapshot
 from themis_server.worker.write_messages import (
-    ApplySchema,
+    ChildrenRequest,
     Commit,
-    ExtendTimeLimit,
-    FindChildren,
-    FindConstraints,
-    FindRequirements,
+    ConstraintsRequest,
+    DocumentLock,
     Lock,
-    LockDocuments,
-    Refresh,
-    SwapRecord,
-    Unlock,
-    WriteChanges,
+    LockRelease,
+    MutationRequest,
+    RecordSwap,
+    RefreshRequest,
+    RequirementsRequest,
+    TimeLimitExtension,
+    ValidationRequest,
 )
 
 T = TypeVar("T")
@@ -458,7 +458,7 @@ class NodeStore:
         if not collection.id:
             self._collections.clear()  # the write creates the collection
         number = self._channel.next_number()
-        outcomes = _ends.decode(self._call(WriteChanges(number, collection, tuple(changes), atomic, key)))
+        outcomes = _ends.decode(self._call(MutationRequest(number, collection, tuple(changes), atomic, key)))
         if written := sum([outcome.status is WriteStatus.WRITTEN for outcome in outcomes]):
             self._backoff.reset(written * self._runtime_per_write_s)
         return outcomes
@@ -502,36 +502,36 @@ class NodeStore:
     def extend_time_limit(self, writes: int) -> None:
         """Earn time for staged writes."""
         self._backoff.reset(writes * self._runtime_per_write_s)
-        self._call(ExtendTimeLimit(self._channel.next_number(), writes))
+        self._call(TimeLimitExtension(self._channel.next_number(), writes))
 
     def constraints(self, collections: Sequence[Collection]) -> Sequence[Constraints]:
         """Return the constraints of each collection."""
-        return _constraints.decode(self._call(FindConstraints(self._channel.next_number(), tuple(collections))))
+        return _constraints.decode(self._call(ConstraintsRequest(self._channel.next_number(), tuple(collections))))
 
     def requirements(
         self, collection: Collection, changes: Sequence[tuple[bytes | None, bytes | None]]
     ) -> Sequence[Requirements]:
         """Return what constraints require of changes."""
         return _requirements.decode(
-            self._call(FindRequirements(self._channel.next_number(), collection, tuple(changes)))
+            self._call(RequirementsRequest(self._channel.next_number(), collection, tuple(changes)))
         )
 
     def children(self, parents: Sequence[bytes], written: Sequence[int]) -> Iterator[Child]:
         """Yield the children of documents."""
-        request = FindChildren(self._channel.next_number(), tuple(parents), tuple(written))
+        request = ChildrenRequest(self._channel.next_number(), tuple(parents), tuple(written))
         while (found := _children.decode(self._call(request))) is not None:
             yield from found
-            request = FindChildren(self._channel.next_number())
+            request = ChildrenRequest(self._channel.next_number())
 
     def apply_schema(self, collection: Collection, puts: Sequence[Mutation]) -> Sequence[bytes]:
         """Validate documents, and return them with their defaults."""
-        return _documents.decode(self._call(ApplySchema(self._channel.next_number(), collection, tuple(puts))))
+        return _documents.decode(self._call(ValidationRequest(self._channel.next_number(), collection, tuple(puts))))
 
     def lock_documents(
         self, collections: Sequence[Collection], keys: Sequence[tuple[int, bytes]], evaluation_s: float
     ) -> None:
         """Replace the query's locks of documents."""
-        self._call(LockDocuments(self._channel.next_number(), tuple(collections), tuple(keys), evaluation_s))
+        self._call(DocumentLock(self._channel.next_number(), tuple(collections), tuple(keys), evaluation_s))
         if keys:
             self._refresh()
 
@@ -544,7 +544,7 @@ class NodeStore:
 
     def swap_record(self, key: str, fingerprint: bytes, expected: bytes | None, wanted: bytes) -> bytes:
         """Compare and swap the record of an idempotency key."""
-        return _json.decode(self._call(SwapRecord(self._channel.next_number(), key, fingerprint, expected, wanted)))
+        return _json.decode(self._call(RecordSwap(self._channel.next_number(), key, fingerprint, expected, wanted)))
 
     def lock(self, collections: Sequence[str]) -> None:
         """Acquire the exclusive locks of collections."""
@@ -553,12 +553,12 @@ class NodeStore:
 
     def unlock(self) -> None:
         """Release the exclusive locks."""
-        self._call(Unlock(self._channel.next_number()))
+        self._call(LockRelease(self._channel.next_number()))
 
     def _refresh(self) -> None:
         self._has_snapshot = False
         self._collections = {name: found for name, found in self._collections.items() if found is not None}
-        self._call(Refresh(self._channel.next_number()))
+        self._call(RefreshRequest(self._channel.next_number()))
 
     def _call(self, request: Request) -> msgspec.Raw:
         raw: msgspec.Raw = self._channel.wait_reply(self._channel.request(request))

@@ -7,7 +7,7 @@ import msgspec
 from themis_server.query.store import Collection, Mutation, Operation, Receipt
 
 
-class WriteChanges(msgspec.Struct, array_like=True, frozen=True, tag=16):
+class MutationRequest(msgspec.Struct, array_like=True, frozen=True, tag=16):
     """Apply writes: `list[query.store.WriteOutcome]`."""
 
     number: int
@@ -17,13 +17,13 @@ class WriteChanges(msgspec.Struct, array_like=True, frozen=True, tag=16):
     key: str | None = None
 
 
-class Refresh(msgspec.Struct, array_like=True, frozen=True, tag=50):
+class RefreshRequest(msgspec.Struct, array_like=True, frozen=True, tag=50):
     """Make later reads include every write acknowledged so far: no value."""
 
     number: int
 
 
-class SwapRecord(msgspec.Struct, array_like=True, frozen=True, tag=51):
+class RecordSwap(msgspec.Struct, array_like=True, frozen=True, tag=51):
     """Compare and swap the record of an idempotency key: `bytes`, its value afterwards."""
 
     number: int
@@ -41,7 +41,7 @@ class Lock(msgspec.Struct, array_like=True, frozen=True, tag=52):
     collections: tuple[str, ...]
 
 
-class Unlock(msgspec.Struct, array_like=True, frozen=True, tag=53):
+class LockRelease(msgspec.Struct, array_like=True, frozen=True, tag=53):
     """Release the query's exclusive locks: no value."""
 
     number: int
@@ -61,7 +61,7 @@ class Commit(msgspec.Struct, array_like=True, frozen=True, tag=54):
     cascades_max: int | None = None
 
 
-class ApplySchema(msgspec.Struct, array_like=True, frozen=True, tag=55):
+class ValidationRequest(msgspec.Struct, array_like=True, frozen=True, tag=55):
     """Validate documents: `list[bytes]`, each with its defaults, or empty."""
 
     number: int
@@ -69,7 +69,7 @@ class ApplySchema(msgspec.Struct, array_like=True, frozen=True, tag=55):
     changes: tuple[Mutation, ...]
 
 
-class LockDocuments(msgspec.Struct, array_like=True, frozen=True, tag=56):
+class DocumentLock(msgspec.Struct, array_like=True, frozen=True, tag=56):
     """Replace the query's locks of documents: no value."""
 
     number: int
@@ -78,21 +78,21 @@ class LockDocuments(msgspec.Struct, array_like=True, frozen=True, tag=56):
     evaluation_s: float
 
 
-class ExtendTimeLimit(msgspec.Struct, array_like=True, frozen=True, tag=80):
+class TimeLimitExtension(msgspec.Struct, array_like=True, frozen=True, tag=80):
     """Earn time for staged writes: no value."""
 
     number: int
     writes: int
 
 
-class FindConstraints(msgspec.Struct, array_like=True, frozen=True, tag=81):
+class ConstraintsRequest(msgspec.Struct, array_like=True, frozen=True, tag=81):
     """Describe the constraints of collections: `list[query.constraints.Constraints]`."""
 
     number: int
     collections: tuple[Collection, ...]
 
 
-class FindRequirements(msgspec.Struct, array_like=True, frozen=True, tag=82):
+class RequirementsRequest(msgspec.Struct, array_like=True, frozen=True, tag=82):
     """Inspect changes, given as the JSON before and after: `list[query.constraints.Requirements]`."""
 
     number: int
@@ -100,7 +100,7 @@ class FindRequirements(msgspec.Struct, array_like=True, frozen=True, tag=82):
     changes: tuple[tuple[bytes | None, bytes | None], ...]
 
 
-class FindChildren(msgspec.Struct, array_like=True, frozen=True, tag=83):
+class ChildrenRequest(msgspec.Struct, array_like=True, frozen=True, tag=83):
     """Get the first children of parents, or without parents the next: `list[query.constraints.Child] | None`."""
 
     number: int
@@ -109,16 +109,16 @@ class FindChildren(msgspec.Struct, array_like=True, frozen=True, tag=83):
 
 
 WriteRequest = (
-    ExtendTimeLimit
-    | FindConstraints
-    | FindRequirements
-    | FindChildren
-    | WriteChanges
-    | Refresh
-    | SwapRecord
+    TimeLimitExtension
+    | ConstraintsRequest
+    | RequirementsRequest
+    | ChildrenRequest
+    | MutationRequest
+    | RefreshRequest
+    | RecordSwap
     | Lock
-    | Unlock
+    | LockRelease
     | Commit
-    | ApplySchema
-    | LockDocuments
+    | ValidationRequest
+    | DocumentLock
 )

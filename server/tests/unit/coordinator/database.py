@@ -40,7 +40,7 @@ from themis_server.worker.messages import (
     Request,
 )
 from themis_server.worker.store import NodeStore
-from themis_server.worker.write_messages import Commit, WriteChanges
+from themis_server.worker.write_messages import Commit, MutationRequest
 
 
 class ServedState(MemoryEngine):
@@ -142,4 +142,4 @@ class Database(Shop):
 
 
 def is_commit(request: Request) -> bool:
-    return isinstance(request, WriteChanges) or (isinstance(request, Commit) and not request.is_dry_run)
+    return isinstance(request, MutationRequest) or (isinstance(request, Commit) and not request.is_dry_run)

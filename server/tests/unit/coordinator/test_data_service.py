@@ -31,7 +31,7 @@ from themis_server.worker.messages import (
     SnapshotInfo,
     ValidateSnapshot,
 )
-from themis_server.worker.write_messages import WriteChanges
+from themis_server.worker.write_messages import MutationRequest
 
 USERS = Collection(0, "users", "app", "document")
 
@@ -60,7 +60,7 @@ class _Worker:
         return found
 
     async def write(self, *changes: Mutation, into: Collection = USERS, atomic: bool = False) -> list[WriteOutcome]:
-        ends: list[WriteOutcome] = await self.ask(WriteChanges(1, into, changes, atomic), list[WriteOutcome])
+        ends: list[WriteOutcome] = await self.ask(MutationRequest(1, into, changes, atomic), list[WriteOutcome])
         return ends
 
     async def scan(self, collection: Collection) -> list[bytes]:

@@ -18,7 +18,7 @@ from themis_server.query.errors import Number, QueryError, RefusedWriteError, Un
 from themis_server.query.parts import staging
 from themis_server.worker.channel import RequestError
 from themis_server.worker.messages import Fetch
-from themis_server.worker.write_messages import FindRequirements, LockDocuments
+from themis_server.worker.write_messages import DocumentLock, RequirementsRequest
 from tools.matrices import sample
 
 FEW, ALL = 6, 10_000
@@ -93,7 +93,7 @@ async def test_a_move_loses_no_concurrent_write(text, seed):
 
         async def interfere(request):
             nonlocal is_locked
-            is_locked = bool(request.keys) if isinstance(request, LockDocuments) else is_locked
+            is_locked = bool(request.keys) if isinstance(request, DocumentLock) else is_locked
             is_due = is_commit(request) or (isinstance(request, Fetch) and random.random() < 0.2)
             if is_due and not is_locked and (left := await db.rows("jobs")) and (mark := next(budget, None)):
                 key = random.choice(sorted(left))
@@ -239,7 +239,7 @@ async def test_a_row_that_another_query_has_just_moved_is_no_violation(document)
         move, seen = f"REMOVE j IN jobs INSERT {document} INTO done", []
 
         async def overtake(request):
-            if isinstance(request, Fetch | FindRequirements) and request.collection.name == "done" and not seen:
+            if isinstance(request, Fetch | RequirementsRequest) and request.collection.name == "done" and not seen:
                 seen.append(await db.query(f"LET j = 'j5' {move}", seed=1))
 
         await db.query(f"FOR j IN jobs {move}", writes_max=FEW, on_request=overtake)
@@ -278,7 +278,7 @@ async def test_a_query_outlasts_a_busy_document_that_all_its_rows_write():
 
         async def interfere(request):
             nonlocal is_locked
-            is_locked = bool(request.keys) if isinstance(request, LockDocuments) else is_locked
+            is_locked = bool(request.keys) if isinstance(request, DocumentLock) else is_locked
             if is_commit(request) and not is_locked:
                 await db.patch("totals/all", n=(await db.rows("totals"))["all"]["n"] + 1000)
                 next(added)
@@ -415,7 +415,7 @@ async def test_ignore_errors_settles_a_chain_of_violations_in_few_evaluations(te
 
         output = await db.query(f"{text} {IGNORE}", writes_max=writes_max, on_request=tally)
         assert output.execution.stats.writes_ignored == ignored
-        assert requests["Refresh"] <= 4
+        assert requests["RefreshRequest"] <= 4
 
 
 async def test_a_unique_reference_is_released_before_it_is_taken_in_another_spelling():

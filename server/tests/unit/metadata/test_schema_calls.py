@@ -15,7 +15,7 @@ from themis_server.gateway.resolve import Action
 from themis_server.gateway.validation import validate_put
 from themis_server.metadata import schema_calls
 from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.schema_calls import TooCostly, call, call_inline
+from themis_server.metadata.schema_calls import InlineCostError, call, call_inline
 from themis_server.metadata.schemas import Schema, SchemaRecord
 from themis_server.shard.schema_validation import SchemaScanner
 from themis_server.statemachine.command import Write, WriteOp
@@ -63,7 +63,7 @@ _USUAL = {
 @pytest.mark.parametrize("name", _COSTLY)
 def test_what_may_take_long_does_not_begin_on_the_event_loop(name: str) -> None:
     record, value = _COSTLY[name]
-    with pytest.raises(TooCostly):
+    with pytest.raises(InlineCostError):
         call_inline(Schema(record, 1), orjson.dumps({"a": value}), lambda _: None)
 
 
@@ -74,7 +74,7 @@ def test_usual_documents_need_no_process(name: str) -> None:
 
 
 def test_backtracking_that_is_cut_short_is_no_verdict() -> None:
-    with pytest.raises(TooCostly):
+    with pytest.raises(InlineCostError):
         call_inline(Schema(_of({"not": {"pattern": r"^(?!-)(\w|\d)+$"}}), 1), *_prepare({"a": "1" * 60 + " "}))
 
 

@@ -7,7 +7,7 @@ import pytest
 from server.tests.unit.replication.network import Member, Network, put_command
 from themis_server.replication.driver import Work
 from themis_server.replication.log import HardState, Log
-from themis_server.replication.outcome import Damaged, OutcomeUnknown, Proposal
+from themis_server.replication.outcome import DamagedStateError, OutcomeUnknown, Proposal
 from themis_server.replication.snapshot import adoption
 from themis_server.replication.snapshot.recover import recover
 from themis_server.storage import keys
@@ -77,7 +77,7 @@ def test_the_last_replica_rejects_a_write_that_would_stop_it():
 
     _, unreadable = node.propose(1, put_command(6), put_command(7))
 
-    assert isinstance(node.answers[unreadable], Damaged)
+    assert isinstance(node.answers[unreadable], DamagedStateError)
     assert node.document(1, 6) == b"{}"
     assert not node.driver.quarantined
 

@@ -27,7 +27,7 @@ pytestmark = pytest.mark.usefixtures("no_hang")
 both_databases = pytest.mark.parametrize("name", ["raft", "data"])
 
 
-class Running:
+class RunningDatabases:
     """A data directory in use."""
 
     def __init__(self, path: Path, binding: Binding) -> None:
@@ -80,14 +80,14 @@ def named(databases: Databases, name: str) -> RocksEngine:
 
 
 @pytest.fixture
-def running(tmp_path: Path, binding: Binding) -> Iterator[Running]:
-    made = Running(tmp_path / "running", binding)
+def running(tmp_path: Path, binding: Binding) -> Iterator[RunningDatabases]:
+    made = RunningDatabases(tmp_path / "running", binding)
     with closing(made.databases):
         yield made
 
 
 @both_databases
-def test_a_log_may_lose_its_unsynced_end_but_no_byte_more(running: Running, name: str) -> None:
+def test_a_log_may_lose_its_unsynced_end_but_no_byte_more(running: RunningDatabases, name: str) -> None:
     running.put(name, b"a", b"b").sync()
     synced_bytes = write_ahead_logs(running.path / name)[-1].stat().st_size
     running.put(name, b"c")
@@ -101,7 +101,7 @@ def test_a_log_may_lose_its_unsynced_end_but_no_byte_more(running: Running, name
 
 
 @both_databases
-def test_the_end_of_an_earlier_log_may_be_lost_only_if_it_was_not_synced(running: Running, name: str) -> None:
+def test_the_end_of_an_earlier_log_may_be_lost_only_if_it_was_not_synced(running: RunningDatabases, name: str) -> None:
     image, earlier, synced_bytes = running.crash_during_a_flush(name, sync=False)
     assert running.keys_in(image, name) == [b"a", b"b", b"c"]
 
@@ -113,14 +113,14 @@ def test_the_end_of_an_earlier_log_may_be_lost_only_if_it_was_not_synced(running
 
 
 @both_databases
-def test_a_missing_earlier_log_is_refused(running: Running, name: str) -> None:
+def test_a_missing_earlier_log_is_refused(running: RunningDatabases, name: str) -> None:
     image, earlier, _ = running.crash_during_a_flush(name, sync=True)
     earlier.unlink()
     assert "has lost writes" in running.refusal(image)
 
 
 @pytest.mark.parametrize(("name", "is_ingested"), [("raft", False), ("data", False), ("data", True)])
-def test_a_manifest_that_lacks_a_table_is_refused(running: Running, name: str, is_ingested: bool) -> None:
+def test_a_manifest_that_lacks_a_table_is_refused(running: RunningDatabases, name: str, is_ingested: bool) -> None:
     manifest = max((running.path / name).glob("MANIFEST-*"))
     older, engine = manifest.read_bytes(), named(running.databases, name)
     if is_ingested:
@@ -137,7 +137,7 @@ def test_a_manifest_that_lacks_a_table_is_refused(running: Running, name: str, i
 
 
 @both_databases
-def test_an_older_log_under_a_newer_name_is_not_replayed(running: Running, name: str) -> None:
+def test_an_older_log_under_a_newer_name_is_not_replayed(running: RunningDatabases, name: str) -> None:
     engine = running.put(name, b"a")
     older = write_ahead_logs(running.path / name)[-1].read_bytes()
     overlay = Overlay(engine)
@@ -154,7 +154,7 @@ def test_an_older_log_under_a_newer_name_is_not_replayed(running: Running, name:
 
 
 def test_a_kill_during_an_ingestion_keeps_the_writes_beside_it(
-    running: Running, monkeypatch: pytest.MonkeyPatch
+    running: RunningDatabases, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     state, link, images = running.put("data", b"a"), LoadDirectory.link, []
     load = state.bulk_load("load")
@@ -166,7 +166,7 @@ def test_a_kill_during_an_ingestion_keeps_the_writes_beside_it(
     assert running.keys_in(images[0], "data") == [b"a", b"y"]
 
 
-def test_a_missing_table_is_refused_also_among_more_than_are_opened_at_once(running: Running) -> None:
+def test_a_missing_table_is_refused_also_among_more_than_are_opened_at_once(running: RunningDatabases) -> None:
     load = running.databases.state.bulk_load("load")
     load.add([(bytes([kind]), b"v") for kind in range(ord("a"), ord("z"))])
     load.seal()
@@ -177,7 +177,7 @@ def test_a_missing_table_is_refused_also_among_more_than_are_opened_at_once(runn
     assert table.name in running.refusal(running.path)
 
 
-def test_without_a_watermark_a_log_may_be_missing_only_after_a_clean_shutdown(running: Running) -> None:
+def test_without_a_watermark_a_log_may_be_missing_only_after_a_clean_shutdown(running: RunningDatabases) -> None:
     running.put("raft", b"a").sync()
     crashed = running.crash()
     running.databases.close()
@@ -203,7 +203,9 @@ def test_no_flipped_bit_changes_the_value_of_a_watermark(tmp_path: Path) -> None
 
 
 @pytest.mark.parametrize("unsupported", [["link"], ["link", "symlink"]])
-def test_a_dry_run_needs_no_links(running: Running, monkeypatch: pytest.MonkeyPatch, unsupported: list[str]) -> None:
+def test_a_dry_run_needs_no_links(
+    running: RunningDatabases, monkeypatch: pytest.MonkeyPatch, unsupported: list[str]
+) -> None:
     def refuse(*_: object) -> None:
         raise OSError(errno.EXDEV, "Invalid cross-device link")
 
@@ -216,7 +218,7 @@ def test_a_dry_run_needs_no_links(running: Running, monkeypatch: pytest.MonkeyPa
 @pytest.mark.slow
 @both_databases
 @pytest.mark.parametrize("seed", sample(range(3)))
-def test_a_kill_after_any_operation_is_never_taken_for_damage(running: Running, name: str, seed: int) -> None:
+def test_a_kill_after_any_operation_is_never_taken_for_damage(running: RunningDatabases, name: str, seed: int) -> None:
     random, engine, model = Random(seed), named(running.databases, name), set[bytes]()
     for step in range(40):
         key, kind = bytes([random.choice(b"abcd")]), random.randrange(6)

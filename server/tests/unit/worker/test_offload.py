@@ -13,15 +13,15 @@ import pytest
 from server.tests.unit.inprocess import refused
 from themis_server.errors import ErrorCode
 from themis_server.worker import offload as offloading
-from themis_server.worker.offload import MEMORY_BYTES_MAX, PROCESSES_MAX, LimitExceeded, offload
+from themis_server.worker.offload import MEMORY_BYTES_MAX, PROCESSES_MAX, OffloadLimitError, offload
 
 
 async def test_limits_and_kills_end_only_their_call(monkeypatch: pytest.MonkeyPatch) -> None:
-    with pytest.raises(LimitExceeded, match="1,024 MiB"):
+    with pytest.raises(OffloadLimitError, match="1,024 MiB"):
         await offload("a", partial(bytes, 2 * MEMORY_BYTES_MAX))
     await refused(offload("a", partial(signal.raise_signal, signal.SIGKILL)), ErrorCode.NOT_READY)
     monkeypatch.setattr(offloading, "CPU_S_MAX", 0.1)
-    with pytest.raises(LimitExceeded, match=r"0\.1 s"):
+    with pytest.raises(OffloadLimitError, match=r"0\.1 s"):
         await offload("a", partial(re.match, "(a+)+b", "a" * 100))
     assert await offload("a", os.getppid) == os.getpid()
 

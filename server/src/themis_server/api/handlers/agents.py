@@ -29,7 +29,7 @@ from themis_server.timeseries.matching import InvalidMatcher, compile_matchers, 
 from themis_server.timeseries.points import Series
 from themis_server.timeseries.prometheus import ReadQuery, RemoteWrite
 from themis_server.timeseries.protobuf import InvalidMessage
-from themis_server.worker.offload import LimitExceeded, offload
+from themis_server.worker.offload import OffloadLimitError, offload
 
 _NS_PER_MS: Final = 1_000_000
 _INLINE_BYTES_MAX: Final = 64 << 10
@@ -233,7 +233,7 @@ class AgentHandlers:
                 self._context(principal=principal), namespace, collection, tags, read_query.start, read_query.end + 1
             )
             return await select(await asyncio.to_thread(_with_labels, found))
-        except LimitExceeded as error:
+        except OffloadLimitError as error:
             raise _unreadable(f"the matchers take more than {error}; simplify their regular expressions") from None
         except InvalidMatcher as error:
             raise _unreadable(str(error)) from None

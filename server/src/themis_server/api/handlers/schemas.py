@@ -32,7 +32,7 @@ from themis_server.schema.generated import NOW, UUID
 from themis_server.schema.subschemas import InvalidSchema
 from themis_server.schema.validator import is_usable_by_0_3
 from themis_server.shard.schema_validation import FIRST_MAX
-from themis_server.worker.offload import LimitExceeded
+from themis_server.worker.offload import OffloadLimitError
 
 _encode: Final = msgspec.json.Encoder().encode
 _change: Final = msgspec.json.Decoder(models.CollectionSchemaChange)
@@ -155,7 +155,7 @@ class SchemaHandlers:
             return await schema_calls.call(namespace, Schema(record, 0), probes or b"{}", partial(_compile, keys))
         except InvalidSchema as error:
             raise _invalid(str(error), error.pointer) from None
-        except LimitExceeded as error:
+        except OffloadLimitError as error:
             raise _invalid(f"compiling takes more than {error}; simplify the schema or its checks", "/schema") from None
 
 

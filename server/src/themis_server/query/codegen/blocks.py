@@ -51,9 +51,9 @@ from themis_server.query.planner.steps import (
     Result,
     Scan,
     Sort,
+    SourceTracking,
     Step,
     Subplan,
-    TrackSource,
     Unnest,
     Variable,
     Window,
@@ -127,7 +127,7 @@ class BlockWriter:
             emit_documents(self, step)
             self._at = at
             self._step(step)
-            if profiler is not None and not isinstance(step, Result | TrackSource) and not self._stops_early(step):
+            if profiler is not None and not isinstance(step, Result | SourceTracking) and not self._stops_early(step):
                 self._split_function()
         if not isinstance(self.steps[-1], Result):
             write.function.line("if False: yield")
@@ -175,7 +175,7 @@ class BlockWriter:
                 emit_window(self, step)
             case Modify():
                 emit_modify(self, step)
-            case TrackSource():
+            case SourceTracking():
                 emit_track_source(self, step)
             case Result():
                 self._result(step)

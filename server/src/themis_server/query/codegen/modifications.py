@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 from themis_server.query.codegen.bindings import LocalBinding
 from themis_server.query.codegen.function import FunctionBuilder
 from themis_server.query.codegen.projection import projections_of, variable_uses
-from themis_server.query.planner.steps import Block, Modify, Subplan, TrackSource
+from themis_server.query.planner.steps import Block, Modify, SourceTracking, Subplan
 from themis_server.query.planner.write_analysis import has_distinct_targets
 from themis_server.query.tree import Node
 
@@ -22,7 +22,7 @@ def emit_modify(block: BlockWriter, step: Modify) -> None:
     """Generate a `Modify` step."""
     write = block.write
     collection, options = write.constant(step.collection), write.constant(step.options)
-    returns_rows = not all([isinstance(later, TrackSource) for later in block.later_steps()])
+    returns_rows = not all([isinstance(later, SourceTracking) for later in block.later_steps()])
     writer = f"Writer(run, {collection}, {options}, returns_rows={returns_rows})"
     if step.kind == "upsert":
         paths = write.constant([example.path for example in step.examples])
@@ -43,8 +43,8 @@ def emit_modify(block: BlockWriter, step: Modify) -> None:
     block.loop_over([old, new, *([] if step.source is None else ["_"]), *carried], call)
 
 
-def emit_track_source(block: BlockWriter, step: TrackSource) -> None:
-    """Generate a `TrackSource` step."""
+def emit_track_source(block: BlockWriter, step: SourceTracking) -> None:
+    """Generate a `SourceTracking` step."""
     method = f"run.store.sources.{step.action}"
     arguments = _values(block, *step.arguments) if step.arguments else []
     if step.action == "leave":

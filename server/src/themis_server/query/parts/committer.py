@@ -14,7 +14,7 @@ from themis_server.query.constraints import Document, Fields
 from themis_server.query.parts.schedule import Schedule, Unit
 from themis_server.query.parts.sources import SourceRows
 from themis_server.query.parts.staging import UUID_BYTES, StagingArea, decode_document
-from themis_server.query.planner.source_rows import Indivisible
+from themis_server.query.planner.source_rows import IndivisibleError
 from themis_server.query.store import CommitStatus, Operation, Refusal
 from themis_server.storage import values
 
@@ -150,7 +150,9 @@ class Committer:
     def _commit_halves(self, units: list[Unit]) -> None:
         if len(units) == 1:
             document = self._staged.describe(units[0].writes[0])
-            raise Indivisible(f"the writes that go with {document} are too large with their cascades and unique values")
+            raise IndivisibleError(
+                f"the writes that go with {document} are too large with their cascades and unique values"
+            )
         self._commit(units[: len(units) // 2])
         self._commit(units[len(units) // 2 :])
 

@@ -22,7 +22,7 @@ from themis_server.query.errors import Number
 from themis_server.query.parts.compact import ABSENT, Adjacency, KeyTable
 from themis_server.query.parts.sources import SourceRows
 from themis_server.query.parts.staging import StagingArea, decode_document
-from themis_server.query.planner.source_rows import Indivisible
+from themis_server.query.planner.source_rows import IndivisibleError
 from themis_server.query.store import Refusal
 from themis_server.storage import values
 
@@ -63,7 +63,7 @@ class Dependencies:
         self.blocked: set[int] = set()
         """Writes that need another evaluation, such as a removal whose child has changed since it was read."""
         self.cascaded_writes, self.cascaded_bytes = array("i", [0]) * len(staged), array("i", [0]) * len(staged)
-        self.oversized: Indivisible | None = None
+        self.oversized: IndivisibleError | None = None
         self._violations: dict[int, Violation] = {}
         self._restricted_by: dict[int, Child] = {}
         self._decisive: dict[int, int] = {}
@@ -147,7 +147,7 @@ class Dependencies:
                 self._order(removal, other)
 
     def _oversize(self, removal: int, extent: str) -> None:
-        self.oversized = Indivisible(f"the removal of {self._staged.describe(removal)} cascades {extent}")
+        self.oversized = IndivisibleError(f"the removal of {self._staged.describe(removal)} cascades {extent}")
 
     def _next_level(self, level: dict[bytes, int], restricting: list[tuple[int, Child]]) -> dict[bytes, int]:
         """Given removed documents, each with the write that causes that, return those that go with them."""

@@ -34,7 +34,7 @@ from themis_server.query.parts.staging import (
     StagingContext,
     decode_document,
 )
-from themis_server.query.planner.source_rows import Indivisible, TrackedPlan, track_source_rows
+from themis_server.query.planner.source_rows import IndivisibleError, TrackedPlan, track_source_rows
 from themis_server.query.planner.steps import Block, Modify
 from themis_server.query.planner.write_analysis import fans_out, may_set, modifications, only_adds, written_once
 from themis_server.query.run import Run
@@ -148,7 +148,7 @@ class PartsExecutor:
             self._run.spill.spill_at = _SPILL_AT
         try:
             return self._execute_coarsest(before_commit)
-        except Indivisible as problem:
+        except IndivisibleError as problem:
             raise too_large_for_parts(str(problem), self._context.limits) from None
         except NotAtomic:
             if self.written:
@@ -171,14 +171,14 @@ class PartsExecutor:
                 if plan != tried:
                     tried = plan
                     return self._execute(plan, before_commit)
-            except Indivisible as error:
+            except IndivisibleError as error:
                 if self.written:
                     raise
                 problem = str(error)
             if not self._has_dependencies():
                 return None
         if not is_lossless:
-            raise Indivisible(problem)
+            raise IndivisibleError(problem)
         return self._execute(None, before_commit)
 
     def find_offenders(self) -> bool:

@@ -16,7 +16,7 @@ from themis_server.query.parts.compact import ABSENT, Adjacency
 from themis_server.query.parts.dependencies import Dependencies
 from themis_server.query.parts.sources import SourceRows
 from themis_server.query.parts.staging import StagingArea
-from themis_server.query.planner.source_rows import Indivisible
+from themis_server.query.planner.source_rows import IndivisibleError
 
 _FINISHED: Final = (1 << 31) - 1
 
@@ -34,7 +34,7 @@ class Schedule:
     """The units of one evaluation."""
 
     def __init__(self, staged: StagingArea, dependencies: Dependencies, sources: SourceRows | None) -> None:
-        """Without `sources` each document is a source row. Raises `Indivisible` if a unit is too large."""
+        """Without `sources` each document is a source row. Raises `IndivisibleError` if a unit is too large."""
         if dependencies.oversized is not None:
             raise dependencies.oversized
         self._staged = staged
@@ -46,7 +46,7 @@ class Schedule:
         """The removals of documents in which an earlier part may set fields to null."""
         try:
             self._arrange([(parent, child) for parent, child, _ in dependencies.cleared])
-        except Indivisible:
+        except IndivisibleError:
             if not dependencies.cleared:
                 raise
             for parent, child, fields in dependencies.cleared:  # such as a doubly linked list
@@ -78,7 +78,7 @@ class Schedule:
         if unit.documents <= limits.writes_max and unit.size <= limits.bytes_max:
             return
         rows = "one source row" if len(unit.sources) == 1 else f"{len(unit.sources):,} interdependent source rows"
-        raise Indivisible(
+        raise IndivisibleError(
             f"the writes of {rows}, among them {self._staged.describe(unit.writes[0])}, come to {unit.documents:,} "
             f"documents and {unit.size:,} bytes with their cascades"
         )

@@ -15,8 +15,8 @@ from themis_server.query.planner.steps import (
     Modify,
     Parameter,
     Scan,
+    SourceTracking,
     Step,
-    TrackSource,
     Traversal,
     Unnest,
     Variable,
@@ -32,7 +32,7 @@ _INFALLIBLE_OPERATORS: Final = _COMPARISONS | {"&&", "||", "LIKE", "NOT LIKE"}
 def defined_variables(step: Step) -> frozenset[int]:
     """Return the variables that a step defines."""
     match step:
-        case Scan(variable) | Unnest(variable) | Compute(variable) | TrackSource(variable):
+        case Scan(variable) | Unnest(variable) | Compute(variable) | SourceTracking(variable):
             return frozenset({variable.id})
         case GraphSearch(variables=variables):
             pruned = step.pruned if isinstance(step, Traversal) else None

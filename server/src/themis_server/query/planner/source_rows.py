@@ -30,9 +30,9 @@ from themis_server.query.planner.steps import (
     Parameter,
     Result,
     Scan,
+    SourceTracking,
     Step,
     Subplan,
-    TrackSource,
     Unnest,
     Variable,
     Window,
@@ -43,7 +43,7 @@ from themis_server.query.tree import Array, Attribute, Expansion, Literal, Match
 from themis_server.query.walk import children, map_children, nodes
 
 
-class Indivisible(Exception):
+class IndivisibleError(Exception):
     """Writes that belong together do not fit a transaction. The message is a clause that says which."""
 
 
@@ -68,7 +68,7 @@ class TrackedPlan(NamedTuple):
 
 
 def track_source_rows(block: Block, *, is_fine: bool) -> TrackedPlan:
-    """Rewrite an optimized plan; raises `Indivisible`.
+    """Rewrite an optimized plan; raises `IndivisibleError`.
 
     With `is_fine` a source row is a row of all loops before the first write, and a group is not tied to its members.
     """
@@ -80,7 +80,7 @@ def track_source_rows(block: Block, *, is_fine: bool) -> TrackedPlan:
             other in tracker.outside_loops and earlier.kind != "remove"
         )  # such as a counter that gives out numbers
         if tracker.families[name] != tracker.families[other] and not is_kept:
-            raise Indivisible(f"its writes to {name} need what it overwrites in {other}, and not row by row")
+            raise IndivisibleError(f"its writes to {name} need what it overwrites in {other}, and not row by row")
     return TrackedPlan(tracked, tracker.segments, frozenset(tracker.rewound), tracker.can_resume)
 
 
@@ -144,8 +144,8 @@ class _Tracker:
     def _variable(self) -> Variable:
         return Variable(id=next(self._numbers), name="source")
 
-    def _track(self, action: str, number: int, *arguments: Node) -> TrackSource:
-        return TrackSource(variable=self._variable(), action=action, number=number, arguments=arguments)
+    def _track(self, action: str, number: int, *arguments: Node) -> SourceTracking:
+        return SourceTracking(variable=self._variable(), action=action, number=number, arguments=arguments)
 
     def _reads(self, step: Step) -> set[str]:
         """Return the collections that a step may read before their operations."""
@@ -217,7 +217,7 @@ class _Tracker:
 
     def _collect(self, step: Collect, rows: _Rows, out: list[Step], *, writes_later: bool) -> _Rows:
         if _writes(step):
-            raise Indivisible("it writes within a COLLECT")
+            raise IndivisibleError("it writes within a COLLECT")
         self.rewound |= self._reads(step) | self._read_per_row
         groups = _Rows()
         if step.groups:
@@ -232,7 +232,7 @@ class _Tracker:
 
     def _write(self, step: Step, rows: _Rows, out: list[Step], *, is_last: bool) -> None:
         if isinstance(step, Loop) and not rows.identity:
-            raise Indivisible("it writes within an array expansion")
+            raise IndivisibleError("it writes within an array expansion")
         source = rows.source = rows.source or self._enter(rows, out)
         self._read_per_row |= self._reads(step)
         if isinstance(step, Modify):  # unlike a subquery, it begins after the reads of all rows

@@ -350,7 +350,7 @@ class Modify(Step, frozen=True):
     """The source row of each row, if the plan tracks them."""
 
 
-class TrackSource(Step, frozen=True):
+class SourceTracking(Step, frozen=True):
     """Calls a method of `parts.sources.SourceRows` for the loop or segment with a `number` (see `source_rows`)."""
 
     variable: Variable

@@ -21,8 +21,8 @@ from themis_server.query.planner.steps import (
     Modify,
     Scan,
     Sort,
+    SourceTracking,
     Step,
-    TrackSource,
     Unnest,
     Variable,
 )
@@ -90,7 +90,7 @@ def with_volatile_scans(block: Block) -> Block:
 def has_distinct_targets(steps: Sequence[Step], change: Modify) -> bool:
     """Whether each input row of a write names another document, because it comes from a single scan."""
     before = takewhile(lambda step: step is not change, steps)
-    match [step for step in before if not isinstance(step, Filter | Compute | Sort | Limit | TrackSource)]:
+    match [step for step in before if not isinstance(step, Filter | Compute | Sort | Limit | SourceTracking)]:
         case [Scan(variable)]:
             return _identifies(change.key or change.document, variable)
     return False

@@ -40,7 +40,7 @@ _STEP_BYTES: Final = 2048
 _YIELD_BYTES: Final = 256 << 10
 
 
-class _Committed(NamedTuple):
+class _CommittedEntity(NamedTuple):
     handle: CollectionHandle
     uuid: bytes
     stored: bytes | None
@@ -60,7 +60,7 @@ class SequentialWriter:
         self._shards = shards
         self._transaction = transaction
         self._child_handle = child_handle
-        self._committed: dict[bytes, _Committed] = {}
+        self._committed: dict[bytes, _CommittedEntity] = {}
         """The entities of the steps, and the children that have been loaded."""
         self._loaded: set[bytes] = set()
         """The parents that are locked, and whose children are loaded."""
@@ -78,7 +78,7 @@ class SequentialWriter:
         await transaction.write([items[at] for at in others], others)
         found = await transaction.read([item.entity_key for item in steps.values()])
         for item, stored in zip(steps.values(), found, strict=True):
-            self._committed[item.entity_key] = _Committed(item.handle, item.write.uuid, stored)
+            self._committed[item.entity_key] = _CommittedEntity(item.handle, item.write.uuid, stored)
         try:
             await self._write_steps(steps)
         except ThemisServerError as error:
@@ -138,7 +138,7 @@ class SequentialWriter:
 
     async def _children(
         self, parents: Mapping[bytes, RowChange], actions: Container[OnDelete], skipped: Container[bytes]
-    ) -> AsyncIterator[tuple[ForeignKey, _Committed, RowChange]]:
+    ) -> AsyncIterator[tuple[ForeignKey, _CommittedEntity, RowChange]]:
         """Yield the committed children of locked parents, each with its parent."""
         by_key: dict[ForeignKey, dict[bytes, RowChange]] = {}
         for entity_key, parent in parents.items():
@@ -149,7 +149,7 @@ class SequentialWriter:
             async for found in candidates(self._shards, key, subset, ()):
                 handle, wanted = self._child_handle(key), [one for one in found if one not in skipped]
                 for entity_key, stored in zip(wanted, await self._transaction.read(wanted), strict=True):
-                    state = EntityState(*(child := _Committed(handle, entity_key[4:], stored)))
+                    state = EntityState(*(child := _CommittedEntity(handle, entity_key[4:], stored)))
                     reference = key.valid_reference(state.document)
                     if reference is not None and reference.parent in subset:
                         yield key, child, subset[reference.parent]
@@ -190,7 +190,7 @@ class _Replay:
         self._restricting: dict[tuple[ForeignKey, bytes], RowChange] = {}
         """The deleted parent, by child."""
 
-    async def run(self, committed: Mapping[bytes, _Committed], steps: Mapping[int, Item]) -> None:
+    async def run(self, committed: Mapping[bytes, _CommittedEntity], steps: Mapping[int, Item]) -> None:
         for entity_key, one in committed.items():
             self.states[entity_key] = EntityState(*one)
             await self._index(entity_key, is_replaced=True)
