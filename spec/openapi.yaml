@@ -6096,6 +6096,14 @@ components:
           items: {type: string, description: The name of a top-level attribute., minLength: 1, maxLength: 1024}
         dimensions: {type: integer, format: int32, minimum: 1, maximum: 16384, description: 'For type `vector`, and required there: the number of elements of each vector.'}
         analyzer: {type: string, minLength: 1, maxLength: 64, description: 'For type `fulltext`: the analyzer that searches use for the fields. Default: `text_en`.'}
+        scope: {description: Where its entries are. By default local., $ref: '#/components/schemas/IndexScope'}
+    IndexScope:
+      type: string
+      description: |
+        `local`: each shard indexes its own documents, so a lookup reads every shard. `global`: a copy of each document, or of
+        its indexed and `stored` attributes, is also placed by the value of the first field. A lookup by that value reads one
+        shard, and writes cost more. Only for type `persistent`, without `[*]`, and not in time series collections.
+      enum: [local, global]
     IndexType:
       type: string
       description: |
@@ -6131,6 +6139,7 @@ components:
           items: {$ref: '#/components/schemas/Duplicate'}
         dimensions: {type: integer, format: int32, minimum: 1, maximum: 16384, description: 'For type vector, the number of elements of each vector.'}
         analyzer: {type: string, description: 'For type fulltext, the analyzer of its fields.'}
+        scope: {description: Where its entries are. Missing before release 0.5., $ref: '#/components/schemas/IndexScope'}
     Duplicate:
       type: object
       description: A value that several documents have.
@@ -6207,6 +6216,18 @@ components:
           type: array
           description: Some documents that lack a claim.
           items: {$ref: '#/components/schemas/UrnText'}
+    IndexCopies:
+      type: object
+      description: How the copies in a global index compare with the documents.
+      required: [documents, lacking, surplus, urns]
+      properties:
+        documents: {description: How many documents need a copy., $ref: '#/components/schemas/Count'}
+        lacking: {description: 'How many of them have none, or an outdated one.', $ref: '#/components/schemas/Count'}
+        surplus: {description: How many copies match no document., $ref: '#/components/schemas/Count'}
+        urns:
+          type: array
+          description: Some documents that lack their copy.
+          items: {$ref: '#/components/schemas/UrnText'}
     IndexVerified:
       type: object
       description: The result of verifying an index against the documents.
@@ -6222,6 +6243,7 @@ components:
           description: Nodes that did not respond.
           items: {$ref: '#/components/schemas/NodeId'}
         claims: {description: 'For a unique index that is built, its claims in all shards.', $ref: '#/components/schemas/IndexClaims'}
+        copies: {description: 'For a global index that is built, its copies in all shards.', $ref: '#/components/schemas/IndexCopies'}
     CollectionSchemaChange:
       type: object
       description: A collection's schema and constraints.

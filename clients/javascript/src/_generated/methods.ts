@@ -45,6 +45,7 @@ import {
   ImportDuplicates,
   ImportFormat,
   type Index,
+  IndexScope,
   IndexType,
   type IndexVerified,
   type JoinToken,
@@ -180,6 +181,7 @@ export type {
   ImportQuestion,
   Index,
   IndexClaims,
+  IndexCopies,
   IndexOnNode,
   IndexVerified,
   ItemError,
@@ -346,6 +348,9 @@ export interface CreateIndexOptions extends WriteOptions, NamespaceOption {
    * Default: `text_en`.
    */
   readonly analyzer?: string;
+
+  /** Where its entries are. By default local. */
+  readonly scope?: IndexScope;
 
   /**
    * Whether to return only when the index is ready, and fail if its build
@@ -1315,6 +1320,7 @@ export abstract class OperationMethods {
         stored: options.stored,
         dimensions: options.dimensions,
         analyzer: options.analyzer,
+        scope: ifGiven(checkChoice, options.scope, "scope", Object.values(IndexScope)),
       },
     }));
   }

@@ -86,6 +86,29 @@ export const TransactionOp = {
 export type TransactionOp = (typeof TransactionOp)[keyof typeof TransactionOp];
 
 /**
+ * `local`: each shard indexes its own documents, so a lookup reads every shard.
+ * `global`: a copy of each document, or of its indexed and `stored` attributes,
+ * is also placed by the value of the first field. A lookup by that value reads
+ * one shard, and writes cost more. Only for type `persistent`, without `[*]`,
+ * and not in time series collections.
+ */
+export const IndexScope = {
+  /** `local`. */
+  LOCAL: "local",
+  /** `global`. */
+  GLOBAL: "global",
+} as const;
+
+/**
+ * `local`: each shard indexes its own documents, so a lookup reads every shard.
+ * `global`: a copy of each document, or of its indexed and `stored` attributes,
+ * is also placed by the value of the first field. A lookup by that value reads
+ * one shard, and writes cost more. Only for type `persistent`, without `[*]`,
+ * and not in time series collections.
+ */
+export type IndexScope = (typeof IndexScope)[keyof typeof IndexScope];
+
+/**
  * The index type. `persistent` serves equality and range lookups. `ttl` does
  * too, and deletes expired documents. `geo` is a geospatial index on one field
  * with GeoJSON or [longitude, latitude], or on two fields, latitude and
@@ -936,6 +959,9 @@ export interface IndexCreate {
    * Default: `text_en`.
    */
   readonly analyzer?: string;
+
+  /** Where its entries are. By default local. */
+  readonly scope?: IndexScope;
 }
 
 /** A value that several documents have. */
@@ -1000,6 +1026,9 @@ export interface Index {
 
   /** For type fulltext, the analyzer of its fields. */
   readonly analyzer?: string;
+
+  /** Where its entries are. Missing before release 0.5. */
+  readonly scope?: string;
 }
 
 /** The indexes of a collection. */
@@ -1080,6 +1109,21 @@ export interface IndexClaims {
   readonly urns: readonly string[];
 }
 
+/** How the copies in a global index compare with the documents. */
+export interface IndexCopies {
+  /** How many documents need a copy. */
+  readonly documents: number;
+
+  /** How many of them have none, or an outdated one. */
+  readonly lacking: number;
+
+  /** How many copies match no document. */
+  readonly surplus: number;
+
+  /** Some documents that lack their copy. */
+  readonly urns: readonly string[];
+}
+
 /** The result of verifying an index against the documents. */
 export interface IndexVerified {
   /** Whether the index is correct on all responding nodes. */
@@ -1093,6 +1137,9 @@ export interface IndexVerified {
 
   /** For a unique index that is built, its claims in all shards. */
   readonly claims?: IndexClaims;
+
+  /** For a global index that is built, its copies in all shards. */
+  readonly copies?: IndexCopies;
 }
 
 /**

@@ -72,6 +72,7 @@ import type {
   ImportQuestion,
   Index,
   IndexClaims,
+  IndexCopies,
   IndexList,
   IndexOnNode,
   IndexVerified,
@@ -274,6 +275,7 @@ export const isIndex: Shape<Index> = record<Index>({
   duplicates: optional(list(isDuplicate)),
   dimensions: optional(integer),
   analyzer: optional(text),
+  scope: optional(text),
 });
 
 export const isIndexList: Shape<IndexList> = record<IndexList>({
@@ -297,11 +299,19 @@ export const isIndexClaims: Shape<IndexClaims> = record<IndexClaims>({
   urns: list(text),
 });
 
+export const isIndexCopies: Shape<IndexCopies> = record<IndexCopies>({
+  documents: integer,
+  lacking: integer,
+  surplus: integer,
+  urns: list(text),
+});
+
 export const isIndexVerified: Shape<IndexVerified> = record<IndexVerified>({
   sound: flag,
   nodes: list(isIndexOnNode),
   missing: list(text),
   claims: optional(isIndexClaims),
+  copies: optional(isIndexCopies),
 });
 
 export const isSampledField: Shape<SampledField> = record<SampledField>({

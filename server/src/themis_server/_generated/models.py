@@ -113,9 +113,11 @@ __all__ = [
     "ImportToStart",
     "Index",
     "IndexClaims",
+    "IndexCopies",
     "IndexCreate",
     "IndexList",
     "IndexOnNode",
+    "IndexScope",
     "IndexType",
     "IndexVerified",
     "InfluxdbHealth",
@@ -277,6 +279,13 @@ writes of steps that are too many to send, and fails with transaction_too_large 
 
 TransactionOp: TypeAlias = Literal["check", "put", "patch", "delete"]
 """The kind of an operation. `check` writes nothing and needs `if_match`; `put` and `patch` need `doc`."""
+
+IndexScope: TypeAlias = Literal["local", "global"]
+"""`local`: each shard indexes its own documents, so a lookup reads every shard. `global`: a copy of each
+document, or of its indexed and `stored` attributes, is also placed by the value of the first field. A lookup
+by that value reads one shard, and writes cost more. Only for type `persistent`, without `[*]`, and not in
+time series collections.
+"""
 
 IndexType: TypeAlias = Literal["persistent", "ttl", "geo", "vector", "fulltext"]
 """The index type. `persistent` serves equality and range lookups. `ttl` does too, and deletes expired documents.
@@ -784,6 +793,9 @@ class IndexCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
     analyzer: Annotated[str, msgspec.Meta(min_length=1, max_length=64)] | msgspec.UnsetType = msgspec.UNSET
     """For type `fulltext`: the analyzer that searches use for the fields. Default: `text_en`."""
 
+    scope: IndexScope | msgspec.UnsetType = msgspec.UNSET
+    """Where its entries are. By default local."""
+
 
 class Duplicate(msgspec.Struct, kw_only=True, frozen=True):
     """A value that several documents have."""
@@ -842,6 +854,9 @@ class Index(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     analyzer: str | None = None
     """For type fulltext, the analyzer of its fields."""
+
+    scope: IndexScope | None = None
+    """Where its entries are. Missing before release 0.5."""
 
 
 class IndexList(msgspec.Struct, kw_only=True, frozen=True):
@@ -920,6 +935,22 @@ class IndexClaims(msgspec.Struct, kw_only=True, frozen=True):
     """Some documents that lack a claim."""
 
 
+class IndexCopies(msgspec.Struct, kw_only=True, frozen=True):
+    """How the copies in a global index compare with the documents."""
+
+    documents: int
+    """How many documents need a copy."""
+
+    lacking: int
+    """How many of them have none, or an outdated one."""
+
+    surplus: int
+    """How many copies match no document."""
+
+    urns: list[str]
+    """Some documents that lack their copy."""
+
+
 class IndexVerified(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """The result of verifying an index against the documents."""
 
@@ -934,6 +965,9 @@ class IndexVerified(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tru
 
     claims: IndexClaims | None = None
     """For a unique index that is built, its claims in all shards."""
+
+    copies: IndexCopies | None = None
+    """For a global index that is built, its copies in all shards."""
 
 
 class ForeignKeyDefinition(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):

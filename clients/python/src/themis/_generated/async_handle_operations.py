@@ -16,6 +16,7 @@ from themis._generated.models import (
     ImportDuplicates,
     ImportFormat,
     Index,
+    IndexScope,
     IndexType,
     IndexVerified,
     Model,
@@ -166,6 +167,7 @@ class AsyncHandleOperations(AsyncHandleMethods):
         stored: list[str] | Array | None = None,
         dimensions: int | None = None,
         analyzer: str | None = None,
+        scope: IndexScope | None = None,
         wait: bool | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
@@ -197,6 +199,7 @@ class AsyncHandleOperations(AsyncHandleMethods):
                 documents.
             dimensions: For type `vector`, and required there: the number of elements of each vector.
             analyzer: For type `fulltext`: the analyzer that searches use for the fields. Default: `text_en`.
+            scope: Where its entries are. By default local.
             wait: Whether to return only when the index is ready, and fail if its build fails; by default only for a
                 unique index. If the call's timeout passes first, the build goes on.
 
@@ -216,6 +219,7 @@ class AsyncHandleOperations(AsyncHandleMethods):
             stored=stored,
             dimensions=dimensions,
             analyzer=analyzer,
+            scope=scope,
             wait=wait,
             collection=self.name,
             namespace=self.namespace,

@@ -63,6 +63,7 @@ from themis._generated.models import (
     Index,
     IndexCreate,
     IndexList,
+    IndexScope,
     IndexType,
     IndexVerified,
     JoinToken,
@@ -473,6 +474,7 @@ class OperationMethods(Methods):
         stored: list[str] | Array | None = None,
         dimensions: int | None = None,
         analyzer: str | None = None,
+        scope: IndexScope | None = None,
         wait: bool | None = None,
         namespace: str | None = None,
         idempotency_key: IdempotencyKey = None,
@@ -506,6 +508,7 @@ class OperationMethods(Methods):
                 documents.
             dimensions: For type `vector`, and required there: the number of elements of each vector.
             analyzer: For type `fulltext`: the analyzer that searches use for the fields. Default: `text_en`.
+            scope: Where its entries are. By default local.
             wait: Whether to return only when the index is ready, and fail if its build fails; by default only for a
                 unique index. If the call's timeout passes first, the build goes on.
 
@@ -539,6 +542,7 @@ class OperationMethods(Methods):
                         stored=None if stored is None else as_builtin(stored),
                         dimensions=dimensions,
                         analyzer=analyzer,
+                        scope=None if scope is None else check_choice(scope, "scope", ("local", "global")),
                     ),
                     key=idempotency_key,
                 ),

@@ -115,6 +115,7 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
     ask.member("stored", more.stored(), null);
     ask.member("dimensions", more.dimensions(), null);
     ask.member("analyzer", more.analyzer(), null);
+    ask.member("scope", more.scope(), null);
     return run(() -> Provisioning.untilReady(core(), ask, name(), more.waitUntilReady()));
   }
 

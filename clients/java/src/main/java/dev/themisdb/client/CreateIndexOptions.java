@@ -2,6 +2,7 @@
 
 package dev.themisdb.client;
 
+import dev.themisdb.client.generated.IndexScope;
 import dev.themisdb.client.generated.IndexType;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +27,7 @@ public final class CreateIndexOptions {
   private final @Nullable List<String> stored;
   private final @Nullable Integer dimensions;
   private final @Nullable String analyzer;
+  private final @Nullable IndexScope scope;
   private final @Nullable Boolean waitUntilReady;
 
   private CreateIndexOptions(Builder builder) {
@@ -37,6 +39,7 @@ public final class CreateIndexOptions {
     stored = builder.stored;
     dimensions = builder.dimensions;
     analyzer = builder.analyzer;
+    scope = builder.scope;
     waitUntilReady = builder.waitUntilReady;
   }
 
@@ -127,6 +130,15 @@ public final class CreateIndexOptions {
   }
 
   /**
+   * Where its entries are. By default local.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable IndexScope scope() {
+    return scope;
+  }
+
+  /**
    * Whether to return only when the index is ready, and fail if its build fails; by default only
    * for a unique index. If the call's timeout passes first, the build goes on.
    *
@@ -147,6 +159,7 @@ public final class CreateIndexOptions {
     private @Nullable List<String> stored;
     private @Nullable Integer dimensions;
     private @Nullable String analyzer;
+    private @Nullable IndexScope scope;
     private @Nullable Boolean waitUntilReady;
 
     private Builder() {}
@@ -241,6 +254,17 @@ public final class CreateIndexOptions {
      */
     public Builder analyzer(String analyzer) {
       this.analyzer = analyzer;
+      return this;
+    }
+
+    /**
+     * Where its entries are. By default local.
+     *
+     * @param scope what to take
+     * @return this
+     */
+    public Builder scope(IndexScope scope) {
+      this.scope = scope;
       return this;
     }
 

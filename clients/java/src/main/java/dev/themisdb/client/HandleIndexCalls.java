@@ -113,6 +113,7 @@ abstract class HandleIndexCalls extends HandleBatchCalls {
     ask.member("stored", more.stored(), null);
     ask.member("dimensions", more.dimensions(), null);
     ask.member("analyzer", more.analyzer(), null);
+    ask.member("scope", more.scope(), null);
     return run(() -> Provisioning.untilReady(core(), ask, name(), more.waitUntilReady()));
   }
 

@@ -122,6 +122,7 @@ abstract class IndexCalls extends AdminCalls {
     ask.member("stored", more.stored(), null);
     ask.member("dimensions", more.dimensions(), null);
     ask.member("analyzer", more.analyzer(), null);
+    ask.member("scope", more.scope(), null);
     return run(() -> Provisioning.untilReady(core(), ask, collection, more.waitUntilReady()));
   }
 

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  *     vector; null if absent
  * @param analyzer for type {@code fulltext}: the analyzer that searches use for the fields.
  *     Default: {@code text_en}; null if absent
+ * @param scope where its entries are. By default local; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record IndexCreate(
@@ -38,7 +39,8 @@ public record IndexCreate(
     @JsonProperty("expire_after_s") @Nullable Long expireAfterS,
     @Nullable List<String> stored,
     @Nullable Integer dimensions,
-    @Nullable String analyzer) {
+    @Nullable String analyzer,
+    @Nullable IndexScope scope) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -59,6 +61,7 @@ public record IndexCreate(
    *     vector; null if absent
    * @param analyzer for type {@code fulltext}: the analyzer that searches use for the fields.
    *     Default: {@code text_en}; null if absent
+   * @param scope where its entries are. By default local; null if absent
    */
   public IndexCreate {
     fields = List.copyOf(fields);
@@ -90,6 +93,40 @@ public record IndexCreate(
       @Nullable Boolean unique,
       @Nullable Long expireAfterS,
       @Nullable List<String> stored) {
-    this(fields, name, type, sparse, unique, expireAfterS, stored, null, null);
+    this(fields, name, type, sparse, unique, expireAfterS, stored, null, null, null);
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param fields the indexed attributes, in order
+   * @param name its name. By default it is derived from the fields; null if absent
+   * @param type its type. By default persistent; null if absent
+   * @param sparse whether to omit documents with a null or missing field. Default: false; null if
+   *     absent
+   * @param unique whether no two documents may have the same values in the fields. Null and a
+   *     missing field are one value, unless the index is sparse. Only for type {@code persistent},
+   *     and not in time series collections. Default: false; null if absent
+   * @param expireAfterS for type {@code ttl}: how many seconds after the timestamp in its single
+   *     field a document is deleted. The timestamp is Unix seconds or an ISO 8601 string. Default:
+   *     0; null if absent
+   * @param stored additional attributes stored in the entries, so that queries which the index
+   *     covers read no documents; null if absent
+   * @param dimensions for type {@code vector}, and required there: the number of elements of each
+   *     vector; null if absent
+   * @param analyzer for type {@code fulltext}: the analyzer that searches use for the fields.
+   *     Default: {@code text_en}; null if absent
+   */
+  public IndexCreate(
+      List<String> fields,
+      @Nullable String name,
+      @Nullable IndexType type,
+      @Nullable Boolean sparse,
+      @Nullable Boolean unique,
+      @Nullable Long expireAfterS,
+      @Nullable List<String> stored,
+      @Nullable Integer dimensions,
+      @Nullable String analyzer) {
+    this(fields, name, type, sparse, unique, expireAfterS, stored, dimensions, analyzer, null);
   }
 }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param nodes the result on each node
  * @param missing nodes that did not respond
  * @param claims for a unique index that is built, its claims in all shards; null if absent
+ * @param copies for a global index that is built, its copies in all shards; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -22,7 +23,8 @@ public record IndexVerified(
     @JsonProperty(value = "sound", required = true) boolean sound,
     @JsonProperty(value = "nodes", required = true) List<IndexOnNode> nodes,
     @JsonProperty(value = "missing", required = true) List<String> missing,
-    @Nullable IndexClaims claims) {
+    @Nullable IndexClaims claims,
+    @Nullable IndexCopies copies) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -30,6 +32,7 @@ public record IndexVerified(
    * @param nodes the result on each node
    * @param missing nodes that did not respond
    * @param claims for a unique index that is built, its claims in all shards; null if absent
+   * @param copies for a global index that is built, its copies in all shards; null if absent
    */
   public IndexVerified {
     nodes = List.copyOf(nodes);
@@ -44,6 +47,19 @@ public record IndexVerified(
    * @param missing nodes that did not respond
    */
   public IndexVerified(boolean sound, List<IndexOnNode> nodes, List<String> missing) {
-    this(sound, nodes, missing, null);
+    this(sound, nodes, missing, null, null);
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param sound whether the index is correct on all responding nodes
+   * @param nodes the result on each node
+   * @param missing nodes that did not respond
+   * @param claims for a unique index that is built, its claims in all shards; null if absent
+   */
+  public IndexVerified(
+      boolean sound, List<IndexOnNode> nodes, List<String> missing, @Nullable IndexClaims claims) {
+    this(sound, nodes, missing, claims, null);
   }
 }
