@@ -103,7 +103,7 @@ class BulkLoader:
             await self._fill(partition, handle, deleted, entities, points)
             await self._send(partition, handle, key)
 
-        await self._gateway.router.repeat_after_moves(attempt)
+        await self._gateway.writes.retrier.follow_moves(attempt)
 
     async def _fill(
         self,

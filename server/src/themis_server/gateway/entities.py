@@ -14,6 +14,7 @@ from themis_server.gateway.context import RequestContext
 from themis_server.gateway.features import Feature
 from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.resolve import Action, CollectionHandle, Resolver
+from themis_server.gateway.retry import is_rejection
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.validation import (
@@ -24,7 +25,7 @@ from themis_server.gateway.validation import (
     validate_patch,
     validate_put,
 )
-from themis_server.gateway.write import EntityWrite, WriteOptions, WritePath, is_rejection
+from themis_server.gateway.write import EntityWrite, WriteOptions, WritePath
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.read_guard import ROLES, STRONG, Consistency, ReadRequirement
 from themis_server.statemachine.command import Status, Write, WriteOp
@@ -145,7 +146,7 @@ class Entities:
             return await self._attempt(handle, target, write, key, table_epoch)
 
         action = Action.CREATE_OR_WRITE if op is WriteOp.PUT else Action.WRITE
-        result, _ = await self._writes.retry(await self._resolver.resolve(context, prefix, action), attempt)
+        result, _ = await self._writes.retrier.run(await self._resolver.resolve(context, prefix, action), attempt)
         if isinstance(result, ThemisServerError):
             raise result
         return result

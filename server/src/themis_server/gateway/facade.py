@@ -19,6 +19,7 @@ from themis_server.gateway.quotas.storage import StorageQuotas
 from themis_server.gateway.read_session import ReadSession
 from themis_server.gateway.records import Records
 from themis_server.gateway.resolve import Action, CollectionHandle, CollectionName, Resolver
+from themis_server.gateway.retry import Retrier
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.scan import Scanner
 from themis_server.gateway.schemas import SchemaMonitor
@@ -60,16 +61,17 @@ class Gateway:
         self.resolver = resolver = Resolver(catalog_sync, self.access, clock)
         self.request_quotas = RequestQuotas(catalog_sync.catalog, self.access, clock)
         self.storage_quotas = quotas = StorageQuotas(catalog_sync, shards.routing.topology, clock)
+        retrier = Retrier(resolver, router, clock)
         commands = CommandBuilder(clock, limits)
-        self.transaction_service = service = TransactionService(resolver, router, shards, commands, quotas, clock)
+        self.transaction_service = service = TransactionService(retrier, router, shards, commands, quotas, clock)
         foreign_keys = ForeignKeyConstraint(catalog_sync, shards, limits.document_bytes_max)
         service.constraints.append(foreign_keys)
         self.references = ReferenceValidator(catalog_sync.catalog, router, shards, service, clock)
         self.transactions = Transactions(resolver, service, foreign_keys, shards.routing.me)
         self.transaction_recovery = TransactionRecovery(shards, service.driver, clock)
-        self.writes = WritePath(resolver, router, shards, commands, service, quotas, clock)
+        self.writes = WritePath(retrier, router, shards, commands, service, quotas)
         self.entities = Entities(resolver, router, shards, self.writes)
-        self.constraint_inspector = ConstraintInspector(catalog_sync, router, shards, service)
+        self.constraint_inspector = ConstraintInspector(catalog_sync, retrier, shards, service)
         self.records = Records(router, self.writes)
         writer = BatchWriter(resolver, router, self.writes, service, self.records)
         self.batches = Batches(resolver, router, shards, writer, clock, response_bytes_max=response_bytes_max)

@@ -54,7 +54,7 @@ class Records:
                 raise proposed
             return proposed[0]
 
-        result = await self._router.repeat_after_moves(attempt)
+        result = await self._writes.retrier.follow_moves(attempt)
         (outcome,) = result.outcomes
         if outcome.status == Status.RULES_TOO_OLD:
             raise rules_too_old()

@@ -1,30 +1,23 @@
 """The write path: validate, encode, route, propose, and retry what a shard rejects because this node was stale.
 
-A shard applies nothing of a command that it rejects. There are four such rejections, each with one remedy:
-
-    stale_epoch             the shard does not own a key        wait for a newer token table
-    schema_changed          validated against an old schema     wait for the catalog, validate again
-    collection_not_found    the collection was dropped          resolve its name again
-    lock_timeout            a transaction holds a lock          wait in the shard's lock queue again
-
 Writes to a collection with constraints are handed to `gateway.transactions`.
 """
 
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Sequence
 from functools import partial
-from typing import Final, NamedTuple, Protocol, TypeVar
+from typing import Final, NamedTuple, Protocol
 
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, key_reused
 from themis_server.gateway.commands import CommandBuilder, batch_fingerprint, key_in_collection, outcome_error
 from themis_server.gateway.features import Feature
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.quotas.storage import StorageQuotas, sizes_of
-from themis_server.gateway.resolve import CollectionHandle, Resolver
+from themis_server.gateway.resolve import CollectionHandle
+from themis_server.gateway.retry import Retrier, is_rejection
 from themis_server.gateway.routing.rerouting import has_moved
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards import Shards
@@ -42,16 +35,6 @@ from themis_server.statemachine.command import (
     WriteOp,
 )
 
-T = TypeVar("T")
-
-ATTEMPTS_MAX: Final = 20
-"""A patch of a document with a schema is validated again whenever another write to it comes first."""
-_REJECTIONS: Final = (
-    ErrorCode.STALE_EPOCH,
-    ErrorCode.SCHEMA_CHANGED,
-    ErrorCode.COLLECTION_NOT_FOUND,
-    ErrorCode.LOCK_TIMEOUT,
-)
 _SHARD_LEVEL: Final = (Status.COLLECTION_DROPPED, Status.RULES_TOO_OLD)
 """Statuses that describe the shard and not the document."""
 _ENTRY_BYTES: Final = 64
@@ -60,8 +43,6 @@ _YIELD_EVERY: Final = 100
 _NEVER: Final = ()
 """A precondition that no version meets. A check with it records that a document was invalid."""
 
-Attempt = Callable[[CollectionHandle, int], Awaitable[tuple[T, ThemisServerError | None]]]
-"""Writes once, given the collection and the token table's epoch. Returns its result and why to retry, if at all."""
 Proposed = tuple[MutateResult, str] | ThemisServerError
 """The outcomes of a command and the node that led the shard, or why there are none."""
 
@@ -133,50 +114,19 @@ class WritePath:
 
     def __init__(
         self,
-        resolver: Resolver,
+        retrier: Retrier,
         router: Router,
         shards: Shards,
         commands: CommandBuilder,
         constrained: ConstrainedWrites,
         quotas: StorageQuotas,
-        clock: Clock,
     ) -> None:
-        self._resolver = resolver
+        self.retrier = retrier
         self._router = router
         self._shards = shards
         self.commands = commands
         self.constrained = constrained
         self._quotas = quotas
-        self._now_s = clock.monotonic_s
-
-    async def retry(self, handle: CollectionHandle, attempt: Attempt[T]) -> tuple[T, ThemisServerError | None]:
-        """Repeat an attempt until no shard rejects it, or no remedy is left; return what the last one returned.
-
-        Raises:
-            ThemisServerError: what the attempt raises, or the collection cannot be resolved any more.
-        """
-        attempts = 0
-        while True:
-            table_epoch = self._router.table_epoch
-            result, rejection = await attempt(handle, table_epoch)
-            attempts += 1
-            if rejection is None or attempts == ATTEMPTS_MAX or self._now_s() > handle.context.deadline_s:
-                return result, rejection
-            recovered = await self._recover(handle, rejection, table_epoch)
-            if recovered is None:
-                return result, rejection
-            handle = recovered
-
-    async def _recover(
-        self, handle: CollectionHandle, rejection: ThemisServerError, table_epoch: int
-    ) -> CollectionHandle | None:
-        if rejection.code == ErrorCode.COLLECTION_NOT_FOUND:
-            return await self._resolver.replacement(handle)
-        if rejection.code == ErrorCode.STALE_EPOCH and not await self._router.newer_table(table_epoch):
-            return None
-        if isinstance(revision := rejection.fields.get("revision"), int):
-            await self._resolver.await_revision(revision)
-        return await self._resolver.refresh(handle)
 
     async def with_defaults(self, collection: Collection, put: Write, *, is_update: bool) -> bytes:
         """Return a document as a put would store it; raises as `validate_put`."""
@@ -271,7 +221,7 @@ class WritePath:
             return None, rejection if options.independent or only_moved else None
 
         try:
-            await self.retry(handle, attempt)
+            await self.retrier.run(handle, attempt)
         except ThemisServerError as error:
             results.update(dict.fromkeys(pending, error))
         return [results[position] for position in range(len(mutations))]
@@ -407,11 +357,6 @@ def _deferred(collection: Collection, mutation: EntityWrite) -> Applied:
     return Applied(
         Outcome(Status.CHECKED, 0), Write(WriteOp.CHECK, collection.id, mutation.uuid, b""), collection, False
     )
-
-
-def is_rejection(error: ThemisServerError) -> bool:
-    """Whether a shard applied nothing of a command because of a lock, or a stale topology or catalog here."""
-    return error.code in _REJECTIONS
 
 
 def _rejection(result: Applied | ThemisServerError) -> ThemisServerError | None:

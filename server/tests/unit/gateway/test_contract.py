@@ -23,11 +23,13 @@ from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
 from themis_server.coordinator.query_writer import QueryWriter
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import WriteItem
+from themis_server.gateway.bulk_loader import BulkLoader
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.feed.batch import ChangeFilter
 from themis_server.gateway.local_state import LocalState
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.read_session import BarrierRequired, query_collection
+from themis_server.gateway.records import identity_of
 from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.gateway.sampling import sample_fields_of
 from themis_server.gateway.series.reader import PointReader
@@ -50,6 +52,7 @@ from themis_server.timeseries.json_input import parse_points
 USERS = prefix().text
 KEY = uuid_to_bytes(uuid(1))
 GROUPS = tuple(range(1, SHARDS + 1))
+RECORD = "journal"
 FLIP = 9
 DECLINED = "declined"
 """The result of a local-only path that leaves the read to another path."""
@@ -197,6 +200,20 @@ async def append(node, n):
     )
 
 
+async def bulk_load(node, n):
+    await BulkLoader(node.gateway).load(
+        await node.gateway.resolve(USERS, Action.WRITE), f"chunk {n}", [], [(KEY, "", b'{"n":%d}' % n)], []
+    )
+
+
+async def swap_record(node, n):
+    await node.gateway.records.swap(RECORD, KEY, b"", b"%d" % n)
+
+
+async def read_record(node):
+    return int(await node.gateway.records.swap(RECORD, KEY, None, b""))
+
+
 async def populate(node, n):
     await batch_put(node, n, range(1, n + 1))
     await append(node, n)
@@ -218,6 +235,8 @@ READS = [
     *LOCAL_READS,
 ]
 WRITES = [(put, get), (patch, get), (batch_put, get), (query_write, get), (transaction, get), (append, points)]
+UNNAMED_WRITES = [(bulk_load, get), (swap_record, read_record)]
+"""These resolve no name, so they do not follow a collection that is created again."""
 
 every_read = pytest.mark.parametrize("read", READS)
 every_write = pytest.mark.parametrize(("write", "read"), WRITES)
@@ -246,11 +265,12 @@ async def drop_unnoticed(cluster):
 
 
 async def move_unnoticed(cluster):
-    """Give every key to a shard that had neither entity 1 nor the series, and tell all nodes but node-1."""
+    """Give every key to a shard that had neither entity 1, the series nor the record; tell no node yet."""
     stale, *others = cluster.nodes.values()
     cpu = await stale.gateway.resolve(prefix("cpu", model="timeseries").text, Action.READ)
     ((series, _),) = (await stale.scanner.page(cpu, None, 1)).entities
     owners = {stale.router.shard_of(uuid(1)), stale.router.shard_of(uuid_from_bytes(series))}
+    owners.add(stale.router.shard_of(uuid_from_bytes(identity_of(RECORD, KEY).anchor)))
     heir = min(stale.replicas.by_shard.keys() - owners)
     for shard_id, replica in stale.replicas.by_shard.items():
         ranges = ((0, 2**64 - 1),) if shard_id == heir else ()
@@ -306,6 +326,16 @@ async def test_a_write_follows_a_collection_that_was_dropped_and_created_again(c
     assert await read(other) == 3
 
 
+async def test_a_bulk_load_into_a_dropped_collection_fails_and_spares_its_successor(cluster):
+    stale, other = await drop_unnoticed(cluster)
+    await populate(other, 2)
+
+    with pytest.raises(ThemisServerError) as refused:
+        await bulk_load(stale, 3)
+
+    assert (refused.value.code, await get(other)) == (ErrorCode.COLLECTION_NOT_FOUND, 2)
+
+
 @every_read
 async def test_a_shard_serves_no_read_that_was_routed_before_its_ranges_changed(cluster, read):
     stale, *_ = await move_unnoticed(cluster)
@@ -318,7 +348,7 @@ async def test_a_shard_serves_no_read_that_was_routed_before_its_ranges_changed(
         assert (result, read in LOCAL_READS) == (DECLINED, True)
 
 
-@pytest.mark.parametrize(("write", "read"), [pair for pair in WRITES if pair[0] is not patch])
+@pytest.mark.parametrize(("write", "read"), [pair for pair in WRITES + UNNAMED_WRITES if pair[0] is not patch])
 async def test_a_write_to_a_range_that_moved_reaches_the_new_owner(cluster, write, read):
     stale, others, topology, heir = await move_unnoticed(cluster)
     version = heir.view.version
@@ -330,7 +360,7 @@ async def test_a_write_to_a_range_that_moved_reaches_the_new_owner(cluster, writ
     await writing
 
     assert not done
-    assert heir.view.version > version
+    assert heir.view.version > version or write is swap_record  # a record takes no version
     assert await read(stale) == 3
 
 
@@ -361,7 +391,7 @@ async def test_a_deposed_leader_returns_nothing_outdated(cluster, read):
     assert is_current(read, await after_reconnecting(cluster, stale, read(stale)), 2)
 
 
-@every_write
+@pytest.mark.parametrize(("write", "read"), WRITES + UNNAMED_WRITES)
 async def test_a_write_through_a_deposed_leader_is_acknowledged_only_if_it_was_committed(cluster, write, read):
     stale, other = await depose_unnoticed(cluster)
 

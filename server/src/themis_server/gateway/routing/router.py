@@ -4,18 +4,13 @@ from __future__ import annotations
 
 import asyncio
 from collections import defaultdict
-from collections.abc import Awaitable, Callable
 from contextlib import suppress
-from typing import Final, TypeVar
+from typing import Final
 
 from themis_server._generated.placement import TokenTable
-from themis_server.errors import ThemisServerError
 from themis_server.gateway import features
 from themis_server.gateway.features import Feature
-from themis_server.gateway.routing.rerouting import ATTEMPTS_MAX, has_moved
 from themis_server.metadata.topology import TopologyView
-
-T = TypeVar("T")
 
 _MOVES_S: Final = 3.0
 """How long a write waits for a new token table while its key is moving between shards."""
@@ -50,17 +45,6 @@ class Router:
                     await self._topology.newer(self._topology.epoch)
                 return True
         return False
-
-    async def repeat_after_moves(self, write: Callable[[int], Awaitable[T]]) -> T:
-        """Run a write, given `table_epoch`, and again with each newer table while it raises stale_epoch."""
-        for _ in range(ATTEMPTS_MAX - 1):
-            table_epoch = self.table_epoch
-            try:
-                return await write(table_epoch)
-            except ThemisServerError as error:
-                if not (has_moved(error) and await self.newer_table(table_epoch)):
-                    raise
-        return await write(self.table_epoch)
 
     @property
     def table(self) -> TokenTable:

@@ -178,7 +178,7 @@ class PointWriter:
             rejections = [await self._write(collection, wave, table_epoch, provenance) for wave in waves]
             return None, next(filter(None, rejections), None)
 
-        _, rejection = await self._writes.retry(handle, attempt)
+        _, rejection = await self._writes.retrier.run(handle, attempt)
         if rejection is None:
             return provenance
         raise _incomplete() if rejection.code == ErrorCode.STALE_EPOCH else rejection

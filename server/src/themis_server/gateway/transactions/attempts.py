@@ -1,13 +1,16 @@
-"""The attempts of one transaction: what each passes on to the next, and the pause between them."""
+"""The retry loop of transactions: what each attempt passes on to the next, and the pause between them."""
 
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable
-from typing import Final
+from collections.abc import Awaitable, Callable
+from typing import Final, TypeVar
 
 from themis_server.errors import ThemisServerError
+from themis_server.gateway.transactions.driver import Driver
 from themis_server.gateway.transactions.transaction import Retry, Transaction
+
+T = TypeVar("T")
 
 LEASE_MS: Final = 1000
 """How long a small transaction may hold locks before others abort it. Doubled whenever that happens."""
@@ -17,14 +20,22 @@ _BACKOFF_MAX_S: Final = 0.05
 _MS_PER_S: Final = 1000
 
 
+class ItemsFailed(Exception):
+    """An attempt found items that fail. The next one begins at once, and leaves them out or reports them."""
+
+
+Problem = Retry | ItemsFailed | ThemisServerError
+
+
 class Attempts:
     """Later attempts keep the age of the first, lock the entities that it lost, and get a longer lease if needed."""
 
-    def __init__(self, first: Transaction, now_s: Callable[[], float], retry_s: float) -> None:
+    def __init__(self, first: Transaction, driver: Driver, now_s: Callable[[], float], retry_s: float) -> None:
         """No attempt should begin after `retry_s`, or after the deadline of the request."""
         self.current = first
         self.contended: set[bytes] = set()
         """Entities that changed under earlier attempts. An attempt locks them before it reads them."""
+        self._driver = driver
         self._now_s = now_s
         self._began_s = now_s()
         self._deadline_s = min(first.context.deadline_s, self._began_s + retry_s)
@@ -36,16 +47,38 @@ class Attempts:
         """Whether to give up."""
         return self._now_s() > self._deadline_s
 
-    async def back_off(self, problem: Retry | ThemisServerError, jitter: float) -> None:
-        """Learn from the failure of the current attempt, and pause for `jitter` (0 to 1) of the backoff."""
+    async def run(
+        self,
+        attempt: Callable[[Transaction], Awaitable[T]],
+        recover: Callable[[Problem], Awaitable[None]],
+        *,
+        keeps_locks: bool = False,
+    ) -> T:
+        """Repeat an attempt until it returns, or `recover` raises the final error.
+
+        Every attempt is released, except with `keeps_locks` the one that returns.
+        """
+        while True:
+            is_kept = False
+            try:
+                try:
+                    result = await attempt(self.current)
+                    is_kept = keeps_locks
+                    return result
+                finally:
+                    if not is_kept:
+                        await self._driver.release(self.current.coordinator)
+            except (Retry, ItemsFailed, ThemisServerError) as problem:
+                await recover(problem)
+                if not isinstance(problem, ItemsFailed):
+                    await self._back_off(problem)
+            self.current, self._began_s = self.current.successor(self._lease_ms), self._now_s()
+
+    async def _back_off(self, problem: Retry | ThemisServerError) -> None:
         if isinstance(problem, Retry):
             self.contended |= problem.contended
             # Not for other aborts: readers wait out the lease of an intent that is left behind.
             if problem.was_aborted and self._now_s() >= self._began_s + self._lease_ms / _MS_PER_S:
                 self._lease_ms = min(2 * self._lease_ms, LEASE_MAX_MS)
-        await asyncio.sleep(self._backoff_s * jitter)
+        await asyncio.sleep(self._backoff_s * self._driver.random.random())
         self._backoff_s = min(2 * self._backoff_s, _BACKOFF_MAX_S)
-
-    def begin_next(self) -> None:
-        """Replace the current attempt, which must have been released."""
-        self.current, self._began_s = self.current.successor(self._lease_ms), self._now_s()

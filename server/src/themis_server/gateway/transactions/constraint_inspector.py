@@ -11,7 +11,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.resolve import CollectionHandle
-from themis_server.gateway.routing.router import Router
+from themis_server.gateway.retry import Retrier
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.gateway.transactions.foreign_keys.children import IndexNotReady, candidates
@@ -35,10 +35,12 @@ _Change = tuple[Requirements, Document | None, Document | None]
 class ConstraintInspector:
     """Event loop only."""
 
-    def __init__(self, catalog_sync: CatalogSync, router: Router, shards: Shards, service: TransactionService) -> None:
+    def __init__(
+        self, catalog_sync: CatalogSync, retrier: Retrier, shards: Shards, service: TransactionService
+    ) -> None:
         self._catalog_sync = catalog_sync
         self._catalog = catalog_sync.catalog
-        self._router = router
+        self._retrier = retrier
         self._shards = shards
         self._service = service
         self._aliases = AliasFinder(self._catalog, shards)
@@ -164,7 +166,7 @@ class ConstraintInspector:
             return await self._service.begin(BACKGROUND, entity_keys[0][4:]).read(entity_keys)
 
         try:
-            return await self._router.repeat_after_moves(attempt) if entity_keys else []
+            return await self._retrier.follow_moves(attempt) if entity_keys else []
         except ThemisServerError as error:
             if error.code != ErrorCode.TRANSACTION_TOO_LARGE or not (half := len(entity_keys) // 2):
                 raise

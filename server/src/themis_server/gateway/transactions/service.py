@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import partial
 from itertools import count
 from typing import Final, NamedTuple, TypeVar
 
@@ -22,11 +23,12 @@ from themis_server.gateway.context import BACKGROUND, RequestContext
 from themis_server.gateway.features import Feature
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.quotas.storage import StorageQuotas, size_of_write
-from themis_server.gateway.resolve import CollectionHandle, Resolver
+from themis_server.gateway.resolve import CollectionHandle
+from themis_server.gateway.retry import ATTEMPTS_MAX, Retrier, is_rejection
 from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards import Shards
-from themis_server.gateway.transactions.attempts import LEASE_MAX_MS, LEASE_MS, Attempts
+from themis_server.gateway.transactions.attempts import LEASE_MAX_MS, LEASE_MS, Attempts, ItemsFailed, Problem
 from themis_server.gateway.transactions.driver import Driver
 from themis_server.gateway.transactions.transaction import (
     Constraint,
@@ -36,7 +38,7 @@ from themis_server.gateway.transactions.transaction import (
     Retry,
     Transaction,
 )
-from themis_server.gateway.write import ATTEMPTS_MAX, Applied, EntityWrite, WriteOptions, is_rejection
+from themis_server.gateway.write import Applied, EntityWrite, WriteOptions
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.wire import Failure
 from themis_server.statemachine.command import Outcome, Receipt, SetWriteFence, Status, StepStatus, Write, WriteOp
@@ -130,6 +132,9 @@ class _Request:
     """The final failures of items, by position."""
     displaced: set[int] = field(default_factory=set)
     """See `Transaction.displaced`."""
+    doubt: ThemisServerError | None = None
+    """Why an earlier attempt may have committed."""
+    stale_attempts: int = 0
 
     @property
     def anchor(self) -> bytes:
@@ -144,14 +149,14 @@ class TransactionService:
 
     def __init__(
         self,
-        resolver: Resolver,
+        retrier: Retrier,
         router: Router,
         shards: Shards,
         commands: CommandBuilder,
         quotas: StorageQuotas,
         clock: Clock,
     ) -> None:
-        self._resolver = resolver
+        self._retrier = retrier
         self._router = router
         self.shards = shards
         self._quotas = quotas
@@ -177,24 +182,24 @@ class TransactionService:
         self, context: RequestContext, anchor: bytes, entity_keys: Sequence[bytes], lease_ms: int
     ) -> Transaction | None:
         """Begin an attempt and lock entities, as its first step; None if they cannot be locked in time."""
-        attempts = Attempts(self.begin(context, anchor, min(lease_ms, LEASE_MAX_MS)), self._now_s, _RETRY_S)
-        while True:
-            try:
-                await attempts.current.lock(entity_keys)
-            except (Retry, ThemisServerError) as problem:
-                await self.driver.release(attempts.current.coordinator)
-                if attempts.is_out_of_time or not await self._may_repeat(attempts.current, problem):
-                    return None
-                await attempts.back_off(problem, self.driver.random.random())
-            else:
-                return attempts.current
-            attempts.begin_next()
+        first = self.begin(context, anchor, min(lease_ms, LEASE_MAX_MS))
+        attempts = Attempts(first, self.driver, self._now_s, _RETRY_S)
+        recover = partial(self._recover_from_race, attempts)
+        try:
+            await attempts.run(lambda transaction: transaction.lock(entity_keys), recover, keeps_locks=True)
+        except ThemisServerError:
+            return None
+        return attempts.current
 
-    async def _may_repeat(self, failed: Transaction, problem: Retry | ThemisServerError) -> bool:
-        """Whether an attempt only lost against other writes or a move. Waits for the token table after a move."""
-        if isinstance(problem, Retry) or problem.code == ErrorCode.LOCK_TIMEOUT:
-            return True
-        return problem.code == ErrorCode.STALE_EPOCH and await self._router.newer_table(failed.table_epoch)
+    async def _recover_from_race(self, attempts: Attempts, problem: Problem) -> None:
+        """Allow another attempt only if this one lost against other writes or a move."""
+        if isinstance(problem, ThemisServerError) and (
+            problem.code not in (ErrorCode.LOCK_TIMEOUT, ErrorCode.STALE_EPOCH)
+            or await self._retrier.recover(problem, attempts.current.table_epoch, ()) is None
+        ):
+            raise problem
+        if attempts.is_out_of_time:
+            raise _contention() from None
 
     async def run(
         self,
@@ -210,47 +215,42 @@ class TransactionService:
             ThemisServerError: nothing was written, or (outcome_unknown) everything may have been.
         """
         request = _Request(items, options)
-        attempts = Attempts(begun or self.begin(context, request.anchor), self._now_s, _RETRY_S)
+        attempts = Attempts(begun or self.begin(context, request.anchor), self.driver, self._now_s, _RETRY_S)
         sizes = ((handle.collection.id, size_of_write(one.op, one.document, one.name)) for handle, one in items)
+
+        async def attempt(_: Transaction) -> Report:
+            if (report := await self._attempt(attempts, request, provenance)) is None:
+                raise ItemsFailed
+            return report
+
         try:
-            return await self._quotas.admit(sizes, lambda: self._run(request, attempts, provenance))
+            return await self._quotas.admit(
+                sizes, lambda: attempts.run(attempt, partial(self._recover, attempts, request))
+            )
         except ThemisServerError as error:
             if error.code == ErrorCode.QUOTA_EXCEEDED:
                 await self.driver.release(attempts.current.coordinator)
             raise
 
-    async def _run(self, request: _Request, attempts: Attempts, provenance: Provenance) -> Report:
+    async def _recover(self, attempts: Attempts, request: _Request, problem: Problem) -> None:
+        """Prepare the next attempt of a request, or raise its final error."""
         options = request.options
-        has_key = options.idempotency_key is not None or options.identity is not None
-        doubt: ThemisServerError | None = None
-        stale = 0
-        while True:
-            try:
-                try:
-                    report = await self._attempt(attempts, request, provenance)
-                finally:
-                    await self.driver.release(attempts.current.coordinator)
-                if report is not None:
-                    return report
-            except (Retry, ThemisServerError) as problem:
-                error = _contention() if isinstance(problem, Retry) else problem
-                if error.code == ErrorCode.OUTCOME_UNKNOWN:
-                    doubt = error
-                is_stale = error.code != ErrorCode.LOCK_TIMEOUT and is_rejection(error)
-                stale += is_stale
-                may_retry = is_rejection(error) or (error is doubt and has_key)
-                if not may_retry or stale > ATTEMPTS_MAX or attempts.is_out_of_time:
-                    self.attempts["error"] += 1
-                    raise doubt or error from None
-                self.attempts["retried"] += 1
-                if is_stale:
-                    await self._refresh(request, error, attempts.current.table_epoch, doubt)
-                    if options.keeps_schemas and error.code == ErrorCode.SCHEMA_CHANGED:
-                        raise doubt or error from None
-                await attempts.back_off(problem, self.driver.random.random())
-            if doubt is not None and request.failures and options.identity is not None:
-                raise doubt  # the failure will not be recorded, and may be the effect of the attempt in doubt
-            attempts.begin_next()
+        if not isinstance(problem, ItemsFailed):
+            error = _contention() if isinstance(problem, Retry) else problem
+            if error.code == ErrorCode.OUTCOME_UNKNOWN:
+                request.doubt = error
+            is_stale = error.code != ErrorCode.LOCK_TIMEOUT and is_rejection(error)
+            request.stale_attempts += is_stale
+            has_key = options.idempotency_key is not None or options.identity is not None
+            may_retry = is_rejection(error) or (error is request.doubt and has_key)
+            if not may_retry or request.stale_attempts > ATTEMPTS_MAX or attempts.is_out_of_time:
+                self.attempts["error"] += 1
+                raise request.doubt or error from None
+            self.attempts["retried"] += 1
+            if is_stale:
+                await self._resolve_again(request, error, attempts.current.table_epoch)
+        if request.doubt is not None and request.failures and options.identity is not None:
+            raise request.doubt  # the failure will not be recorded, and may be the effect of the attempt in doubt
 
     async def _attempt(self, attempts: Attempts, request: _Request, provenance: Provenance) -> Report | None:
         """Make one attempt; None if it found items that fail, which the next one leaves out or reports."""
@@ -325,21 +325,15 @@ class TransactionService:
                     request.failures[at] = Outcome(Status.PRECONDITION_FAILED, version)
         provenance.merge(transaction.provenance)
 
-    async def _refresh(
-        self, request: _Request, rejection: ThemisServerError, table_epoch: int, doubt: ThemisServerError | None
-    ) -> None:
-        """Catch up with the token table or the catalog that a shard has, and resolve the collections again."""
+    async def _resolve_again(self, request: _Request, rejection: ThemisServerError, table_epoch: int) -> None:
+        handles = {(handle.name, handle.action): handle for handle, _ in request.items}
         try:
-            if rejection.code == ErrorCode.STALE_EPOCH and not await self._router.newer_table(table_epoch):
-                raise rejection
-            if rejection.code == ErrorCode.COLLECTION_NOT_FOUND:
-                await self._resolver.await_current()
-            elif isinstance(revision := rejection.fields.get("revision"), int):
-                await self._resolver.await_revision(revision)
-            handles = {(handle.name, handle.action): handle for handle, _ in request.items}
-            current = {name: await self._resolver.refresh(handle) for name, handle in handles.items()}
+            recovered = await self._retrier.recover(rejection, table_epoch, list(handles.values()))
         except ThemisServerError as error:
-            raise doubt or error from None
+            raise request.doubt or error from None
+        if recovered is None or (request.options.keeps_schemas and rejection.code == ErrorCode.SCHEMA_CHANGED):
+            raise request.doubt or rejection from None
+        current = dict(zip(handles, recovered, strict=True))
         request.items = [Item(current[handle.name, handle.action], write) for handle, write in request.items]
 
     async def write(
@@ -413,25 +407,16 @@ class TransactionService:
         Raises:
             ThemisServerError: the caller tries again later. After outcome_unknown the writes may have been committed.
         """
-        attempts = Attempts(self.begin(BACKGROUND, anchor), self._now_s, _BACKGROUND_RETRY_S)
-        while True:
-            transaction = attempts.current
-            try:
-                try:
-                    await transaction.lock(attempts.contended)
-                    result = await body(transaction)
-                    if transaction.writes:
-                        await transaction.commit(lambda _: None)
-                    return result
-                finally:
-                    await self.driver.release(transaction.coordinator)
-            except (Retry, ThemisServerError) as problem:
-                if not await self._may_repeat(transaction, problem):
-                    raise
-                if attempts.is_out_of_time:
-                    raise _contention() from None
-                await attempts.back_off(problem, self.driver.random.random())
-            attempts.begin_next()
+        attempts = Attempts(self.begin(BACKGROUND, anchor), self.driver, self._now_s, _BACKGROUND_RETRY_S)
+
+        async def attempt(transaction: Transaction) -> T:
+            await transaction.lock(attempts.contended)
+            result = await body(transaction)
+            if transaction.writes:
+                await transaction.commit(lambda _: None)
+            return result
+
+        return await attempts.run(attempt, partial(self._recover_from_race, attempts))
 
     async def fence(self, collection: Collection, revision: int) -> None:
         """Make every later write to a collection come from a gateway that has seen a catalog revision. Idempotent.
