@@ -13,8 +13,8 @@ import msgspec
 
 from themis_server._generated.models import RejectedRow, RejectList
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.security.data_files import create_file, open_file
 from themis_server.security.data_keys import DataKeys
-from themis_server.security.encrypted_files import EncryptedReader, EncryptedWriter
 
 _SHOWN: Final = 20
 _ROWS_MAX: Final = 100_000
@@ -46,17 +46,8 @@ class RejectLog:
 @contextmanager
 def create_log(path: Path, keys: DataKeys | None) -> Iterator[RejectLog]:
     """Create the log, encrypted if there are `keys`; each row is readable at once. Raises `OSError`."""
-    if keys is not None:
-        with EncryptedWriter(path, keys) as writer:
-            yield RejectLog(writer.write)
-        return
-    with path.open("wb") as file:
-
-        def append(line: bytes) -> None:
-            file.write(line)
-            file.flush()
-
-        yield RejectLog(append)
+    with create_file(path, keys) as writer:
+        yield RejectLog(writer.write)
 
 
 def read_page(path: Path, keys: DataKeys | None, cursor: str, limit: int) -> RejectList:
@@ -65,7 +56,7 @@ def read_page(path: Path, keys: DataKeys | None, cursor: str, limit: int) -> Rej
         raise _invalid_cursor()
     offset = int(cursor)
     try:
-        with path.open("rb") if keys is None else io.BufferedReader(EncryptedReader(path, keys)) as file:
+        with io.BufferedReader(open_file(path, keys)) as file:
             file.seek(max(offset - 1, 0))
             if offset and file.read(1) != b"\n":
                 raise _invalid_cursor()

@@ -8,8 +8,8 @@ import errno
 from pathlib import Path
 
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.security.data_files import create_file, open_file
 from themis_server.security.data_keys import DataKeys
-from themis_server.security.encrypted_files import EncryptedReader, EncryptedWriter
 
 
 class Upload:
@@ -79,7 +79,7 @@ class Upload:
 
     def _read(self, part: int) -> bytes:
         if self._keys is not None:
-            with EncryptedReader(self.path / str(part), self._keys) as reader:
+            with open_file(self.path / str(part), self._keys) as reader:
                 return reader.readall()
         with self.path.open("rb") as file:
             file.seek(part * self.part_bytes)
@@ -90,7 +90,7 @@ class Upload:
         if self._keys is not None:
             self.path.mkdir(mode=0o700, exist_ok=True)
             (self.path / str(part)).unlink(missing_ok=True)
-            with EncryptedWriter(self.path / str(part), self._keys) as writer:
+            with create_file(self.path / str(part), self._keys) as writer:
                 writer.write(data)
             return
         self.path.touch(mode=0o600)

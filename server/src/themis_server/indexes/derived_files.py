@@ -18,8 +18,9 @@ from tempfile import TemporaryFile
 from typing import TYPE_CHECKING, BinaryIO, Final, Protocol, TypeVar
 from weakref import WeakKeyDictionary, WeakSet
 
+from themis_server.security.data_files import FileWriter, create_file, open_file
 from themis_server.security.data_keys import DataKeys
-from themis_server.security.encrypted_files import HEADER_BYTES, EncryptedReader, EncryptedWriter, HeaderError
+from themis_server.security.encrypted_files import HEADER_BYTES, HeaderError
 
 if TYPE_CHECKING:
     from _typeshed import ReadableBuffer
@@ -142,7 +143,7 @@ class EncryptedFiles:
         """Write a file under the newest data key."""
         with (
             _renamed_to(path) as partial,
-            EncryptedWriter(partial, self._keys) as writer,
+            create_file(partial, self._keys) as writer,
             io.BufferedWriter(_EncryptingStream(writer), PIECE_BYTES) as file,
         ):
             yield file
@@ -204,9 +205,9 @@ def partial_path(path: Path) -> Path:
 
 
 class _EncryptingStream(io.RawIOBase):
-    """An `EncryptedWriter` that can be buffered."""
+    """A `FileWriter` that can be buffered."""
 
-    def __init__(self, writer: EncryptedWriter) -> None:
+    def __init__(self, writer: FileWriter) -> None:
         self._writer = writer
         self._offset = 0
         self._has_failed = False
@@ -239,7 +240,7 @@ def _renamed_to(path: Path) -> Iterator[Path]:
 
 def _decrypting(path: Path, keys: DataKeys) -> BinaryIO:
     try:
-        return io.BufferedReader(EncryptedReader(path, keys))
+        return io.BufferedReader(open_file(path, keys))
     except HeaderError as error:
         raise OSError(errno.EBADMSG, str(error)) from error
 

@@ -21,8 +21,9 @@ from themis_server.ids import raft_id
 from themis_server.replication import offline
 from themis_server.replication.log import Log
 from themis_server.replication.snapshot.recover import recover
+from themis_server.security.data_files import create_file
 from themis_server.security.data_keys import DataKeys
-from themis_server.security.encrypted_files import EncryptedWriter, data_key_number
+from themis_server.security.encrypted_files import data_key_number
 from themis_server.security.keyring import KEYRING, Keyring
 from themis_server.security.master_keys import EncryptionKeyError, load_master_keys
 from themis_server.security.private_files import sync_directory, write_private
@@ -159,7 +160,7 @@ def _convert_file(file: Path, keys: DataKeys) -> int:
         return 0
     partial = file.with_name(file.name + _PARTIAL_SUFFIX)
     partial.unlink(missing_ok=True)
-    with EncryptedWriter(partial, keys) as writer:
+    with create_file(partial, keys) as writer:
         for piece in PLAINTEXT.read_pieces(file):
             writer.write(piece)
         writer.sync()

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from themis_server.security.data_files import create_file, open_file
 from themis_server.security.data_keys import DataKeys
-from themis_server.security.encrypted_files import EncryptedReader, EncryptedWriter, HeaderError
+from themis_server.security.encrypted_files import HeaderError
 
 
 class HistoryFile:
@@ -17,10 +18,8 @@ class HistoryFile:
 
     def read(self) -> bytes:
         """See `HistoryStore`."""
-        if self._keys is None:
-            return self._path.read_bytes()
         try:
-            with EncryptedReader(self._path, self._keys) as reader:
+            with open_file(self._path, self._keys) as reader:
                 return reader.readall()
         except HeaderError as error:
             raise OSError(str(error)) from error
@@ -28,10 +27,7 @@ class HistoryFile:
     def replace(self, content: bytes) -> None:
         """See `HistoryStore`."""
         partial = self._path.with_suffix(".partial")
-        if self._keys is None:
-            partial.write_bytes(content)
-        else:
-            partial.unlink(missing_ok=True)
-            with EncryptedWriter(partial, self._keys) as writer:
-                writer.write(content)
+        partial.unlink(missing_ok=True)
+        with create_file(partial, self._keys) as writer:
+            writer.write(content)
         partial.replace(self._path)

@@ -18,4 +18,5 @@ was configured. Knows nothing about sockets, the topology or HTTP.
     keyring       the file that holds the data keys, wrapped
     data_keys     the data keys in memory
     encrypted_files  the format of encrypted files, with a reader and a writer
+    data_files    the one opener of files that may be encrypted
 """

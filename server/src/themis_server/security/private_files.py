@@ -6,8 +6,9 @@ import errno
 import os
 from pathlib import Path
 
+from themis_server.security.data_files import create_file, open_file
 from themis_server.security.data_keys import DataKeys
-from themis_server.security.encrypted_files import EncryptedReader, EncryptedWriter, HeaderError, has_header
+from themis_server.security.encrypted_files import HeaderError, has_header
 
 __all__ = ["create_encrypted", "read_private", "rename_durably", "sync_directory", "write_private"]
 
@@ -20,7 +21,7 @@ def read_private(file: Path, keys: DataKeys | None) -> bytes:
     if keys is None:
         raise OSError(errno.EACCES, "a node has encrypted it; `themis-server print-secret` decrypts it", str(file))
     try:
-        with EncryptedReader(file, keys) as reader:
+        with open_file(file, keys) as reader:
             return reader.readall()
     except HeaderError as error:
         raise OSError(errno.EIO, str(error)) from error
@@ -28,7 +29,7 @@ def read_private(file: Path, keys: DataKeys | None) -> bytes:
 
 def create_encrypted(file: Path, content: bytes, keys: DataKeys) -> None:
     """Create an encrypted file, and sync it; raises `OSError`."""
-    with EncryptedWriter(file, keys) as writer:
+    with create_file(file, keys) as writer:
         writer.write(content)
         writer.sync()
 
@@ -37,13 +38,9 @@ def write_private(file: Path, content: bytes, keys: DataKeys | None = None) -> N
     """Create or replace a file with mode 0600, encrypted if there are `keys`; raises `OSError`."""
     partial = file.with_name(f"{file.name}.partial")
     partial.unlink(missing_ok=True)
-    if keys is not None:
-        create_encrypted(partial, content, keys)
-    else:
-        with open(os.open(partial, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as stream:
-            stream.write(content)
-            stream.flush()
-            os.fsync(stream.fileno())
+    with create_file(partial, keys) as writer:
+        writer.write(content)
+        writer.sync()
     rename_durably(partial, file)
 
 

@@ -7,8 +7,8 @@ from collections.abc import Generator
 from pathlib import Path
 from typing import Final
 
+from themis_server.security.data_files import create_file, open_file
 from themis_server.security.data_keys import DataKeys
-from themis_server.security.encrypted_files import EncryptedReader, EncryptedWriter
 from themis_server.security.private_files import rename_durably
 
 __all__ = ["COPY_NAME", "reencrypt"]
@@ -27,8 +27,8 @@ def reencrypt(path: Path, keys: DataKeys) -> Generator[int, None, None]:
     copy, before = path.with_name(COPY_NAME), path.stat()
     copy.unlink(missing_ok=True)
     try:
-        with EncryptedReader(path, keys) as source:  # while it is open, no other file gets its inode
-            with EncryptedWriter(copy, keys) as writer:
+        with open_file(path, keys) as source:  # while it is open, no other file gets its inode
+            with create_file(copy, keys) as writer:
                 while piece := source.read(_PIECE_BYTES):
                     writer.write(piece)
                     yield len(piece)

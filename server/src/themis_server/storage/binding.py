@@ -5,7 +5,6 @@ Both have the same classes and file contents. The few files that `storage` acces
 
 from __future__ import annotations
 
-import os
 from collections.abc import Iterator
 from importlib import import_module
 from pathlib import Path
@@ -15,8 +14,9 @@ from typing import Final
 import rocksdict
 from rocksdict import Options, Rdict, RdictIter, ReadOptions, SstFileWriter  # type: ignore[attr-defined, unused-ignore]
 
+from themis_server.security.data_files import create_file, open_file
 from themis_server.security.data_keys import DataKeys
-from themis_server.security.encrypted_files import HEADER_BYTES, EncryptedReader, EncryptedWriter, HeaderError
+from themis_server.security.encrypted_files import HEADER_BYTES, HeaderError
 from themis_server.storage.engine import CorruptionError, EngineError
 
 __all__ = ["PLAINTEXT", "Binding", "Options", "Rdict", "RdictIter", "ReadOptions", "SstFileWriter", "load_extension"]
@@ -70,7 +70,7 @@ class Binding:
     def read_pieces(self, path: Path) -> Iterator[bytes]:
         """Like `read`, a piece at a time."""
         try:
-            with path.open("rb") if self.keys is None else EncryptedReader(path, self.keys) as stream:
+            with open_file(path, self.keys) as stream:
                 while piece := stream.read(_PIECE_BYTES):
                     yield piece
         except HeaderError as error:
@@ -79,15 +79,9 @@ class Binding:
     def write(self, path: Path, content: bytes) -> None:
         """Create or overwrite a file, and sync it; raises `OSError`."""
         path.unlink(missing_ok=True)
-        if self.keys is None:
-            with path.open("wb") as stream:
-                stream.write(content)
-                stream.flush()
-                os.fsync(stream.fileno())
-        else:
-            with EncryptedWriter(path, self.keys) as writer:
-                writer.write(content)
-                writer.sync()
+        with create_file(path, self.keys) as writer:
+            writer.write(content)
+            writer.sync()
 
 
 def load_extension() -> ModuleType:

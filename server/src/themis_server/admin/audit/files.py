@@ -11,8 +11,9 @@ import threading
 from pathlib import Path
 from typing import Final
 
+from themis_server.security.data_files import FileWriter, create_file, open_file
 from themis_server.security.data_keys import DataKeys
-from themis_server.security.encrypted_files import HEADER_BYTES, EncryptedReader, EncryptedWriter, HeaderError
+from themis_server.security.encrypted_files import HEADER_BYTES, HeaderError
 from themis_server.security.private_files import sync_directory
 
 _STRAY_LINE_BREAK: Final = re.compile(rb'\n(?<!"}\n)')
@@ -30,7 +31,7 @@ class AuditFiles:
         self._directory = directory
         self._name = name
         self._keys = keys
-        self._writer: EncryptedWriter | None = None
+        self._writer: FileWriter | None = None
         self._writing = (0, 0)
         """The numbers of the writer's file and of its data key."""
         self._replacing = threading.Lock()
@@ -90,7 +91,7 @@ class AuditFiles:
                 if not self.size(number):
                     path.unlink(missing_ok=True)  # left by a failed write
                 self._writing = (number, keys.newest)
-                writer = self._writer = EncryptedWriter(path, keys)
+                writer = self._writer = create_file(path, keys)
             writer.write(data)
             writer.sync()
             if is_new:
@@ -109,7 +110,7 @@ class AuditFiles:
             return
         partial.unlink(missing_ok=True)
         try:
-            with EncryptedWriter(partial, self._keys) as writer:
+            with create_file(partial, self._keys) as writer:
                 writer.write(_decrypt(path, self._keys))
                 writer.sync()
             with self._replacing:
@@ -135,7 +136,7 @@ class AuditFiles:
 
 def _decrypt(path: Path, keys: DataKeys) -> bytes:
     """Return a file's content. What a power failure left as zeros decrypts to noise, which must stay one torn line."""
-    with EncryptedReader(path, keys) as reader:
+    with open_file(path, keys) as reader:
         content = reader.read(reader.seek(0, os.SEEK_END) - reader.seek(0)) or b""
     if _STRAY_LINE_BREAK.search(content) is None:
         return content

@@ -13,8 +13,9 @@ from tempfile import TemporaryFile
 from typing import TYPE_CHECKING, BinaryIO, Final
 
 from themis.files.source import InputFile
+from themis_server.security.data_files import open_file
 from themis_server.security.data_keys import KEY_BYTES, DataKeys
-from themis_server.security.encrypted_files import HEADER_BYTES, EncryptedReader, cipher_at
+from themis_server.security.encrypted_files import HEADER_BYTES, cipher_at
 
 if TYPE_CHECKING:
     from _typeshed import ReadableBuffer, WriteableBuffer
@@ -82,7 +83,7 @@ class _Parts(_SeekableFile):
         if self._offset >= self._size:
             return 0
         part, within = divmod(self._offset, self._part_bytes)
-        with EncryptedReader(self._folder / str(part), self._keys) as reader:
+        with open_file(self._folder / str(part), self._keys) as reader:
             reader.seek(within)
             count = reader.readinto(memoryview(buffer).cast("B")[:_PIECE_BYTES])
         self._offset += count
