@@ -7226,6 +7226,23 @@ components:
         from_cache: {type: boolean, description: Whether the rows came from the result cache.}
         writes_in_parts: {type: boolean, description: 'Present and true if the query wrote in parts, not as one transaction. The first warning says why.'}
         spilled_bytes: {description: 'The bytes that it wrote to temporary files, on all nodes; absent if it fitted in memory.', $ref: '#/components/schemas/Count'}
+        routing: {description: What it has contacted so far., $ref: '#/components/schemas/QueryRouting'}
+    QueryRouting:
+      type: object
+      description: How a query reaches its data.
+      required: [strategy, shards, nodes]
+      properties:
+        strategy:
+          type: string
+          enum: [single_shard, namespace_local, scatter_gather, cross_shard_join]
+          description: >-
+            `single_shard`: a key leads to the shard; a unique value or a constraint may add others.
+            `namespace_local`: it runs on the shard of a colocated namespace.
+            `scatter_gather`: it accesses one collection in several shards.
+            `cross_shard_join`: it combines several reads, or follows edges, across shards.
+        shards: {description: The number of shards read or written., $ref: '#/components/schemas/Count'}
+        nodes: {description: The number of nodes that are asked for those shards., $ref: '#/components/schemas/Count'}
+        rounds: {description: 'The consecutive round trips to other nodes, without read barriers and replication; absent in a plan.', $ref: '#/components/schemas/Count'}
     QueryPlan:
       type: object
       description: A query's execution plan.
@@ -7248,6 +7265,7 @@ components:
           type: array
           description: Warnings from planning.
           items: {$ref: '#/components/schemas/QueryWarning'}
+        routing: {description: 'The expected routing. Keys that depend on the data are assumed to be in different shards.', $ref: '#/components/schemas/QueryRouting'}
     QueryStep:
       type: object
       description: A step of a plan.

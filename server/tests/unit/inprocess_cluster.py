@@ -139,6 +139,7 @@ class InProcessCluster:
             for member in members
         }
         self._hosted = hosted
+        self.tick_s = TICK_S
         self.cut: set[str] = set()
         """Nodes that nobody hears and that hear nobody."""
         self.silent: Callable[[str, str], bool] = lambda node_id, method: False
@@ -169,7 +170,7 @@ class InProcessCluster:
                 if not node.held:
                     node.work.ticks += 1
                     node.schedule()
-            await asyncio.sleep(TICK_S)
+            await asyncio.sleep(self.tick_s)
 
     def connected(self, one: str, other: str) -> bool:
         """Whether two nodes hear each other."""

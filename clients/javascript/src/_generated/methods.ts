@@ -212,6 +212,7 @@ export type {
   QueryOptimizer,
   QueryPlan,
   QueryResult,
+  QueryRouting,
   QueryStats,
   QueryStep,
   QueryStopped,

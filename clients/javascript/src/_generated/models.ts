@@ -2359,6 +2359,30 @@ export interface QueryWarning {
   readonly message: string;
 }
 
+/** How a query reaches its data. */
+export interface QueryRouting {
+  /**
+   * `single_shard`: a key leads to the shard; a unique value or a constraint
+   * may add others. `namespace_local`: it runs on the shard of a colocated
+   * namespace. `scatter_gather`: it accesses one collection in several shards.
+   * `cross_shard_join`: it combines several reads, or follows edges, across
+   * shards.
+   */
+  readonly strategy: string;
+
+  /** The number of shards read or written. */
+  readonly shards: number;
+
+  /** The number of nodes that are asked for those shards. */
+  readonly nodes: number;
+
+  /**
+   * The consecutive round trips to other nodes, without read barriers and
+   * replication; absent in a plan.
+   */
+  readonly rounds?: number;
+}
+
 /** A query's execution statistics. */
 export interface QueryStats {
   /** How many documents it wrote. */
@@ -2398,6 +2422,9 @@ export interface QueryStats {
    * fitted in memory.
    */
   readonly spilled_bytes?: number;
+
+  /** What it has contacted so far. */
+  readonly routing?: QueryRouting;
 }
 
 /** A step of a plan. */
@@ -2461,6 +2488,12 @@ export interface QueryPlan {
 
   /** Warnings from planning. */
   readonly warnings: readonly QueryWarning[];
+
+  /**
+   * The expected routing. Keys that depend on the data are assumed to be in
+   * different shards.
+   */
+  readonly routing?: QueryRouting;
 }
 
 /** A query's warnings, statistics and profile so far. */

@@ -111,6 +111,7 @@ import type {
   QueryOperation,
   QueryPlan,
   QueryResult,
+  QueryRouting,
   QueryStats,
   QueryStep,
   QueryStopped,
@@ -471,6 +472,13 @@ export const isQueryWarning: Shape<QueryWarning> = record<QueryWarning>({
   message: text,
 });
 
+export const isQueryRouting: Shape<QueryRouting> = record<QueryRouting>({
+  strategy: text,
+  shards: integer,
+  nodes: integer,
+  rounds: optional(integer),
+});
+
 export const isQueryStats: Shape<QueryStats> = record<QueryStats>({
   writes_executed: integer,
   writes_ignored: integer,
@@ -482,6 +490,7 @@ export const isQueryStats: Shape<QueryStats> = record<QueryStats>({
   from_cache: optional(flag),
   writes_in_parts: optional(flag),
   spilled_bytes: optional(integer),
+  routing: optional(isQueryRouting),
 });
 
 export const isQueryStep: Shape<QueryStep> = record<QueryStep>({
@@ -507,6 +516,7 @@ export const isQueryPlan: Shape<QueryPlan> = record<QueryPlan>({
   rules: list(text),
   collections: list(isQueryCollection),
   warnings: list(isQueryWarning),
+  routing: optional(isQueryRouting),
 });
 
 export const isQueryExtra: Shape<QueryExtra> = record<QueryExtra>({

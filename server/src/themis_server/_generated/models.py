@@ -185,6 +185,7 @@ __all__ = [
     "QueryPlan",
     "QueryRequest",
     "QueryResult",
+    "QueryRouting",
     "QueryStats",
     "QueryStep",
     "QueryStopped",
@@ -2172,7 +2173,26 @@ class QueryWarning(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """A human-readable message."""
 
 
-class QueryStats(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
+class QueryRouting(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
+    """How a query reaches its data."""
+
+    strategy: Literal["single_shard", "namespace_local", "scatter_gather", "cross_shard_join"]
+    """`single_shard`: a key leads to the shard; a unique value or a constraint may add others. `namespace_local`: it
+    runs on the shard of a colocated namespace. `scatter_gather`: it accesses one collection in several shards.
+    `cross_shard_join`: it combines several reads, or follows edges, across shards.
+    """
+
+    shards: int
+    """The number of shards read or written."""
+
+    nodes: int
+    """The number of nodes that are asked for those shards."""
+
+    rounds: int | None = None
+    """The consecutive round trips to other nodes, without read barriers and replication; absent in a plan."""
+
+
+class QueryStats(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """A query's execution statistics."""
 
     writes_executed: int
@@ -2204,6 +2224,9 @@ class QueryStats(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, 
 
     spilled_bytes: int | None = None
     """The bytes that it wrote to temporary files, on all nodes; absent if it fitted in memory."""
+
+    routing: QueryRouting | None = None
+    """What it has contacted so far."""
 
 
 class QueryStep(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
@@ -2247,7 +2270,7 @@ class QueryCollection(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """How the query accesses it."""
 
 
-class QueryPlan(msgspec.Struct, kw_only=True, frozen=True):
+class QueryPlan(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """A query's execution plan."""
 
     text: str
@@ -2264,6 +2287,9 @@ class QueryPlan(msgspec.Struct, kw_only=True, frozen=True):
 
     warnings: list[QueryWarning]
     """Warnings from planning."""
+
+    routing: QueryRouting | None = None
+    """The expected routing. Keys that depend on the data are assumed to be in different shards."""
 
 
 class QueryExtra(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):

@@ -13,6 +13,7 @@ import msgspec
 from themis_server.cache.entities import EntityCache
 from themis_server.coordinator.fragments import FragmentRunner, Fragments, shards_by_node
 from themis_server.coordinator.locks import HeldLocks, LockManager
+from themis_server.coordinator.query_routing import MeasuredRouting, measure, predict
 from themis_server.coordinator.query_transaction import QueryTransaction
 from themis_server.coordinator.query_writer import QueryWriter
 from themis_server.coordinator.request import QueryRequest
@@ -25,12 +26,15 @@ from themis_server.gateway.graphs import find_graph
 from themis_server.gateway.local_state import LocalState
 from themis_server.gateway.read_session import ReadSession, query_collection
 from themis_server.gateway.resolve import Action, QualifiedName
+from themis_server.gateway.routing.trace import untraced
 from themis_server.gateway.series import executor
 from themis_server.gateway.snapshots.manager import Lease
 from themis_server.metadata import releases
 from themis_server.metadata.catalog_records import NamespaceId
 from themis_server.observability.log import get_logger
 from themis_server.query.constraints import Child, Constraints, Requirements
+from themis_server.query.planner.data_access import AccessPattern
+from themis_server.query.routing import PredictedRouting
 from themis_server.query.store import Collection, CommitResult, CommitStatus, FragmentRows, Graph
 from themis_server.storage.engine import CorruptionError, EngineError
 from themis_server.timeseries.json_output import as_json
@@ -59,6 +63,7 @@ from themis_server.worker.messages import (
     Request,
     ReserveSpill,
     Ring,
+    RoutingRequest,
     SnapshotInfo,
     ValidateSnapshot,
     WatchSearchIndex,
@@ -194,6 +199,7 @@ class QueryDataService:
             FindEntries: self._find_entries,
             Fetch: self._fetch,
             CountEntities: self._count,
+            RoutingRequest: self._predict_routing,
             ReadPoints: self._points,
             MutationRequest: self._write,
             RefreshRequest: self._refresh,
@@ -226,6 +232,10 @@ class QueryDataService:
         """Whether its worker is building a column file, which ends with the query."""
         return bool(self._building_columns)
 
+    def routing(self, pattern: AccessPattern) -> MeasuredRouting:
+        """Return the routing of the query so far."""
+        return measure(pattern, self.reads)
+
     def close(self) -> None:
         """Release the query's locks, snapshot, disk space, fragments and unfinished builds."""
         self._is_closed = True
@@ -246,7 +256,8 @@ class QueryDataService:
         try:
             if type(request) in _WRITES:
                 await self._services.gateway.access.require(self.reads.context.principal, "writer", self._namespace)
-            return make_reply(request.number, await self._handlers[type(request)](request))
+            with self.reads.trace:
+                return make_reply(request.number, await self._handlers[type(request)](request))
         except ThemisServerError as error:
             return ErrorReply(request.number, error.code, error.detail, error.fields)
         except CorruptionError:
@@ -388,7 +399,15 @@ class QueryDataService:
         return await self.reads.fetch(request.collection, request.uuids)
 
     async def _count(self, request: CountEntities) -> int:
-        return await self.reads.count(request.collection, self.shards)
+        if not request.is_estimate:
+            return await self.reads.count(request.collection, self.shards)
+        context = self.reads.context
+        reads = self._services.gateway.read_session(context.consistency, self.reads.shard_map.epoch, context.principal)
+        with untraced():
+            return await reads.count(request.collection, self.shards)
+
+    async def _predict_routing(self, request: RoutingRequest) -> PredictedRouting:
+        return predict(request.pattern, request.targets, self.reads, self._services.gateway)
 
     async def _points(self, request: ReadPoints) -> bytes:
         collection, wanted = request.collection, request.wanted

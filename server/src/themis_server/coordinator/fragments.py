@@ -20,6 +20,8 @@ from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.routing.replica_selection import Placement, Routing
+from themis_server.gateway.routing.trace import RoutingTrace, current_trace
+from themis_server.metadata.topology import shard_id as shard_name
 from themis_server.query.store import FragmentRows, StepProfile
 from themis_server.security.rights import Principal
 from themis_server.shard.read_guard import SnapshotRef
@@ -75,9 +77,14 @@ class _Warning(msgspec.Struct):
     message: str
 
 
+class _Routing(msgspec.Struct, frozen=True):
+    rounds: int = 0
+
+
 class _Stats(msgspec.Struct):
     documents_scanned: int
     spilled_bytes: int = 0
+    routing: _Routing = _Routing()
 
 
 class _Plan(msgspec.Struct):
@@ -142,8 +149,9 @@ class Fragments:
     async def next(self) -> FragmentRows | None:
         """Return rows of any fragment, or None after the last; raises the error of a failed fragment."""
         if not self._running:
+            trace = current_trace() or RoutingTrace(self._provenance)
             self._running = [
-                asyncio.create_task(self._run(node_id, shards), name=f"query-part-{node_id}")
+                asyncio.create_task(self._run(node_id, shards, trace, trace.completed), name=f"query-part-{node_id}")
                 for node_id, shards in self._shards_by_node.items()
             ]
         while self._unfinished:
@@ -164,7 +172,8 @@ class Fragments:
         if self._unfinished:
             self._ready.put_nowait(ThemisServerError(ErrorCode.QUERY_STOPPED, "the query has ended"))
 
-    async def _run(self, node_id: str, shards: tuple[int, ...]) -> None:
+    async def _run(self, node_id: str, shards: tuple[int, ...], trace: RoutingTrace, rounds: int) -> None:
+        rounds = trace.send(node_id, map(shard_name, shards), rounds)
         cursor: str | None = None
         try:
             first = await self._begin(
@@ -177,6 +186,7 @@ class Fragments:
             while body is not None:
                 result = _decode(body)
                 cursor, extra = result.cursor, result.extra
+                trace.complete(rounds + extra.stats.routing.rounds)
                 warnings = tuple([(warning.code, warning.message) for warning in extra.warnings[warning_count:]])
                 count, warning_count, body = extra.stats.documents_scanned - scanned, len(extra.warnings), None
                 scanned += count
@@ -184,6 +194,7 @@ class Fragments:
                 size, spilled = extra.stats.spilled_bytes - spilled, extra.stats.spilled_bytes
                 await self._enqueue(FragmentRows(bytes(result.results), warnings, count, node_id, steps, size), cursor)
                 if cursor is not None:
+                    rounds = trace.send(node_id, (), rounds)
                     body = await self._runner.next(cursor, None, None, self._request.principal)
             await self._ready.put(None)
         except asyncio.CancelledError:

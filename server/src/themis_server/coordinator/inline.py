@@ -223,4 +223,4 @@ def _rows(attempt: _Attempt, json: bytes) -> Rows:
             stats.documents_looked_up,
             attempt.execution_s,
         )
-    return Rows(json, count, False, extra, count, reads=attempt.plan.depends_on)
+    return Rows(json, count, False, extra, count, reads=attempt.plan.depends_on, pattern=attempt.plan.pattern)

@@ -22,6 +22,7 @@ from themis_server.coordinator.inline_vectors import InlineVectorSearch
 from themis_server.coordinator.query_access import may_stop, rights_revoked
 from themis_server.coordinator.query_info import QueryInfo, describe
 from themis_server.coordinator.query_metrics import QueryMetrics
+from themis_server.coordinator.query_routing import measure
 from themis_server.coordinator.request import QueryLimits, QueryRequest
 from themis_server.coordinator.response import ResultBatch, encode_response
 from themis_server.coordinator.result_cache import RUNTIME_MIN_S, CacheLookup, ResultCache
@@ -147,7 +148,7 @@ class QueryManager:
         started_s = self._clock.monotonic_s()
         if history is not None:
             if history.execution_s >= RUNTIME_MIN_S:
-                cached = await self._results.look_up(request, reads.provenance)
+                cached = await self._look_up(request, reads)
             if cached is None or cached.rows is None:
                 rows = await self._run_inline(request, reads, history)
                 if rows is not None:
@@ -158,12 +159,17 @@ class QueryManager:
         work = self._run_on_worker(request, reads, cached, self._clock.monotonic_s() - started_s)
         return await (work if await_worker is None else await_worker(work))
 
+    async def _look_up(self, request: QueryRequest, reads: ReadSession) -> CacheLookup:
+        with reads.trace:
+            return await self._results.look_up(request, reads.provenance)
+
     async def _run_inline(self, request: QueryRequest, reads: ReadSession, history: InlineHistory) -> Rows | None:
         quotas = self._data.gateway.request_quotas
         with (
+            reads.trace,
             quotas.query(request.principal, request.namespace)
             if quotas.limits and not request.fragment_shards
-            else nullcontext()
+            else nullcontext(),
         ):
             return await self._inline.execute(request, reads, history)
 
@@ -182,7 +188,7 @@ class QueryManager:
             query, batch = await self._first_batch(request, token, reads)
             return FirstResponse(batch.body, await self._session_of(query), query.is_replay)
         if cached is None:
-            cached = await self._results.look_up(request, reads.provenance)
+            cached = await self._look_up(request, reads)
         if cached.rows is not None:
             self._metrics.count_cached()
             return self._complete_response(request, token, cached.rows, reads)
@@ -246,7 +252,10 @@ class QueryManager:
         return await reads.await_local_barriers(self._data.local_state, shards, timeout_s) == len(shards)
 
     def _complete_response(self, request: QueryRequest, token: str, rows: Rows, reads: ReadSession) -> FirstResponse:
-        body = encode_response(request, self._id_of(request, token), rows, None)
+        strategy, routing = measure(rows.pattern, reads)
+        if not request.fragment_shards:
+            self._metrics.strategies[strategy].inc()
+        body = encode_response(request, self._id_of(request, token), rows, None, routing)
         return FirstResponse(body, session.render(reads.provenance.session))
 
     def _id_of(self, request: QueryRequest, token: str) -> str:

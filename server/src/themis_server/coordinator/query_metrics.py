@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterable
-from typing import Final
+from typing import Final, get_args
 
 from themis_server.coordinator.admission import AdmissionQueue
 from themis_server.coordinator.running_query import RunningQuery
 from themis_server.observability.instruments import Instruments
+from themis_server.query.routing import Strategy
 
 _ACTIVE_STATES: Final = ("waiting", "running", "idle")
 _FINAL_STATES: Final = ("ended", "failed", "stopped")
@@ -35,6 +36,7 @@ class QueryMetrics:
         self._instruments = instruments
         self._outcomes = {state: instruments.queries.labels(state) for state in _FINAL_STATES}
         self._cached, self._inline = instruments.queries.labels("remembered"), instruments.queries.labels("brief")
+        self.strategies = {name: instruments.query_routing.labels(name) for name in get_args(Strategy)}
         self._unqueued_before: float = 0
         self._admission = admission
         self.count_cached = self._cached.inc
@@ -49,6 +51,8 @@ class QueryMetrics:
     def count_finished(self, query: RunningQuery) -> None:
         """Count a finished query."""
         self._outcomes[query.state].inc()
+        if query.strategy is not None and not query.request.explain:
+            self.strategies[query.strategy].inc()
         self._instruments.query_seconds.observe(query.execution_s)
 
     def _take_peak(self) -> int:

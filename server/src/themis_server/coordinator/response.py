@@ -23,7 +23,7 @@ class ResultBatch(NamedTuple):
         return self.start + self.rows
 
 
-def encode_response(request: QueryRequest, query_id: str, rows: Rows, cursor: str | None) -> bytes:
+def encode_response(request: QueryRequest, query_id: str, rows: Rows, cursor: str | None, routing: bytes) -> bytes:
     """Return a `QueryResult` (or the `QueryPlan`) as JSON. Rows are copied unparsed, and ids need no escaping."""
     if request.explain:
         return rows.json
@@ -32,4 +32,6 @@ def encode_response(request: QueryRequest, query_id: str, rows: Rows, cursor: st
         head += f'"cursor":"{cursor}",'
     if request.count and rows.count is not None:
         head += f'"count":{rows.count},'
-    return b"".join([head.encode(), b'"results":[', rows.json, b'],"extra":', rows.extra, b"}"])
+    # Only the node knows the routing. The warnings before `stats` cannot match, because their quotes are escaped.
+    extra = rows.extra.replace(b'"stats":{', b'"stats":{"routing":%b,' % routing, 1)
+    return b"".join([head.encode(), b'"results":[', rows.json, b'],"extra":', extra, b"}"])

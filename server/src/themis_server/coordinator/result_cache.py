@@ -20,6 +20,7 @@ from themis_server.coordinator.request import QueryRequest
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.provenance import Provenance
 from themis_server.lru import LruCache
+from themis_server.query.planner.data_access import AccessPattern
 from themis_server.shard.read_guard import is_strong
 from themis_server.worker.messages import Rows
 
@@ -103,6 +104,8 @@ class ResultCache:
         """Offer the result of a query; `rows` is None unless they fitted one batch."""
         if rows is None or rows.reads is None or execution_s < RUNTIME_MIN_S or not self._is_cacheable(request):
             return
+        if rows.pattern is AccessPattern.POINT and rows.reads:
+            return  # validating the entry would contact more shards than the query does
         key = _cache_key(request, self._access.readable(request.principal))
         self._candidates.put(key, rows.reads)
         if lookup.versions is None or lookup.collections != rows.reads:

@@ -27,6 +27,7 @@ from themis_server.coordinator.data_service import QueryDataService
 from themis_server.coordinator.request import QueryLimits, QueryRequest
 from themis_server.coordinator.response import ResultBatch, encode_response
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
+from themis_server.query.routing import Strategy
 from themis_server.worker.connection import WorkerConnection, WorkerLost
 from themis_server.worker.messages import Lookahead, Outcome, QueryFailure, RequestFailure, Rows, RunQuery
 from themis_server.worker.pool import WorkerPool
@@ -69,6 +70,8 @@ class RunningQuery:
         self.started_s = services.clock.monotonic_s()
         self.worker: WorkerConnection | None = None
         self.last: ResultBatch | None = None
+        self.strategy: Strategy | None = None
+        """Its routing strategy as of the last batch."""
         self.complete_result: Rows | None = None
         """The result, if it fitted the first batch."""
         self.is_replay = False
@@ -331,7 +334,9 @@ class RunningQuery:
         number = 1 if self.last is None else self.last.number + 1
         start, self.rows = self.rows, self.rows + rows.rows
         cursor = f"{self._services.node_id}-{self.token}-{number + 1}" if has_cursor else None
-        self.last = ResultBatch(encode_response(self.request, self.query_id, rows, cursor), number, start, rows.rows)
+        self.strategy, routing = self.data.routing(rows.pattern)
+        body = encode_response(self.request, self.query_id, rows, cursor, routing)
+        self.last = ResultBatch(body, number, start, rows.rows)
         if number == 1 and not has_cursor:
             self.complete_result = rows
         self._pending = None

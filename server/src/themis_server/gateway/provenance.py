@@ -28,7 +28,8 @@ class Provenance:
     def __init__(self, me: str) -> None:
         self.local_node_id = me
         """This node."""
-        self._nodes: set[str] = set()
+        self.nodes: set[str] = set()
+        self.shards: set[str] = set()
         self._role = 0
         self._lag_ms: int | None = 0
         self.session: dict[str, int] = {}
@@ -36,7 +37,8 @@ class Provenance:
 
     def add(self, served: ServedBy) -> None:
         """Record a response; the session keeps each shard's highest version."""
-        self._nodes.add(served.node_id)
+        self.nodes.add(served.node_id)
+        self.shards.add(served.shard_id)
         if served.role != "leader":
             self._role = max(self._role, ROLES.index(served.role) if served.role in ROLES else 1)
         if served.lag_ms is None or self._lag_ms is None:
@@ -54,7 +56,8 @@ class Provenance:
 
     def merge(self, other: Provenance) -> None:
         """Record the responses that another part of the request got."""
-        self._nodes |= other._nodes
+        self.nodes |= other.nodes
+        self.shards |= other.shards
         self._role = max(self._role, other._role)
         self._lag_ms = None if self._lag_ms is None or other._lag_ms is None else max(self._lag_ms, other._lag_ms)
         for shard_id, version in other.session.items():
@@ -63,12 +66,12 @@ class Provenance:
     @property
     def empty(self) -> bool:
         """Whether no replica has responded."""
-        return not self._nodes
+        return not self.nodes
 
     @property
     def node_id(self) -> str:
         """The node that served the request; if several did, this one, which merged their responses."""
-        return next(iter(self._nodes)) if len(self._nodes) == 1 else self.local_node_id
+        return next(iter(self.nodes)) if len(self.nodes) == 1 else self.local_node_id
 
     @property
     def role(self) -> str:

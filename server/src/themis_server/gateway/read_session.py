@@ -23,6 +23,7 @@ from themis_server.gateway.routing import rerouting
 from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.routing.rerouting import PageRequest
 from themis_server.gateway.routing.router import Router
+from themis_server.gateway.routing.trace import RoutingTrace
 from themis_server.gateway.scan import Scanner
 from themis_server.gateway.shards import Shards
 from themis_server.indexes.secondary.entries import Span
@@ -101,6 +102,7 @@ class ReadSession:
         """The shards in which it has waited for all write intents. Later ones belong to concurrent transactions."""
         self.provenance = Provenance(shards.routing.me)
         """Which replicas served the query, and the versions for the client's session token."""
+        self.trace = RoutingTrace(self.provenance)
 
     def placements(self) -> list[Placement]:
         """Return the shards that its scans read."""

@@ -9,6 +9,7 @@ from typing import Final, NamedTuple
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ThemisServerError
+from themis_server.gateway.routing.trace import untraced
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.validation import revision_of
 from themis_server.metadata.catalog import Collection
@@ -69,7 +70,7 @@ class SchemaMonitor:
         ):
             return
         schema.conformance_checked_s = now_s
-        with suppress(ThemisServerError):  # the read that follows reports the failure
+        with untraced(), suppress(ThemisServerError):  # the read that follows reports the failure
             status = await self.status(collection)
             schema.all_conform = status.is_active and status.is_checked and not status.violations
 

@@ -26,6 +26,7 @@ from themis_server.gateway.routing import rerouting
 from themis_server.gateway.routing.dispatcher import Dispatcher, Job, Operation
 from themis_server.gateway.routing.replica_selection import Placement, Routing
 from themis_server.gateway.routing.rerouting import PageRequest
+from themis_server.gateway.routing.trace import current_trace
 from themis_server.metadata.topology import shard_id as shard_name
 from themis_server.shard.errors import Rejected
 from themis_server.shard.host import ShardHost
@@ -273,6 +274,8 @@ class Shards:
         replica = self._replicas.by_shard.get(shard_id)
         doubt: ThemisServerError | None = None
         if replica is not None and replica.view.is_leader:
+            if (trace := current_trace()) is not None:
+                trace.send(self.routing.me, [shard_id])
             try:
                 return await replica.mutate(command), self.routing.me
             except Rejected:

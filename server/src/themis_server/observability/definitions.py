@@ -146,6 +146,12 @@ QUERIES: Final = MetricSpec(
     "(served from the result cache).",
     ("end",),
 )
+QUERY_ROUTING: Final = MetricSpec(
+    "themis_query_routing_total",
+    Kind.COUNTER,
+    "Answered queries by routing strategy: single_shard, namespace_local, scatter_gather or cross_shard_join.",
+    ("strategy",),
+)
 QUERY_SECONDS: Final = MetricSpec(
     "themis_query_seconds",
     Kind.HISTOGRAM,

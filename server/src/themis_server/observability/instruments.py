@@ -105,6 +105,7 @@ class Instruments:
         self.audit_dropped: Final = counter(definitions.AUDIT_DROPPED)
         self.audit_failing: Final = gauge(definitions.AUDIT_FAILING).labels()
         self.queries: Final = counter(definitions.QUERIES)
+        self.query_routing: Final = counter(definitions.QUERY_ROUTING)
         self.query_seconds: Final = histogram(definitions.QUERY_SECONDS).labels()
         self.queries_now: Final = gauge(definitions.QUERIES_NOW)
         self.take_query_peak: Callable[[], int] = lambda: 0

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from functools import partial
 from random import Random
 from typing import Any
@@ -14,8 +14,10 @@ from themis_server.query.execution.journal import Journal
 from themis_server.query.execution.profiling import Profiler
 from themis_server.query.explain import ExplainedStep, explain_steps, format_plan, number_steps
 from themis_server.query.parts.executor import Compiler
+from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.planner.steps import Block
 from themis_server.query.planning import Plan, Statement, plan_query
+from themis_server.query.routing import PredictedRouting, ShardedStore, targets_of
 from themis_server.query.run import Run, Stats
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import Store, WritingStore
@@ -41,7 +43,9 @@ class QueryExecution:
         can_inline: bool = False,
         reads: tuple[int, ...] | None = None,
         explain: Callable[[], Explanation] | None = None,
+        pattern: AccessPattern = AccessPattern.SET,
     ) -> None:
+        self.pattern = pattern
         self.rows = rows
         self.run = run
         self.stats = stats
@@ -67,6 +71,7 @@ class Explanation(msgspec.Struct):
     read: list[str]
     written: list[str]
     warnings: list[tuple[int, str]]
+    routing: PredictedRouting | None = None
 
 
 def execute_query(
@@ -92,8 +97,10 @@ def execute_query(
     else:
         rows = compiler(plan.block)()
     if profiler is not None:
-        explain_profile = partial(_explanation, plan, run, profiler)
-        return QueryExecution(rows, run, run.stats, changes_data=changes_data, explain=explain_profile)
+        explain_profile = partial(_explanation, plan, run, store, statement.params, profiler)
+        return QueryExecution(
+            rows, run, run.stats, changes_data=changes_data, explain=explain_profile, pattern=plan.pattern
+        )
     return QueryExecution(
         rows,
         run,
@@ -101,6 +108,7 @@ def execute_query(
         changes_data=changes_data,
         can_inline=plan.can_inline,
         reads=plan.depends_on,
+        pattern=plan.pattern,
     )
 
 
@@ -130,14 +138,14 @@ def explain(
     run = _new_run(statement, store, now_ms, random, spill)
     plan = plan_query(statement, run)
     if not statement.profile:
-        return _explanation(plan, run, None)
+        return _explanation(plan, run, store, statement.params, None)
     if plan.writes.collections:
         raise QueryError(Number.BAD_PARAMETER, "cannot profile a query that writes; explain it without profile")
     profiler = None if statement.warm_up else Profiler(number_steps(plan.block))
     program = plan.compile_variant(plan.block, profiler, run)
     for _ in program(run, statement.params):
         pass
-    return _explanation(plan, run, profiler)
+    return _explanation(plan, run, store, statement.params, profiler)
 
 
 def _new_run(statement: Statement, store: Store, now_ms: int, random: Random, spill: SpillSpace | None) -> Run:
@@ -151,7 +159,13 @@ def _new_run(statement: Statement, store: Store, now_ms: int, random: Random, sp
     )
 
 
-def _explanation(plan: Plan, run: Run, profiler: Profiler | None) -> Explanation:
-    steps = explain_steps(plan.block, run.store, profiler)
+def _explanation(
+    plan: Plan, run: Run, store: Store, params: Mapping[str, Any], profiler: Profiler | None
+) -> Explanation:
+    count, routing = store.count, None
+    if isinstance(store, ShardedStore):
+        count, routing = store.estimate_count, store.predict_routing(plan.pattern, targets_of(plan.block, run, params))
+    steps = explain_steps(plan.block, count, profiler)
     warnings = [(int(number), detail) for number, detail in run.warnings]
-    return Explanation(format_plan(steps), steps, plan.rules, plan.read, sorted(plan.writes.collections), warnings)
+    written = sorted(plan.writes.collections)
+    return Explanation(format_plan(steps, routing), steps, plan.rules, plan.read, written, warnings, routing)

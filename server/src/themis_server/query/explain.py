@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from math import prod
 from typing import Final
 
@@ -40,7 +40,8 @@ from themis_server.query.planner.steps import (
     Window,
 )
 from themis_server.query.printer import to_aql
-from themis_server.query.store import Store
+from themis_server.query.routing import PredictedRouting
+from themis_server.query.store import Collection
 from themis_server.query.tree import Array, Attribute, Binary, Bind, Literal, Name, Node
 from themis_server.query.values.casts import to_number
 from themis_server.query.walk import children, map_children, nodes
@@ -77,13 +78,15 @@ def number_steps(block: Block) -> dict[int, int]:
     return {id(step): number for number, (step, _) in enumerate(_flatten(block, 0), 1)}
 
 
-def explain_steps(block: Block, store: Store, profiler: Profiler | None = None) -> list[ExplainedStep]:
+def explain_steps(
+    block: Block, count: Callable[[Collection], int], profiler: Profiler | None = None
+) -> list[ExplainedStep]:
     """Describe every step of a plan."""
-    return _Explainer(block, store, profiler).steps()
+    return _Explainer(block, count, profiler).steps()
 
 
-def format_plan(steps: list[ExplainedStep]) -> str:
-    """Format a plan as text: one step per line, followed by its row counts and note."""
+def format_plan(steps: list[ExplainedStep], routing: PredictedRouting | None) -> str:
+    """Format a plan as text: one step per line, followed by its row counts and note; then the routing."""
     lines = [f"{'  ' * step.depth}{step.operation} {step.text}".rstrip() for step in steps]
     width = min(max(map(len, lines), default=0), 72)
     output = []
@@ -94,6 +97,11 @@ def format_plan(steps: list[ExplainedStep]) -> str:
         if step.time_s is not None:
             counts += f" in {step.time_s * 1000:,.1f} ms"
         output.append(f"{line:<{width}}  {counts}{f'; {step.note}' if step.note else ''}")
+    if routing is not None:
+        reach = f"{_plural(routing.shards, 'shard')} on {_plural(routing.nodes, 'node')}"
+        output.append(
+            f"Routing: {routing.strategy}, {'up to ' if max(routing.shards, routing.nodes) > 1 else ''}{reach}"
+        )
     return "\n".join(output) + "\n"
 
 
@@ -132,9 +140,9 @@ def _subqueries(step: Step) -> Iterator[Block]:
 
 
 class _Explainer:
-    def __init__(self, block: Block, store: Store, profiler: Profiler | None) -> None:
+    def __init__(self, block: Block, count: Callable[[Collection], int], profiler: Profiler | None) -> None:
         self._block = block
-        self._store = store
+        self._count = count
         self._profiler = profiler
         self._projections = projections_of(variable_uses(block, is_output=True))
         self._gathered_rows = 0.0
@@ -201,7 +209,7 @@ class _Explainer:
         return _SELECTIVITY.get(condition.operator if isinstance(condition, Binary) else "", _DEFAULT_SELECTIVITY)
 
     def _estimate_scan(self, step: Scan, rows: float) -> tuple[float, str]:
-        count = self._store.count(step.collection)
+        count = self._count(step.collection)
         projection = self._projections.get(step.variable.id, Projection())
         columns = (
             ""
@@ -257,7 +265,7 @@ class _Explainer:
 
     def _graph_note(self, step: GraphSearch) -> str:
         """Describe how a graph search reads its edges."""
-        edges = sum([self._store.count(along.collection) for along in step.edge_sources])
+        edges = sum([self._count(along.collection) for along in step.edge_sources])
         names = dict.fromkeys(
             [index.name for source in step.edge_sources for index in (source.from_index, source.to_index) if index]
         )

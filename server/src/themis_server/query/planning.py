@@ -29,6 +29,7 @@ from themis_server.query.optimizer.join_ordering import LARGEST_FIRST, order_joi
 from themis_server.query.parser import parse
 from themis_server.query.planner.analysis import is_pure
 from themis_server.query.planner.builder import PlanBuilder, with_full_count
+from themis_server.query.planner.data_access import AccessPattern, access_pattern, data_accesses
 from themis_server.query.planner.inline_checks import can_inline
 from themis_server.query.planner.parameters import Parameters
 from themis_server.query.planner.steps import Block
@@ -87,6 +88,7 @@ class Plan(NamedTuple):
     """Whether it can be interrupted, and so may run on the node's event loop."""
     vector_searches: tuple[VectorSearch, ...]
     """The searches to validate (see `vector_check`). Empty for a fragment, which sees too few documents."""
+    pattern: AccessPattern
 
     def compile_variant(self, block: Block, profiler: Profiler | None, run: Run) -> Program:
         """Compile the plan, or a copy with more steps. With a `profiler` it reports each step's rows and time."""
@@ -200,5 +202,6 @@ def _build_plan(statement: Statement, run: Run) -> tuple[Plan, set[str]]:
         tuple(sorted([collection.id for collection in collections.read.values()])) if is_pure(unoptimized) else None,
         can_inline(block),
         () if statement.is_fragment else vector_searches(unoptimized),
+        access_pattern(data_accesses(block)),
     )
     return plan, parameters.fixed

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Final
 
+from msgspec.structs import asdict
+
 from themis_server._generated import models
 from themis_server.query.engine import Explanation, QueryExecution
 from themis_server.query.explain import ExplainedStep
@@ -43,6 +45,7 @@ def query_plan(explanation: Explanation) -> models.QueryPlan:
         rules=explanation.rules,
         collections=[models.QueryCollection(name=name, access=used[name]) for name in sorted(used)],  # type: ignore[arg-type]
         warnings=_warnings(explanation.warnings),
+        routing=None if explanation.routing is None else models.QueryRouting(**asdict(explanation.routing)),
     )
 
 

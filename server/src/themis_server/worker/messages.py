@@ -12,6 +12,8 @@ import msgspec
 
 from themis_server.indexes.formats import IndexKind
 from themis_server.indexes.secondary.entries import Span
+from themis_server.query.planner.data_access import AccessPattern
+from themis_server.query.routing import Target
 from themis_server.query.run import WARNINGS_MAX
 from themis_server.query.store import Collection, SeriesQuery, TransactionLimits
 from themis_server.worker.memory_messages import MemoryRequest, UnmapFiles
@@ -161,6 +163,7 @@ class Rows(msgspec.Struct, array_like=True, frozen=True, tag=1):
     """Whether the node may run this text inline."""
     is_replay: bool = False
     """Whether this is the result of an earlier request with the same idempotency key."""
+    pattern: AccessPattern = AccessPattern.SET
 
 
 class Lookahead(msgspec.Struct, array_like=True, frozen=True, tag=7):
@@ -441,6 +444,16 @@ class CountEntities(msgspec.Struct, array_like=True, frozen=True, tag=15):
 
     number: int
     collection: Collection
+    is_estimate: bool = False
+    """Whether it is for EXPLAIN, and so no part of the query's statistics."""
+
+
+class RoutingRequest(msgspec.Struct, array_like=True, frozen=True, tag=90):
+    """Predict the routing of a plan: `PredictedRouting`."""
+
+    number: int
+    pattern: AccessPattern
+    targets: tuple[Target, ...]
 
 
 class ReadPoints(msgspec.Struct, array_like=True, frozen=True, tag=23):
@@ -501,6 +514,7 @@ Request = (
     | FindEntries
     | Fetch
     | CountEntities
+    | RoutingRequest
     | ReadPoints
     | WriteRequest
     | ReserveSpill

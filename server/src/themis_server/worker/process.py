@@ -254,6 +254,7 @@ class _Execution:
                     execution.reads,
                     execution.can_inline,
                     execution.run.is_replay,
+                    execution.pattern,
                 )
             )
             if batch.more is False:

@@ -23,6 +23,8 @@ from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Span
 from themis_server.indexes.segments import Part
 from themis_server.indexes.vector.vector_segment import vector_name
 from themis_server.query.constraints import Child, Constraints, Requirements
+from themis_server.query.planner.data_access import AccessPattern
+from themis_server.query.routing import PredictedRouting, Target
 from themis_server.query.store import (
     Collection,
     Columns,
@@ -61,6 +63,7 @@ from themis_server.worker.messages import (
     ReadPage,
     ReadPoints,
     Request,
+    RoutingRequest,
 )
 from themis_server.worker.neighbor_search import NeighborSearch
 from themis_server.worker.search_indexes import SearchIndexProvider
@@ -99,6 +102,7 @@ _page = msgspec.msgpack.Decoder(Page)
 _fetched = msgspec.msgpack.Decoder(list[bytes | None])
 _gathering = msgspec.msgpack.Decoder(FragmentRows | None)
 _entries = msgspec.msgpack.Decoder(bytes | None)
+_routing = msgspec.msgpack.Decoder(PredictedRouting)
 _number = msgspec.msgpack.Decoder(int)
 _json = msgspec.msgpack.Decoder(bytes)
 _documents = msgspec.msgpack.Decoder(list[bytes])
@@ -444,6 +448,14 @@ class NodeStore:
     def count(self, collection: Collection) -> int:
         """Count the entities of a collection."""
         return _number.decode(self._call(CountEntities(self._channel.next_number(), collection)))
+
+    def estimate_count(self, collection: Collection) -> int:
+        """Count for EXPLAIN."""
+        return _number.decode(self._call(CountEntities(self._channel.next_number(), collection, is_estimate=True)))
+
+    def predict_routing(self, pattern: AccessPattern, targets: Sequence[Target]) -> PredictedRouting:
+        """Return the routing of a plan."""
+        return _routing.decode(self._call(RoutingRequest(self._channel.next_number(), pattern, tuple(targets))))
 
     def points(self, collection: Collection, query: SeriesQuery) -> Sequence[SeriesPoints]:
         """Read points of time series."""

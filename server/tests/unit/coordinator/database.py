@@ -65,11 +65,11 @@ def _check(document: bytes) -> None:
         raise ThemisServerError(ErrorCode.DOCUMENT_NOT_OBJECT, "no")
 
 
-def data_service(node: InProcess, gateway: Gateway, runtime_per_write_s: float = 0.0) -> QueryDataService:
+def data_services(node: InProcess, gateway: Gateway) -> DataServices:
     state = ServedState()
     nothing = DerivedFileRegistry(state, PLAINTEXT_FILES, Path("never made"), 0)
     here = LocalState("node-1", state)
-    of = DataServices(
+    return DataServices(
         gateway,
         QueryWriter(gateway, _check),
         here,
@@ -81,11 +81,14 @@ def data_service(node: InProcess, gateway: Gateway, runtime_per_write_s: float =
         LockManager(gateway.records.swap),
         SpillQuota(0, Path(), 0, Instruments("0.4.0")),
     )
+
+
+def data_service(node: InProcess, gateway: Gateway, runtime_per_write_s: float = 0.0) -> QueryDataService:
     asked = QueryRequest(
         text="", params=b"{}", namespace="app", rows_max=1, runtime_s=1, memory_bytes_max=1, idle_ttl_s=1
     )
     asked = msgspec.structs.replace(asked, runtime_per_write_s=runtime_per_write_s)
-    return QueryDataService(of, asked, gateway.read_session(asked.consistency), None)
+    return QueryDataService(data_services(node, gateway), asked, gateway.read_session(asked.consistency), None)
 
 
 class _Channel:

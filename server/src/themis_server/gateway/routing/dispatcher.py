@@ -36,6 +36,7 @@ from themis_server.gateway.routing.changes import RoutingChanges
 from themis_server.gateway.routing.hedge import Hedge
 from themis_server.gateway.routing.leader_watch import LeaderWatch
 from themis_server.gateway.routing.replica_selection import Placement, Routing
+from themis_server.gateway.routing.trace import RoutingTrace, current_trace
 from themis_server.shard.errors import Reason, Rejected, ResponseLost
 from themis_server.shard.host import ShardHost
 from themis_server.shard.read_guard import Level, SnapshotRef
@@ -161,12 +162,14 @@ class Dispatcher:
         for job in jobs:
             job.epoch = job.epoch or self._routing.topology.epoch
         by_node, unassigned = self._assign(jobs, operation)
+        trace = current_trace()
+        rounds = 0 if trace is None else trace.completed
         tasks = [
-            self._retry({target: subset}, [], operation, deadline_s)
+            self._retry({target: subset}, [], operation, deadline_s, rounds)
             for target, group in by_node.items()
             for subset in self._sliced(group)
         ]
-        tasks += [self._retry({}, subset, operation, deadline_s) for subset in self._sliced(unassigned)]
+        tasks += [self._retry({}, subset, operation, deadline_s, rounds) for subset in self._sliced(unassigned)]
         await _run_all(tasks)
         for job in jobs:
             if job.error is not None and job.in_doubt:
@@ -193,11 +196,17 @@ class Dispatcher:
         unassigned: list[Job[P, R]],
         operation: Operation[P, R],
         deadline_s: float,
+        rounds: int,
     ) -> None:
+        trace = current_trace()
         backoff_s, timeout_s = _BACKOFF_MIN_S, _FIRST_TIMEOUT_S
         open_jobs = [job for group in by_node.values() for job in group] + unassigned
         while True:
+            if trace is not None:
+                rounds = _trace_round(trace, by_node, rounds)
             timed_out = await self._send_all(by_node, operation, deadline_s, timeout_s)
+            if trace is not None:
+                trace.complete(rounds)
             if timed_out:
                 timeout_s *= 2
             open_jobs = self._to_retry(open_jobs, operation, deadline_s)
@@ -467,6 +476,16 @@ class Dispatcher:
             job.error = Rejected(Reason.UNREACHABLE, f"{lost}", retry_after_s=1)
         else:
             job.error = outcome_unknown(f"{lost}; the write may or may not take effect")
+
+
+def _trace_round(trace: RoutingTrace, by_node: dict[tuple[str, Level], list[Job[P, R]]], after: int) -> int:
+    """Record concurrent requests, except those to the metadata group, and return their round."""
+    sent = [
+        trace.send(node_id, [job.place.shard_id for job in jobs], after)
+        for (node_id, _), jobs in by_node.items()
+        if jobs[0].place.group
+    ]
+    return max(sent, default=after)
 
 
 def _is_less_informative(new: Rejected, old: ThemisServerError | None) -> bool:

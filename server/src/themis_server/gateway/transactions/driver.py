@@ -11,6 +11,7 @@ from typing import Final, TypeVar, cast
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.provenance import Provenance
+from themis_server.gateway.routing.trace import untraced
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.coordinator import Coordinator, Exchange, Phase, Reply
 from themis_server.metadata.topology import shard_id
@@ -97,4 +98,5 @@ class Driver:
 
     async def _send_releases(self) -> None:
         commands, self._unsent, self._next_release = self._unsent, [], None
-        await self._shards.transact(commands, _RELEASE_TIMEOUT_S)
+        with untraced():
+            await self._shards.transact(commands, _RELEASE_TIMEOUT_S)

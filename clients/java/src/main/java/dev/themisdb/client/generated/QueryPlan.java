@@ -3,9 +3,11 @@
 package dev.themisdb.client.generated;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A query's execution plan.
@@ -16,14 +18,18 @@ import java.util.Objects;
  * @param rules the rules that changed the plan
  * @param collections the collections read and written
  * @param warnings warnings from planning
+ * @param routing the expected routing. Keys that depend on the data are assumed to be in different
+ *     shards; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record QueryPlan(
     @JsonProperty(value = "text", required = true) String text,
     @JsonProperty(value = "steps", required = true) List<QueryStep> steps,
     @JsonProperty(value = "rules", required = true) List<String> rules,
     @JsonProperty(value = "collections", required = true) List<QueryCollection> collections,
-    @JsonProperty(value = "warnings", required = true) List<QueryWarning> warnings) {
+    @JsonProperty(value = "warnings", required = true) List<QueryWarning> warnings,
+    @Nullable QueryRouting routing) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -33,6 +39,8 @@ public record QueryPlan(
    * @param rules the rules that changed the plan
    * @param collections the collections read and written
    * @param warnings warnings from planning
+   * @param routing the expected routing. Keys that depend on the data are assumed to be in
+   *     different shards; null if absent
    */
   public QueryPlan {
     Objects.requireNonNull(text, "text");
@@ -40,6 +48,25 @@ public record QueryPlan(
     rules = List.copyOf(rules);
     collections = List.copyOf(collections);
     warnings = List.copyOf(warnings);
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param text the human-readable plan, one step per line
+   * @param steps the steps in pipeline order; a subquery's steps are nested deeper, before the step
+   *     that uses them
+   * @param rules the rules that changed the plan
+   * @param collections the collections read and written
+   * @param warnings warnings from planning
+   */
+  public QueryPlan(
+      String text,
+      List<QueryStep> steps,
+      List<String> rules,
+      List<QueryCollection> collections,
+      List<QueryWarning> warnings) {
+    this(text, steps, rules, collections, warnings, null);
   }
 
   /**

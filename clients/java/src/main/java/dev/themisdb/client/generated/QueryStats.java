@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *     first warning says why; null if absent
  * @param spilledBytes the bytes that it wrote to temporary files, on all nodes; absent if it fitted
  *     in memory; null if absent
+ * @param routing what it has contacted so far; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -36,7 +37,8 @@ public record QueryStats(
     @JsonProperty(value = "memory_bytes_max", required = true) long memoryBytesMax,
     @JsonProperty("from_cache") @Nullable Boolean fromCache,
     @JsonProperty("writes_in_parts") @Nullable Boolean writesInParts,
-    @JsonProperty("spilled_bytes") @Nullable Long spilledBytes) {
+    @JsonProperty("spilled_bytes") @Nullable Long spilledBytes,
+    @Nullable QueryRouting routing) {
   /**
    * Makes one without the members that came later.
    *
@@ -69,6 +71,49 @@ public record QueryStats(
         memoryBytesMax,
         fromCache,
         null,
+        null,
+        null);
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param writesExecuted how many documents it wrote
+   * @param writesIgnored how many writes it skipped, as its options allow
+   * @param documentsScanned how many documents it read in scans
+   * @param documentsLookedUp how many documents it read by their keys
+   * @param fullCount the number of rows without the last LIMIT, if requested and there is one; null
+   *     if absent
+   * @param executionTimeS its execution time in seconds
+   * @param memoryBytesMax its peak memory in bytes, beyond that of an idle worker
+   * @param fromCache whether the rows came from the result cache; null if absent
+   * @param writesInParts present and true if the query wrote in parts, not as one transaction. The
+   *     first warning says why; null if absent
+   * @param spilledBytes the bytes that it wrote to temporary files, on all nodes; absent if it
+   *     fitted in memory; null if absent
+   */
+  public QueryStats(
+      long writesExecuted,
+      long writesIgnored,
+      long documentsScanned,
+      long documentsLookedUp,
+      @Nullable Long fullCount,
+      double executionTimeS,
+      long memoryBytesMax,
+      @Nullable Boolean fromCache,
+      @Nullable Boolean writesInParts,
+      @Nullable Long spilledBytes) {
+    this(
+        writesExecuted,
+        writesIgnored,
+        documentsScanned,
+        documentsLookedUp,
+        fullCount,
+        executionTimeS,
+        memoryBytesMax,
+        fromCache,
+        writesInParts,
+        spilledBytes,
         null);
   }
 }

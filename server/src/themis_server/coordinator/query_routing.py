@@ -1,0 +1,83 @@
+"""Names the routing strategy of a query, from the shards that it has contacted or that its plan will contact."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import lru_cache
+from typing import Final, NamedTuple
+
+from themis_server._generated.urn import uuid_from_bytes
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.read_session import ReadSession
+from themis_server.metadata.catalog import Catalog
+from themis_server.query.planner.data_access import AccessPattern
+from themis_server.query.routing import PredictedRouting, Strategy, Target
+from themis_server.shard.read_guard import is_strong
+
+_POINT_SHARDS: Final = 2
+"""A lookup by a unique value reads the shard of the value, then that of the document."""
+
+
+class MeasuredRouting(NamedTuple):
+    """The strategy of an execution, and its `QueryRouting` as JSON."""
+
+    strategy: Strategy
+    json: bytes
+
+
+def measure(pattern: AccessPattern, reads: ReadSession) -> MeasuredRouting:
+    """Return the routing of a query so far."""
+    return _measured(pattern, *reads.trace.counts())
+
+
+@lru_cache(1024)
+def _measured(pattern: AccessPattern, shards: int, nodes: int, rounds: int) -> MeasuredRouting:
+    strategy = _strategy(pattern, shards)
+    json = f'{{"strategy":"{strategy}","shards":{shards},"nodes":{nodes},"rounds":{rounds}}}'
+    return MeasuredRouting(strategy, json.encode())
+
+
+def _strategy(pattern: AccessPattern, shards: int) -> Strategy:
+    if shards <= 1 or pattern is AccessPattern.POINT_WRITE:
+        return "single_shard"
+    if pattern is AccessPattern.POINT and shards <= _POINT_SHARDS:
+        return "single_shard"
+    return "cross_shard_join" if pattern is AccessPattern.JOIN else "scatter_gather"
+
+
+def predict(
+    pattern: AccessPattern, targets: Sequence[Target], reads: ReadSession, gateway: Gateway
+) -> PredictedRouting:
+    """Return the routing of a plan. Keys that are not known yet are assumed to be in different shards."""
+    routing, shard_map = gateway.routing, reads.shard_map
+    known: set[str] = set()
+    unknown = 0
+    for target in targets:
+        if target.uuids is not None:
+            known.update([shard_map.table.shard_for_uuid(uuid_from_bytes(uuid)) for uuid in target.uuids])
+        elif target.shards_max is None or (more := _constraint_shards(target, gateway.catalog_sync.catalog)) is None:
+            known.update(shard_map.groups)
+        else:
+            unknown += target.shards_max + more
+    shards = min(len(known) + unknown, len(shard_map.groups))
+    places = [place for place in routing.placements(shard_map) if unknown or place.shard_id in known]
+    nodes = {routing.me for place in places if routing.me in place.nodes}
+    # Only the first strong read of a shard needs its leader; later ones go to the nearest replica.
+    reads_once = len(targets) == 1 and pattern is not AccessPattern.JOIN
+    for place in places:
+        leader = routing.leader(place) if reads_once and is_strong(reads.context.consistency) else None
+        nodes.update(place.nodes if leader is None else [leader])
+    return PredictedRouting(_strategy(pattern, shards), shards, min(len(nodes), shards) if reads_once else len(nodes))
+
+
+def _constraint_shards(target: Target, catalog: Catalog) -> int | None:
+    """Return how many more shards the constraints on one written document may need; None: any."""
+    collection = catalog.by_id.get(target.collection)
+    if not target.write or collection is None:
+        return 0
+    if target.write == "remove" and collection.id in catalog.foreign_keys.by_parent:
+        return None
+    if any("[*]" in field for index in collection.unique for field in index.fields):
+        return None
+    claims = len(collection.unique) * (1 if target.write in ("insert", "remove") else 2)
+    return claims + len(catalog.foreign_keys.by_child.get(collection.id, ()))
