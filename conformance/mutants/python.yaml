@@ -192,7 +192,7 @@
 
 - name: hint-not-taken
   about: "Who answers as the leader is not asked the next time."
-  file: themis/core.py
+  file: themis/attempt.py
   find: "headers.get(\"themis-role\") == \"leader\":"
   replace: "headers.get(\"themis-role\") == \"nobody\":"
   cases:
@@ -201,7 +201,7 @@
 
 - name: followers-word-taken
   about: "Any replica that answers is taken for the leader."
-  file: themis/core.py
+  file: themis/attempt.py
   find: "headers.get(\"themis-role\") == \"leader\":"
   replace: "headers.get(\"themis-role\") is not None:"
   cases:
@@ -209,7 +209,7 @@
 
 - name: session-not-sent
   about: "Reads that may lag do not say what the client has seen."
-  file: themis/core.py
+  file: themis/attempt.py
   find: "        headers[HEADER] = seen\n"
   replace: "        pass\n"
   cases:
@@ -226,7 +226,7 @@
 
 - name: session-on-writes-only
   about: "Only writes teach the session; what was read may be forgotten."
-  file: themis/core.py
+  file: themis/attempt.py
   find: "    if seen is not None and core.session is not None:\n"
   replace: "    if seen is not None and core.session is not None and not call.operation.idempotent:\n"
   cases:
@@ -235,7 +235,7 @@
 
 - name: session-cut
   about: "A session that is too long for a header is left away, and the read stays what it was."
-  file: themis/core.py
+  file: themis/attempt.py
   find: "        return call.read.to_strong_target(call.target)\n"
   replace: "        return call.target\n"
   cases:
@@ -268,7 +268,7 @@
 
 - name: stubborn-replica
   about: "After a replica that lags too much another one is asked, and not the leader."
-  file: themis/core.py
+  file: themis/attempt.py
   find: "    if code in _REPLICA_BEHIND_CODES:\n        state.any_replica = False\n"
   replace: ""
   cases:
@@ -284,7 +284,7 @@
 
 - name: moved-shard-refreshed-twice
   about: "After a 421 without an owner the topology is loaded, and refreshed once more."
-  file: themis/core.py
+  file: themis/attempt.py
   find: "_LEADER_CHANGE_CODES: Final = frozenset({"
   replace: "_LEADER_CHANGE_CODES: Final = frozenset({\"wrong_shard\", "
   cases:
@@ -292,7 +292,7 @@
 
 - name: strengthened-read-stays-near
   about: "A batch whose session is too long becomes strong, and goes to the near replica all the same."
-  file: themis/core.py
+  file: themis/attempt.py
   find: "if state.attempts == 0 and state.any_replica else None"
   replace: "if state.attempts == 0 else None"
   cases:

@@ -8,6 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from themis.colocation import NAMESPACES_MAX, PlacementCache
 from themis.placement import HASH_MAX, TokenTable, build_token_table
 
 TABLES = st.lists(st.tuples(st.integers(0, HASH_MAX), st.sampled_from("abcd")), min_size=1, max_size=30)
@@ -43,3 +44,11 @@ def test_the_ranges_of_many_shards_take_about_as_long_as_to_make_their_table() -
     made_s = time.thread_time()
     assert sum(end - start + 1 for shard in shards for start, end in table.ranges(shard)) == HASH_MAX + 1
     assert time.thread_time() - made_s < 1 + 10 * (made_s - began_s)
+
+
+def test_the_placement_cache_evicts_its_oldest_namespace() -> None:
+    cache, key = PlacementCache(), "550e8400-e29b-41d4-a716-446655440000"
+    for number in range(NAMESPACES_MAX + 1):
+        cache.note(f"n{number}={key}")
+    assert cache.get("n0") is None
+    assert cache.get("n1") is not None

@@ -11,6 +11,7 @@ from hypothesis import strategies as st
 from themis import AsyncThemisClient, ConfigurationError, ThemisClient
 from themis.session import Session
 
+GUARD = "_epoch:9007199254740991"
 SHARDS = st.sampled_from(["a", "b", "c", "shard_001"])
 ENTRIES = st.dictionaries(SHARDS, st.integers(1, (1 << 53) - 1))
 
@@ -53,9 +54,31 @@ def test_it_does_not_grow_without_end() -> None:
     for number in range(5000):
         session.note(f"shard_{number}:1")
     session.note("shard_1:2,shard_4999:2")
-    assert session.entry("shard_1") == "shard_1:2"
-    assert session.entry("shard_4999") == ""
-    assert session.token().count(":") == 4096
+    assert session.entry("shard_1") == f"{GUARD},_floor:2,shard_1:2"
+    assert session.entry("shard_4999") == f"{GUARD},_floor:2"
+
+
+@pytest.mark.parametrize("shards", [2048, 5000])
+def test_a_folded_token_fits_a_header_and_demands_every_version(shards: int) -> None:
+    versions = {f"shard_{number}": 10**14 + number * 7919 % 5003 for number in range(shards)}
+    session, other = Session(), Session()
+    session.note(text(versions) + ",_epoch:7")
+    assert session.whole() is None
+    assert len(session.token()) < 2000
+    other.merge(session.token())
+    for shard, version in versions.items():
+        epoch, guard, *demands = other.entry(shard).split(",")
+        assert (epoch, guard) == ("_epoch:7", GUARD)
+        assert max(int(entry.partition(":")[2]) for entry in demands) >= version
+
+
+def test_a_token_is_whole_up_to_8000_bytes() -> None:
+    session = Session()
+    session.note(text({f"s{number:04}": 1 for number in range(1000)}))
+    session.note("s0000:10")
+    assert len(session.whole() or "") == 8000
+    session.note("s0000:100")
+    assert session.whole() is None
 
 
 def test_threads_lose_nothing() -> None:

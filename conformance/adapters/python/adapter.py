@@ -36,6 +36,8 @@ _FEATURES = (
     "files",
     "transactions",
     "changes",
+    "placement",
+    "many_shards",
 )
 
 

@@ -47,6 +47,8 @@ FEATURES: Final = (
     "console",
     "files",
     "transactions",
+    "placement",
+    "many_shards",
 )
 MODES: Final = ("sync", "async")
 

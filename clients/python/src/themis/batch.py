@@ -451,20 +451,22 @@ def _by_node(core: Core, items: list[_Item], *, near: bool) -> dict[Endpoint | N
     groups: dict[Endpoint | None, list[_Item]] = {}
     at: dict[str, Endpoint | None] = {}
     for item in items:
-        shard_id = router.view.shard_of(item.hash)
+        placement = core.placements.get(item.urn.namespace)
+        item_hash = item.hash if placement is None else placement.hash
+        shard_id = router.view.shard_of(item_hash)
         if shard_id not in at:
-            at[shard_id] = _nearby_replica(core, item, groups) if near else router.leader(item.hash)
+            at[shard_id] = _nearby_replica(core, item_hash, groups) if near else router.leader(item_hash)
         groups.setdefault(at[shard_id], []).append(item)
     return groups
 
 
-def _nearby_replica(core: Core, item: _Item, chosen: dict[Endpoint | None, list[_Item]]) -> Endpoint | None:
+def _nearby_replica(core: Core, item_hash: int, chosen: dict[Endpoint | None, list[_Item]]) -> Endpoint | None:
     """Choose a nearby replica for an item, preferring a node already in use to minimize requests."""
-    nearest = core.router.nearest(item.hash)
+    nearest = core.router.nearest(item_hash)
     for endpoint in nearest:
         if endpoint in chosen:
             return endpoint
-    return nearest[int(core.uniform() * len(nearest))] if nearest else core.router.leader(item.hash)
+    return nearest[int(core.uniform() * len(nearest))] if nearest else core.router.leader(item_hash)
 
 
 def _requests_by_node(core: Core, job: _Job, items: list[_Item]) -> list[_Request]:
@@ -524,6 +526,7 @@ def _send(core: Core, job: _Job, request: _Request) -> Flow[list[_RequestResult]
         read=job.read,
         first=request.node,
         to_leader=job.to_leader,
+        namespace=chunk[0].urn.namespace,
     )
     try:
         reply = yield from perform(core, call)

@@ -62,11 +62,13 @@ def call_operation(
     repeatable = operation.idempotent or bool(headers)
     if body is not None:
         headers["Content-Type"] = "application/json"
-    urn = (path or {}).get("urn")
+    path = path or {}
+    urn = path.get("urn")
+    namespace = urn.namespace if isinstance(urn, Urn) else path.get("namespace") or getattr(body, "namespace", None)
     is_single_entity = operation.routing == "urn" and isinstance(urn, Urn)
     call = Call(
         operation,
-        target_of(operation_id, path or {}, query or {}, read),
+        target_of(operation_id, path, query or {}, read),
         timeout_of(core, timeout_s),
         headers,
         b"" if body is None else encode_request(body),
@@ -75,6 +77,7 @@ def call_operation(
         read=read,
         one_entity=is_single_entity,
         began=began,
+        namespace=namespace if isinstance(namespace, str) else "",
     )
     reply = yield from perform(core, call)
     return decode_body(reply, kind)

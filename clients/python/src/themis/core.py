@@ -2,6 +2,7 @@
 
     perform(core, call)
       ├─ no topology yet?          yield LoadTopology
+      ├─ a colocated namespace?    route by its placement key
       ├─ a replica read?           attach the session token
       ├─ choose a node             router.choose: leader, nearby replica, or any live node
       ├─ yield Send ──────────────▶ Response ──▶ expected? return it
@@ -12,7 +13,7 @@
 A request is *repeatable* if it only reads, carries an idempotency key, cannot have reached the server, or the server
 marks the error retryable. Otherwise the caller gets the error with `outcome_unknown`.
 
-Every response also updates the topology epoch, the leader hint for the entity's shard, and the session.
+Every response also updates the topology epoch, the leader hint for the entity's shard, placements and the session.
 """
 
 from __future__ import annotations
@@ -29,6 +30,8 @@ from typing import Any, Final, Protocol
 import msgspec
 
 from themis._generated.operations import OPERATIONS, Operation
+from themis.attempt import CallState, choose_endpoint, observe_headers, update_routing, with_placement, with_session
+from themis.colocation import PlacementCache
 from themis.errors import ApiError, ClientClosed, ThemisError, TimeoutError, TransportError, api_error
 from themis.flow import FetchToken, Flow, LoadTopology, Send, Sleep
 from themis.hooks import HookList, RequestEnd, RequestRetry, RequestStart, logger
@@ -36,7 +39,7 @@ from themis.locality import Locality
 from themis.options import STRONG, Options, ReadOptions
 from themis.retry import parse_retry_after
 from themis.router import Router
-from themis.session import HEADER, HEADER_BYTES_MAX, Session
+from themis.session import Session
 from themis.transport.message import Endpoint, FailureKind, Request, Response, TransportFailure
 
 __all__ = ["OPERATION", "Call", "Core", "Reply", "perform"]
@@ -57,9 +60,6 @@ _NODE_SPECIFIC_CODES: Final = frozenset(
     {"shutting_down", "not_ready", "node_unreachable", "stale_epoch", "lag_exceeded", "session_not_reached"}
 )
 _BARE_503_CODE: Final = "session_not_reached"
-_REPLICA_BEHIND_CODES: Final = frozenset({"lag_exceeded", "session_not_reached"})
-# Errors that suggest the cached leaders are stale. (A 421 triggers its own refresh.)
-_LEADER_CHANGE_CODES: Final = frozenset({"no_leader", "node_unreachable", "stale_epoch", "shutting_down"})
 
 _CODE: Final = re.compile(r"[a-z][a-z0-9_]{0,63}")
 
@@ -87,6 +87,8 @@ class Call(msgspec.Struct, frozen=True):
         once: Never resend once it may have arrived, even if the error is marked retryable.
         is_long_running: Each attempt gets the whole remaining time, and a timeout does not mark the node as failed.
         anonymous: It goes without the client's token, and without the topology, which needs that.
+        namespace: The namespace that it addresses, if any. If that is colocated, its hash replaces `key_hash`.
+        any_replica: Route it like a replica read, whatever `read` is: a query has its consistency in the body.
     """
 
     operation: Operation
@@ -107,6 +109,8 @@ class Call(msgspec.Struct, frozen=True):
     once: bool = False
     is_long_running: bool = False
     anonymous: bool = False
+    namespace: str = ""
+    any_replica: bool = False
 
 
 class Reply(msgspec.Struct, frozen=True):
@@ -184,6 +188,7 @@ class Core:
         nearness = Locality(options.datacenter, options.rack)
         self.router = Router(options.endpoints, clock, uniform, nearness, options.discover)
         self.session = Session() if options.sessions else None
+        self.placements = PlacementCache()
         self.hooks = HookList(options.hooks)
         self.models: dict[tuple[str, str], tuple[str, float]] = {}
         self.headers = {"User-Agent": options.user_agent, "Accept": "application/json, application/problem+json"}
@@ -217,43 +222,12 @@ def _no_refresh() -> None:
     """The default `refresh_wanted` callback, until a driver installs its own."""
 
 
-class _CallState:
-    """The mutable state of one call across its attempts."""
-
-    __slots__ = (
-        "any_replica",
-        "attempts",
-        "avoid",
-        "deadline",
-        "endpoint",
-        "outcome_unknown",
-        "redirects",
-        "request_id",
-        "retries",
-        "status",
-        "tried",
-    )
-
-    def __init__(self, deadline: float, request_id: str, any_replica: bool) -> None:
-        self.deadline = deadline
-        self.request_id = request_id
-        self.any_replica = any_replica
-        self.tried: set[Endpoint] = set()
-        self.attempts = 0
-        self.retries = 0
-        self.redirects = 0
-        self.status: int | None = None
-        self.endpoint: Endpoint | None = None
-        self.avoid: Endpoint | None = None
-        self.outcome_unknown = False
-
-
 def perform(core: Core, call: Call) -> Flow[Reply]:
     """Run one logical call. Returns an expected response or raises TransportError, TimeoutError or ApiError."""
     core.options.read.check_operation(call.operation.operation_id)
     began = core.clock()
     deadline = (began if call.began is None else call.began) + call.timeout_s
-    state = _CallState(deadline, core.new_id(), call.read.any_replica and not call.to_leader)
+    state = CallState(deadline, core.new_id(), call.any_replica or (call.read.any_replica and not call.to_leader))
     core.options.budget.earn()
     if not core.hooks:
         try:
@@ -282,7 +256,7 @@ def perform(core: Core, call: Call) -> Flow[Reply]:
         )
 
 
-def _attempt_until_done(core: Core, call: Call, state: _CallState, propagated: dict[str, str]) -> Flow[Reply]:
+def _attempt_until_done(core: Core, call: Call, state: CallState, propagated: dict[str, str]) -> Flow[Reply]:
     router = core.router
     headers = {**core.headers, **call.headers, "X-Request-Id": state.request_id}
     if propagated:
@@ -301,9 +275,10 @@ def _attempt_until_done(core: Core, call: Call, state: _CallState, propagated: d
         if call.endpoint is None and router.wants_topology and not call.anonymous:
             yield LoadTopology(min(remaining, _TOPOLOGY_TIMEOUT_S), is_refresh=False)
             remaining = state.deadline - core.clock()
+        state.key_hash = with_placement(core, call, headers)
         # Before choosing the node: this may upgrade the read to a strong one, which goes to the leader.
-        target = _with_session(core, call, state, headers) if call.read.any_replica else call.target
-        endpoint = call.endpoint or redirect or _choose_endpoint(core, call, state)
+        target = with_session(core, call, state, headers) if call.read.any_replica else call.target
+        endpoint = call.endpoint or redirect or choose_endpoint(core, call, state)
         redirect = state.avoid = None
         state.endpoint = endpoint
         token = None if call.anonymous else core.token
@@ -330,7 +305,7 @@ def _attempt_until_done(core: Core, call: Call, state: _CallState, propagated: d
             reason, retry_after_s = failure.kind.value, None
         else:
             state.status = status = response.status
-            _observe_headers(core, call, response)
+            observe_headers(core, call, state, response)
             if status < 300 or status in call.expected:
                 router.record_response(endpoint)
                 return Reply(response, endpoint, state.attempts, state.request_id, not call.operation.idempotent)
@@ -360,7 +335,7 @@ def _attempt_until_done(core: Core, call: Call, state: _CallState, propagated: d
             # Older releases respond to HEAD with a bare status and no error code.
             is_bare_503 = status == 503 and call.operation.method == "HEAD" and not rejection.code
             code = _BARE_503_CODE if is_bare_503 else rejection.code
-            _update_routing(core, state, code)
+            update_routing(core, state, code)
             if code in _NODE_SPECIFIC_CODES and router.has_another(state.tried):
                 # Retry-After applies only when there is no other node to try.
                 retry_after_s = None
@@ -370,7 +345,7 @@ def _attempt_until_done(core: Core, call: Call, state: _CallState, propagated: d
         waited_after = error
 
 
-def _attempt_s(core: Core, call: Call, state: _CallState, remaining: float) -> float:
+def _attempt_s(core: Core, call: Call, state: CallState, remaining: float) -> float:
     """Return the timeout of an attempt. The last allowed attempt gets all the remaining time."""
     policy = core.options.retry
     # Calls with their own retry limit are health checks, which should fail fast.
@@ -379,48 +354,12 @@ def _attempt_s(core: Core, call: Call, state: _CallState, remaining: float) -> f
     return min(remaining, policy.attempt_timeout_s)
 
 
-def _choose_endpoint(core: Core, call: Call, state: _CallState) -> Endpoint:
-    first = call.first if state.attempts == 0 and state.any_replica else None
-    if first is not None and not core.router.is_backed_off(first):
-        return first
-    return core.router.choose(call.key_hash, any_replica=state.any_replica, avoid=state.avoid)
-
-
-def _with_session(core: Core, call: Call, state: _CallState, headers: dict[str, str]) -> str:
-    """Add the session token to the headers of a replica read, and return the request target.
-
-    A token too large for a header is never truncated; the read is upgraded to strong consistency instead.
-    """
-    if core.session is None:
-        return call.target
-    shard_id = core.router.shard_of(call.key_hash) if call.one_entity and call.key_hash is not None else None
-    seen = core.session.token() if shard_id is None else core.session.entry(shard_id)
-    if len(seen) > HEADER_BYTES_MAX:
-        headers.pop(HEADER, None)
-        state.any_replica = False
-        return call.read.to_strong_target(call.target)
-    if seen:
-        headers[HEADER] = seen
-    else:
-        headers.pop(HEADER, None)
-    return call.target
-
-
-def _update_routing(core: Core, state: _CallState, code: str) -> None:
-    """Update routing after an error code: refresh the topology, or fall back to the leader."""
-    # A single node has no other leaders to discover.
-    if code in _LEADER_CHANGE_CODES and core.router.is_cluster:
-        core.refresh_wanted()
-    if code in _REPLICA_BEHIND_CODES:
-        state.any_replica = False
-
-
-def _renew_token(core: Core, call: Call, state: _CallState, stale: str | None) -> Flow[None]:
+def _renew_token(core: Core, call: Call, state: CallState, stale: str | None) -> Flow[None]:
     if (yield FetchToken(stale, state.deadline - core.clock())) is None:
         raise _timeout_error(call, state, "")
 
 
-def _renew_early(core: Core, state: _CallState) -> Flow[None]:
+def _renew_early(core: Core, state: CallState) -> Flow[None]:
     """Renew a session that is about to expire. If that fails, the call goes on with the old one."""
     try:
         yield FetchToken(core.token, (state.deadline - core.clock()) / 2)
@@ -428,7 +367,7 @@ def _renew_early(core: Core, state: _CallState) -> Flow[None]:
         logger.warning("the session could not be renewed: %s", error)
 
 
-def _replace_token(core: Core, call: Call, state: _CallState, stale: str | None) -> Flow[bool]:
+def _replace_token(core: Core, call: Call, state: CallState, stale: str | None) -> Flow[bool]:
     """Fetch a token after a 401. False if that fails for a write that may have been applied: its error must say so."""
     try:
         yield from _renew_token(core, call, state, stale)
@@ -447,7 +386,7 @@ def _filter_hook_headers(propagated: dict[str, str], ours: dict[str, str]) -> di
 
 
 def _classify_failure(
-    core: Core, call: Call, state: _CallState, failure: TransportFailure
+    core: Core, call: Call, state: CallState, failure: TransportFailure
 ) -> tuple[TransportError | TimeoutError, bool]:
     """Return the error for a transport failure, and whether the call may be retried."""
     endpoint = state.endpoint
@@ -476,7 +415,7 @@ def _classify_failure(
 
 
 def _classify_status(
-    call: Call, state: _CallState, response: Response, problem: dict[str, Any]
+    call: Call, state: CallState, response: Response, problem: dict[str, Any]
 ) -> tuple[ApiError, bool]:
     """Return the error for an error response, and whether the call may be retried."""
     status = response.status
@@ -504,7 +443,7 @@ def _classify_status(
 def _next_wait(
     core: Core,
     call: Call,
-    state: _CallState,
+    state: CallState,
     error: ApiError | TransportError | TimeoutError,
     reason: str,
     retry_after_s: float | None,
@@ -524,7 +463,7 @@ def _next_wait(
     return wait_s
 
 
-def _redirect_target(core: Core, state: _CallState, problem: dict[str, Any]) -> Endpoint | None:
+def _redirect_target(core: Core, state: CallState, problem: dict[str, Any]) -> Endpoint | None:
     """Return the redirect target of a 421; None if it is invalid, unverified or over the redirect limit."""
     owner = problem.get("owner")
     if state.redirects >= _REDIRECTS_MAX or not isinstance(owner, str):
@@ -540,21 +479,6 @@ def _redirect_target(core: Core, state: _CallState, problem: dict[str, Any]) -> 
     return endpoint
 
 
-def _observe_headers(core: Core, call: Call, response: Response) -> None:
-    """Update the router and the session from the response headers."""
-    headers, router = response.headers, core.router
-    epoch = headers.get("themis-topology-epoch")
-    is_stale = epoch is not None and epoch.isascii() and epoch.isdigit() and router.saw_epoch(int(epoch))
-    if call.one_entity and call.key_hash is not None and headers.get("themis-role") == "leader":
-        # `hint` must come first so that it is never short-circuited.
-        is_stale = router.hint(call.key_hash, headers.get("themis-node", "")) or is_stale
-    if is_stale:
-        core.refresh_wanted()
-    seen = headers.get("themis-session")
-    if seen is not None and core.session is not None:
-        core.session.note(seen)
-
-
 def _problem(response: Response) -> dict[str, Any]:
     """Return the problem document; for a response without a body (HEAD), the code from its headers."""
     if not response.body:
@@ -568,7 +492,7 @@ def _problem(response: Response) -> dict[str, Any]:
         return {}
 
 
-def _timeout_error(call: Call, state: _CallState, detail: str) -> TimeoutError:
+def _timeout_error(call: Call, state: CallState, detail: str) -> TimeoutError:
     message = f"{call.operation.operation_id} timed out after {call.timeout_s:g} s"
     return TimeoutError(
         f"{message} ({detail})" if detail else message,
@@ -578,7 +502,7 @@ def _timeout_error(call: Call, state: _CallState, detail: str) -> TimeoutError:
     )
 
 
-def _report_retry(core: Core, call: Call, state: _CallState, reason: str, wait_s: float) -> None:
+def _report_retry(core: Core, call: Call, state: CallState, reason: str, wait_s: float) -> None:
     endpoint = state.endpoint.url if state.endpoint is not None else ""
     operation_id = call.operation.operation_id
     logger.debug(

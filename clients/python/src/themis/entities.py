@@ -305,6 +305,7 @@ def _read_call(
         expected=_READ_EXPECTED,
         read=read,
         one_entity=True,
+        namespace=urn.namespace,
     )
 
 
@@ -329,6 +330,7 @@ def _write_call(
         expected=expected,
         repeatable="Idempotency-Key" in headers,
         one_entity=True,
+        namespace=urn.namespace,
     )
 
 

@@ -10,18 +10,20 @@ import re
 from collections import deque
 from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 
 import msgspec
 
 from themis._generated.models import QueryExtra, QueryNext, QueryOptions, QueryResult, QueryStopped
+from themis._generated.operations import Operation
 from themis.calls import call_operation, decode_body, key_header, target_of, timeout_of
-from themis.core import OPERATION, Call, Core, perform
+from themis.core import OPERATION, Call, Core, Reply, perform
 from themis.errors import ConfigurationError, QueryError
 from themis.flow import Flow
 from themis.json_codec import encode_document
 from themis.query_result import Plan, Rows
-from themis.session import HEADER, HEADER_BYTES_MAX
+from themis.session import HEADER
+from themis.transport.message import Endpoint
 
 __all__ = ["CursorReader", "explain", "full_result_reader", "merge_params", "query"]
 
@@ -34,8 +36,6 @@ _RUN: Final = OPERATION["queryAql"]
 _RUN_READ_ONLY: Final = replace(_RUN, idempotent=True)
 _NEXT: Final = OPERATION["queryNext"]
 _EXPLAIN: Final = OPERATION["queryExplain"]
-
-_T = TypeVar("_T")
 
 
 def may_write(text: str) -> bool:
@@ -73,9 +73,7 @@ def full_result_reader(core: Core, text: str, params: Mapping[str, Any]) -> Curs
 
 def explain(core: Core, text: str, params: Mapping[str, Any]) -> Flow[Plan]:
     """Return the execution plan of a query."""
-    body, headers = _request(core, text, params)
-    call = Call(_EXPLAIN, _EXPLAIN.path, timeout_of(core, None), headers, body, is_long_running=True)
-    return _perform_query_call(text, core, call, Plan)
+    return decode_body((yield from _perform_query_call(text, core, _call(core, _EXPLAIN, text, params))), Plan)
 
 
 class CursorReader:
@@ -93,6 +91,7 @@ class CursorReader:
         self._text = text
         self._params = params
         self._cursor: str | None = None
+        self._node: Endpoint | None = None
         self._before = 0
         self._fetched = 0
 
@@ -130,50 +129,62 @@ class CursorReader:
 
     def _first(self, began: float | None) -> Flow[QueryResult]:
         core, writes = self._core, may_write(self._text)
-        body, headers = _request(core, self._text, self._params)
+        call = _call(core, _RUN if writes else _RUN_READ_ONLY, self._text, self._params, began, writes=writes)
         # Even with a key the query is not resent: release 0.3 ignores the key.
-        headers |= key_header(core, core.options.query_idempotency_key or False)
-        call = Call(
-            _RUN if writes else _RUN_READ_ONLY,
-            _RUN.path,
-            timeout_of(core, None),
-            headers,
-            body,
-            repeatable=not writes,
-            began=began,
-            once=writes,
-            is_long_running=True,
-        )
-        return _perform_query_call(self._text, core, call, QueryResult)
+        call.headers.update(key_header(core, core.options.query_idempotency_key or False))
+        return self._fetch(call)
 
     def _next(self, after: int, began: float | None) -> Flow[QueryResult]:
         target = target_of("queryNext", {"cursor": self._cursor}, {})
         body = msgspec.json.encode(QueryNext(after=after))
-        call = Call(_NEXT, target, timeout_of(self._core, None), _headers(), body, began=began, is_long_running=True)
-        return _perform_query_call(self._text, self._core, call, QueryResult)
+        call = Call(
+            _NEXT,
+            target,
+            timeout_of(self._core, None),
+            _headers(),
+            body,
+            began=began,
+            is_long_running=True,
+            # Any other node would have to forward it to the one that runs the query.
+            first=self._node,
+            any_replica=True,
+        )
+        return self._fetch(call)
+
+    def _fetch(self, call: Call) -> Flow[QueryResult]:
+        reply = yield from _perform_query_call(self._text, self._core, call)
+        self._node = reply.endpoint
+        return decode_body(reply, QueryResult)
 
 
-def _perform_query_call(text: str, core: Core, call: Call, kind: type[_T]) -> Flow[_T]:
-    """Perform a query call and decode its response, attaching the query text to errors."""
+def _perform_query_call(text: str, core: Core, call: Call) -> Flow[Reply]:
+    """Perform a query call, attaching the query text to errors."""
     try:
-        reply = yield from perform(core, call)
+        return (yield from perform(core, call))
     except QueryError as error:
         error.query = text
         raise
-    return decode_body(reply, kind)
 
 
 def _headers() -> dict[str, str]:
     return {"Content-Type": "application/json"}
 
 
-def _request(core: Core, text: str, params: Mapping[str, Any]) -> tuple[bytes, dict[str, str]]:
-    """The body of a request about a query, and its headers."""
+def _call(
+    core: Core,
+    operation: Operation,
+    text: str,
+    params: Mapping[str, Any],
+    began: float | None = None,
+    *,
+    writes: bool = False,
+) -> Call:
+    """Build the call that runs or explains a query."""
     read, template, headers = core.options.read, core.options.query, _headers()
     consistency, max_lag_ms = read.consistency, read.max_lag_ms
     if read.any_replica and core.session is not None:
-        seen = core.session.token()
-        if len(seen) > HEADER_BYTES_MAX:
+        seen = core.session.whole()
+        if seen is None:
             # Never truncate the session token; a strong read satisfies any session.
             consistency, max_lag_ms = "strong", None
         elif seen:
@@ -184,7 +195,17 @@ def _request(core: Core, text: str, params: Mapping[str, Any]) -> tuple[bytes, d
     request = msgspec.structs.replace(template, query=text, namespace=core.options.namespace, options=options)
     encoded = msgspec.json.encode(request)
     # Encoded separately because parameters accept the same values as documents.
-    return b'%b,"params":%b}' % (
-        encoded[:-1],
-        encode_document(params, "a parameter", formats=core.options.formats),
-    ), headers
+    body = b'%b,"params":%b}' % (encoded[:-1], encode_document(params, "a parameter", formats=core.options.formats))
+    return Call(
+        operation,
+        operation.path,
+        timeout_of(core, None),
+        headers,
+        body,
+        repeatable=not writes,
+        began=began,
+        once=writes,
+        is_long_running=True,
+        namespace=core.options.namespace,
+        any_replica=read.any_replica and consistency != "strong" and not writes,
+    )

@@ -250,6 +250,7 @@ class Attempt:
             # The shard of the first operation holds the commit record, so its leader saves a hop.
             key_hash(operations[0].urn.uuid),
             repeatable=bool(key),
+            namespace=operations[0].urn.namespace,
         )
         try:
             reply = yield from perform(self.core, call)
