@@ -30,7 +30,7 @@ _WRITES: Final[Mapping[str, Mapping[str, float]]] = {
     "query.execution.read_set": {"_RECENT_MAX": 4},
     "query.execution.tracking_store": {"_FETCHED_MAX": 2},
     "query.parts.committer": {"PART_WRITES_MAX": 4},
-    "query.parts.compact": {"_FIRST_SLOTS": 2},
+    "query.parts.compact": {"_FIRST_SLOTS": 2, "_MEMORY_SHARE": 1 << 21},
     "query.parts.dependencies": {"INSPECTED_MAX": 3},
     "query.parts.staging": {"_BLOCK_BYTES": 512, "_CACHED_BLOCKS": 2, "_MEMORY_SHARE": 1 << 20},
 }

@@ -94,7 +94,7 @@ def test_requests_with_one_key_write_once_and_get_one_answer(endpoints: list[str
 
 def test_a_key_outlasts_a_crash_between_the_parts_of_a_query(fleet: Fleet) -> None:
     node = fleet.start()
-    order = "INSERT {} INTO orders LET wait = SLEEP(@s) INSERT {of: NEW._rev} INTO mails RETURN NEW._key"
+    order = "INSERT {} INTO orders LET wait = SLEEP(@s) INSERT {of: MD5(NEW._rev)} INTO mails RETURN NEW._key"
     first = ask(node.endpoint, order, "ended", params={"s": 0}).json()["results"]
     with ThreadPoolExecutor() as pool:
         broken = pool.submit(ask, node.endpoint, order, "broken", params={"s": 1.5})

@@ -18,10 +18,12 @@ from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.records import identity_of
 from themis_server.gateway.resolve import Action, CollectionHandle
 from themis_server.gateway.transactions.attempts import LEASE_MS
+from themis_server.gateway.transactions.placeholders import Placeholders
 from themis_server.gateway.transactions.service import Options, Report, is_conflict
 from themis_server.gateway.transactions.transaction import WRITES_MAX, Item, Transaction
 from themis_server.gateway.write import Applied, EntityWrite
 from themis_server.metadata.catalog import Collection
+from themis_server.query.constraints import constrained_values
 from themis_server.query.store import CommitResult, CommitStatus, Mutation, Operation, TransactionLimits
 from themis_server.statemachine.command import SUCCEEDED, Outcome, Status, Write, WriteOp
 from themis_server.worker.write_messages import Commit, DocumentLock, ValidationRequest
@@ -197,6 +199,7 @@ class QueryTransaction:
         options = Options(
             keeps_schemas=request.is_observed,
             updates=frozenset(updates),
+            placeholders=_placeholders(items, request.operations),
             is_dry_run=request.is_dry_run,
             cascades_max=request.cascades_max,
         )
@@ -234,6 +237,25 @@ class QueryTransaction:
 
 def _entity_write(operation: Operation) -> EntityWrite:
     return EntityWrite(_OPS[operation.kind], operation.uuid, operation.document, (operation.version,), operation.name)
+
+
+def _placeholders(items: Sequence[Item], operations: Sequence[Operation]) -> Placeholders | None:
+    """Return those that the documents may hold; raises schema_changed if a new unique index would claim one."""
+    entities = {
+        b"%d" % one: item.entity_key
+        for item, operation in zip(items, operations, strict=True)
+        for one in operation.placeholders
+    }
+    if not entities:
+        return None
+    placeholders = Placeholders(entities)
+    for handle, write in items:
+        unique = [tuple(index.fields) for index in handle.collection.unique]
+        if placeholders.entities_in(write.document) and placeholders.entities_in(
+            constrained_values(write.document, unique)
+        ):
+            raise ThemisServerError(ErrorCode.SCHEMA_CHANGED, f"{handle.collection.name} has a new unique index")
+    return placeholders
 
 
 def _enforced_revision(collection: Collection) -> int:

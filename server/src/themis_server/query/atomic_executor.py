@@ -128,6 +128,7 @@ class AtomicExecutor:
         if self._writes.computes_with_revisions:
             raise needs_revisions()
         buffer = self._begin()
+        buffer.may_store_revisions = False  # that takes a request to the store
         self._evaluate(evaluate, buffer)
         if not buffer.validates_reads:
             raise too_large("reads too many documents by key")

@@ -6,6 +6,7 @@ its entity key: 4 bytes of collection id and 16 of uuid.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Any, Final
 
 import msgspec
@@ -83,6 +84,14 @@ class Child(msgspec.Struct, frozen=True, array_like=True):
 def signature(document: Document | None, fields: Fields) -> bytes | None:
     """Return what a constraint sees of a document, in a form that can be compared; None if there is no document."""
     return None if document is None else _encode([value_at(document, _path(field)) for field in fields])
+
+
+def constrained_values(json: bytes, constraints: Sequence[Fields]) -> bytes:
+    """Return the JSON of all that some constraints see of a document."""
+    if not constraints:
+        return b""
+    document = msgspec.json.decode(json)
+    return _encode([value_at(document, _path(field)) for fields in constraints for field in fields])
 
 
 def _path(field: str) -> list[str]:

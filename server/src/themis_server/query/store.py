@@ -117,6 +117,8 @@ class Operation(msgspec.Struct, frozen=True, array_like=True):
     document: bytes = b""
     name: str = ""
     is_update: bool = False
+    placeholders: tuple[int, ...] = ()
+    """The numbers that stand for its new version in the documents of other operations."""
 
 
 class Receipt(msgspec.Struct, frozen=True, array_like=True):

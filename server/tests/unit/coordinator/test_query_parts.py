@@ -15,7 +15,7 @@ from server.tests.unit.query.helpers import tight_space
 from themis_server.gateway.transactions import transaction
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.query.errors import Number, QueryError, RefusedWriteError, UnsupportedError
-from themis_server.query.parts import staging
+from themis_server.query.parts import compact, staging
 from themis_server.worker.channel import RequestError
 from themis_server.worker.messages import Fetch
 from themis_server.worker.write_messages import DocumentLock, RequirementsRequest
@@ -138,6 +138,7 @@ async def test_a_move_loses_no_concurrent_write(text, seed):
 async def test_parts_give_the_result_of_one_transaction(text, tmp_path, monkeypatch):
     monkeypatch.setattr(staging, "_BLOCK_BYTES", 200)
     monkeypatch.setattr(staging, "_MEMORY_SHARE", 4000)
+    monkeypatch.setattr(compact, "_MEMORY_SHARE", 1 << 15)
     results = []
     for writes_max in (ALL, FEW):
         async with database(None if "totals" in text else CASCADE) as db:
@@ -325,20 +326,56 @@ async def test_a_query_in_parts_writes_once_under_its_key():
 
 
 @SIZES
-async def test_a_query_that_stores_new_revisions_is_checked_first_and_moves_nothing(writes_max):
+async def test_a_query_that_computes_with_new_revisions_is_checked_first_and_moves_nothing(writes_max):
     async with database() as db:
         before, audit = (
             await db.contents(),
-            "FOR j IN jobs UPDATE j WITH {a: 1} IN jobs INSERT {n: @, of: NEW} INTO done",
+            "FOR j IN jobs UPDATE j WITH {a: 1} IN jobs INSERT {n: @, of: MD5(NEW) && NEW} INTO done",
         )
         with pytest.raises(RefusedWriteError):
             await db.query(audit.replace("@", "j.n % 13"), writes_max=writes_max)
         with pytest.raises(UnsupportedError, match="moves data"):
-            await db.query(MOVES[0].replace("RETURN NEW.n", "INSERT {of: NEW} INTO log"), writes_max=writes_max)
+            await db.query(MOVES[0].replace("RETURN NEW.n", "INSERT {of: MD5(NEW)} INTO log"), writes_max=writes_max)
         assert await db.contents() == before
         output = await db.query(audit.replace("@", "j.n"), writes_max=writes_max)
         assert output.warnings == [Number.NOT_IMPLEMENTED]
         assert (await db.query("FOR d IN done RETURN d.of == DOCUMENT(d.of._id)")).rows == [True] * JOBS
+
+
+@SIZES
+@pytest.mark.parametrize("conflicts", [0, 3])
+async def test_a_move_commits_together_with_the_new_revisions_that_it_stores(writes_max, conflicts):
+    text = (
+        "INSERT {} INTO runs LET run = NEW FOR j IN jobs REMOVE j IN jobs INSERT MERGE(OLD, {run}) INTO done "
+        "INSERT {of: NEW, text: CONCAT(8, NEW._rev, 8)} INTO log RETURN NEW"
+    )
+    async with database(CASCADE) as db:
+        is_locked, marks = False, list(range(conflicts))
+
+        async def interfere(request):
+            nonlocal is_locked
+            is_locked = bool(request.keys) if isinstance(request, DocumentLock) else is_locked
+            if is_commit(request):
+                found = await db.contents()
+                assert JOBS - len(found["jobs"]) == len(found["done"]) == len(found.get("log", ()))
+                if marks and not is_locked:
+                    await db.patch(f"jobs/{max(found['jobs'])}", mark=marks.pop())
+
+        output = await db.query(text, writes_max=writes_max, on_request=interfere, idempotency_key="k")
+        assert output.execution.stats.writes_in_parts == (writes_max == FEW)
+        assert (await db.query(text, idempotency_key="k", seed=1)).rows == output.rows
+        check = "FOR l IN log LET d = DOCUMENT(l.of._id) FILTER [l.of, d.run] == [d, DOCUMENT(d.run._id)] "
+        stored = (await db.query(check + "FILTER l.text == CONCAT(8, d._rev, 8) RETURN l")).rows
+        assert (len(stored), sorted(stored, key=str)) == (JOBS, sorted(output.rows, key=str))
+
+
+@SIZES
+async def test_a_unique_index_claims_the_committed_revision(writes_max):
+    async with database() as db:
+        log = "INSERT {n: CONCAT(NEW._key, NEW._rev)} INTO done"
+        await db.query(f"FOR j IN jobs UPDATE j WITH {{}} IN jobs {log}", writes_max=writes_max)
+        with pytest.raises(RefusedWriteError, match="already has n"):
+            await db.query("INSERT {n: CONCAT('j1', DOCUMENT('jobs/j1')._rev)} INTO done", seed=1)
 
 
 # ignoreErrors

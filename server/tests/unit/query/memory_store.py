@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -338,12 +339,14 @@ class MemoryStore:
             return CommitResult(CommitStatus.CONFLICT, changed=changed)
         if refusals := self._violations([(name, one.uuid, one.document) for name, one in named]):
             return CommitResult(CommitStatus.REFUSED, refusals=refusals)
-        versions = []
+        versions, revisions = [], {}
         for name, one in named:
             if one.kind == "put":
                 self.create(name, model=self.models.get(name, "document"))
                 self.version += 1
-                self.stored[name][one.uuid] = values.pack(self.version, one.document, one.name)
+                revisions.update({b"%d" % placeholder: b"%d" % self.version for placeholder in one.placeholders})
+                document = re.sub(rb"8\d{18}", lambda found: revisions.get(found[0], found[0]), one.document)
+                self.stored[name][one.uuid] = values.pack(self.version, document, one.name)
             elif one.kind == "delete":
                 del self.stored[name][one.uuid]
             versions.append(self.version if one.kind == "put" else 0)

@@ -193,8 +193,6 @@ def test_a_document_that_was_removed_again_has_no_revision() -> None:
 @pytest.mark.parametrize(
     "rest",
     [
-        "INSERT {text: NEW._rev} INTO log RETURN NEW.text",
-        "INSERT {doc: NEW} INTO log RETURN NEW.doc._rev",
         "INSERT {_key: NEW._rev} INTO log RETURN NEW._key",
         "RETURN SUBSTRING(NEW._rev, 0, 10)",
         "LET r = [{doc: NEW}] RETURN TO_STRING(FIRST(r[*].doc)._rev * 1)",
@@ -203,7 +201,7 @@ def test_a_document_that_was_removed_again_has_no_revision() -> None:
         "RETURN MD5(NEW) && NEW._rev",
     ],
 )
-def test_a_query_that_stores_or_computes_with_a_new_revision_writes_in_parts(rest: str) -> None:
+def test_a_query_that_needs_a_new_revision_before_its_commit_writes_in_parts(rest: str) -> None:
     store, text = bank("a"), f"UPDATE 'a' WITH {{n: 1}} IN c {rest}"
     with pytest.raises(UnsupportedError, match="_rev"):
         run_query(text, store, atomic=True)

@@ -30,6 +30,7 @@ from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.attempts import LEASE_MAX_MS, LEASE_MS, Attempts, ItemsFailed, Problem
 from themis_server.gateway.transactions.driver import Driver
+from themis_server.gateway.transactions.placeholders import Placeholders
 from themis_server.gateway.transactions.transaction import (
     Constraint,
     Environment,
@@ -81,6 +82,8 @@ class Options(NamedTuple):
     """Fail with schema_changed instead of validating the items against a newer schema."""
     updates: frozenset[bytes] = frozenset()
     """The entity keys of the puts that were derived from the stored document (see `Schema.prepare_document`)."""
+    placeholders: Placeholders | None = None
+    """Set if documents hold the new versions of others. No constraint may cover such a value."""
     cascades_max: int | None = None
     """Fail with transaction_conflict if foreign keys change more other documents than this."""
     is_dry_run: bool = False
@@ -259,7 +262,7 @@ class TransactionService:
         positions = [] if is_failed else [at for at in range(len(items)) if at not in request.failures]
         if positions:
             transaction.is_independent = options.independent
-            transaction.updates = options.updates
+            transaction.updates, transaction.placeholders = options.updates, options.placeholders
             await transaction.lock(attempts.contended)
             if options.write_steps is None:
                 await transaction.write([items[at] for at in positions], positions)

@@ -25,6 +25,7 @@ from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.coordinator import Coordinator, Reply
 from themis_server.gateway.transactions.driver import Driver
+from themis_server.gateway.transactions.placeholders import Placeholders
 from themis_server.gateway.validation import validate_patch, validate_put
 from themis_server.gateway.write import EntityWrite
 from themis_server.metadata.catalog import Collection
@@ -164,6 +165,7 @@ class Transaction:
         """Whether each requested item succeeds or fails on its own, as if they were written one after another."""
         self.updates: frozenset[bytes] = frozenset()
         """See `Options.updates`."""
+        self.placeholders: Placeholders | None = None
 
     def successor(self, lease_ms: int) -> Transaction:
         """Begin the next attempt of the same transaction."""
@@ -320,22 +322,34 @@ class Transaction:
         if size > (size_max := 2 * self._limits.atomic_bytes_max + _HEAD_BYTES):
             raise too_large(f"writes {size} bytes with those of its constraints", size_max)
         coordinator.lease_ms += int(len(self.writes) * _LEASE_MS_PER_ENTITY) + size // _LEASE_BYTES_PER_MS
-        write_sets = self._write_sets(self.writes.values())
-        at_home = write_sets.pop(coordinator.home, None) or self._write_set(())
         outcomes: dict[bytes, Outcome] = {}
-        if write_sets:
-            replies = await driver.run(coordinator.prepare(write_sets), self.provenance)
-            results = self._check_replies(write_sets, replies)
-            if self.failures:
-                return None
-            for group, prepared in results.items():
-                outcomes.update(zip(_keys(write_sets[group]), prepared.outcomes, strict=True))
+        writes: Iterable[Write] = self.writes.values()
+        if (placeholders := self.placeholders) is not None:
+            for keys in placeholders.rounds(self.writes):
+                early = [placeholders.fill(self.writes[key], outcomes) for key in keys]
+                if not await self._prepare(self._write_sets(early), outcomes):
+                    return None
+            writes = [placeholders.fill(write, outcomes) for write in writes if write.entity_key not in outcomes]
+        write_sets = self._write_sets(writes)
+        at_home = write_sets.pop(coordinator.home, None) or self._write_set(())
+        if write_sets and not await self._prepare(write_sets, outcomes):
+            return None
         receipt = receipt_of({**outcomes, **{key: position for position, key in enumerate(_keys(at_home))}})
         reply = await driver.run(coordinator.commit(at_home, receipt), self.provenance)
         (result,) = self._check_replies({coordinator.home: at_home}, {coordinator.home: reply}).values()
         if result.status == StepStatus.COMMITTED:
             outcomes.update(zip(_keys(at_home), result.outcomes, strict=True))
         return None if self.failures else (result, outcomes)
+
+    async def _prepare(self, write_sets: Mapping[int, WriteSet], outcomes: dict[bytes, Outcome]) -> bool:
+        """Prepare writes and add their outcomes; False if there are `failures`."""
+        replies = await self._environment.driver.run(self.coordinator.prepare(write_sets), self.provenance)
+        results = self._check_replies(write_sets, replies)
+        if self.failures:
+            return False
+        for group, prepared in results.items():
+            outcomes.update(zip(_keys(write_sets[group]), prepared.outcomes, strict=True))
+        return True
 
     def _write_sets(self, writes: Iterable[Write]) -> dict[int, WriteSet]:
         by_group: dict[int, list[Write]] = {}

@@ -2,6 +2,7 @@
 
 Each document has one net write, conditional on the version that its first write replaced. Its new version is unknown
 until the commit, so it gets a placeholder: a random prefix and its position, which `with_revisions` later replaces.
+In documents the commit replaces it.
 """
 
 from __future__ import annotations
@@ -14,7 +15,7 @@ from typing import Final, NamedTuple
 
 import msgspec
 
-from themis_server.query.constraints import KnownViolations
+from themis_server.query.constraints import Constraints, KnownViolations, constrained_values
 from themis_server.query.errors import Number
 from themis_server.query.execution.overlay import Overlay
 from themis_server.query.store import (
@@ -60,8 +61,8 @@ def needs_revisions() -> NotAtomic:
     """Return the exception for a query that cannot do with placeholders."""
     return NotAtomic(
         Number.NOT_IMPLEMENTED,
-        "stores or computes with a new _rev, which exists only after a commit",
-        'only return it, or drop it with UNSET(NEW, "_rev")',
+        "needs a new _rev before its commit: in a computation, a key, a constraint or the same collection",
+        'only return it or copy it to another collection, or drop it with UNSET(NEW, "_rev")',
     )
 
 
@@ -122,6 +123,12 @@ class WriteBuffer:
         self._reads: dict[DocumentId, int] = {}
         self._has_all_reads = True
         self._size = 0
+        self._collection_at: list[str] = []
+        """The collection of the document at each position."""
+        self._stored_revisions: set[int] = set()
+        """The positions of the documents whose placeholders other documents hold."""
+        self._constraints: dict[str, Constraints] = {}
+        self.may_store_revisions = True
 
     def record_reads(self, collection: Collection, uuids: Sequence[bytes], found: Iterable[bytes | None]) -> None:
         """Record reads by key, to be validated by the commit."""
@@ -167,9 +174,24 @@ class WriteBuffer:
             return WriteOutcome(WriteStatus.TOO_LARGE, 0)
         if (refusal := self.findings.refusals.get(write)) is not None:
             return WriteOutcome(WriteStatus.REFUSED, 0, refusal=refusal)
-        if self.prefix in (change.document or b"") or self.prefix.decode() in change.name:
+        if self.prefix.decode() in change.name:
             raise needs_revisions()
+        if change.document and self.prefix in change.document:
+            self._store_revisions(self._collections[write[0][:2]], change.document)
         return None
+
+    def _store_revisions(self, collection: Collection, document: bytes) -> None:
+        """Record the placeholders in a document; raises `NotAtomic` if the commit cannot replace them."""
+        names = list(self.overlays)
+        earlier = names[: names.index(collection.name)]
+        positions = [int(rest[:_POSITION_DIGITS]) for rest in document.split(self.prefix)[1:]]
+        if not self.may_store_revisions or any([self._collection_at[at] not in earlier for at in positions]):
+            raise needs_revisions()
+        if collection.name not in self._constraints:
+            (self._constraints[collection.name],) = self._store.constraints([collection])
+        if self.prefix in constrained_values(document, self._constraints[collection.name].fields):
+            raise needs_revisions()
+        self._stored_revisions.update(positions)
 
     def _complete(self, collection: Collection, changes: Mapping[WriteId, Mutation]) -> None:
         """Apply the schema now if the query may see its defaults; otherwise the commit does."""
@@ -189,6 +211,7 @@ class WriteBuffer:
         if entry is None:
             assert change.versions
             entry = _Entry(len(self._entries), change.versions[0], 0, write)
+            self._collection_at.append(document_id[1])
             if self._reads.pop(document_id, entry.base_version) != entry.base_version:
                 self.stale.add(document_id)
         existed = overlay.images.get(change.uuid, entry.base_version)
@@ -247,7 +270,8 @@ class WriteBuffer:
                 operations.append(Operation(number, "check", uuid, self._reads.get(document, 0)))
             elif (stored := self.overlays[name].images[uuid]) is not None:
                 json, key = values.document_of(stored), values.name_of(stored)
-                operations.append(Operation(number, "put", uuid, entry.base_version, json, key, entry.is_update))
+                own = (self._first_placeholder + entry.position,) if entry.position in self._stored_revisions else ()
+                operations.append(Operation(number, "put", uuid, entry.base_version, json, key, entry.is_update, own))
             else:
                 operations.append(
                     Operation(number, "delete" if entry.base_version else "check", uuid, entry.base_version)

@@ -9,5 +9,5 @@ one part; no part violates a constraint or cascades to a document that a later p
     dependencies    the order that constraints impose on the writes, and the writes that violate them
     schedule        groups source rows into units and orders them
     committer       packs units into parts and commits them
-    compact         a hash table and adjacency lists that take a few bytes per entry
+    compact         vectors, a hash table and adjacency lists that take a few bytes per entry, and spill
 """

@@ -64,7 +64,7 @@ class Committer:
 
     def commit(self, outdated: Iterable[int]) -> list[PostponedPart]:
         """Commit all that can be, given the source rows that are known to have conflicts; return the rest in order."""
-        self._context.revisions.versions.extend(array("q", [0]) * len(self._staged))
+        self._context.revisions.versions.pad(len(self._staged))
         for source in outdated:
             self.is_postponed[source] = True
         for part in self._parts(self._schedule):
@@ -167,6 +167,8 @@ class Committer:
         """Return the net writes. That an earlier part has cleared references in a removed document is no conflict."""
         staged, cleared = self._staged, self._schedule.cleared
         operations = list(map(staged.operation, documents))
+        if staged.stores_revisions:
+            operations = list(map(staged.with_revisions, operations, documents))
         for number, collection in enumerate(self._context.collections if cleared else ()):
             found = {
                 at: one for at, (one, *_) in enumerate(documents) if one in cleared and staged.collection[one] == number

@@ -10,7 +10,6 @@ As in one transaction, only a document's net change counts. It is attributed to 
 
 from __future__ import annotations
 
-from array import array
 from collections.abc import Container, Iterable, Iterator, Sequence
 from itertools import groupby, islice, pairwise
 from typing import Final, NamedTuple
@@ -19,7 +18,7 @@ import msgspec
 
 from themis_server.query.constraints import Child, Document, Fields, Requirements, signature
 from themis_server.query.errors import Number
-from themis_server.query.parts.compact import ABSENT, Adjacency, KeyTable
+from themis_server.query.parts.compact import ABSENT, Adjacency, KeyTable, Vector
 from themis_server.query.parts.sources import SourceRows
 from themis_server.query.parts.staging import StagingArea, decode_document
 from themis_server.query.planner.source_rows import IndivisibleError
@@ -52,17 +51,17 @@ class Dependencies:
         self._sources = sources
         self._context = context = staged.context
         self._numbers = {one.id.to_bytes(4): number for number, one in enumerate(context.collections) if one.id > 0}
-        self.later, self.earlier = array("i"), array("i")
+        self.later, self.earlier = Vector(context.spill), Vector(context.spill)
         """Pairs of writes."""
         self._reasons: list[Fields | None] = []
         """For each pair, what the later write violates if the earlier is skipped."""
-        self.cascaded_sources = array("i"), array("i")
+        self.cascaded_sources = Vector(context.spill), Vector(context.spill)
         """Pairs of source rows, of which the first removes the second by a cascade."""
         self.cleared: list[tuple[int, int, Fields]] = []
         """Removals of a parent, and of a child in which it would set fields to null."""
         self.blocked: set[int] = set()
         """Writes that need another evaluation, such as a removal whose child has changed since it was read."""
-        self.cascaded_writes, self.cascaded_bytes = array("i", [0]) * len(staged), array("i", [0]) * len(staged)
+        self.cascaded_writes, self.cascaded_bytes = [Vector(context.spill).pad(len(staged)) for _ in range(2)]
         self.oversized: IndivisibleError | None = None
         self._violations: dict[int, Violation] = {}
         self._restricted_by: dict[int, Child] = {}
@@ -71,7 +70,7 @@ class Dependencies:
         self._uncertain = set(staged.contested)
         """Writes whose document would not simply stay as it is if they were skipped."""
         self._fields = {fields: fields for constraints in context.constraints for fields in constraints.fields}
-        self._cascaded, self._released, self._claimed = [KeyTable(_KEY_BYTES) for _ in range(3)]
+        self._cascaded, self._released, self._claimed = [KeyTable(context.spill, _KEY_BYTES) for _ in range(3)]
         self._duplicates: dict[bytes, list[Violation]] = {}
         """For a unique value that several writes take, the violation that each would be."""
         changed = [self._changed(number) for number in range(len(context.collections))]
@@ -100,9 +99,9 @@ class Dependencies:
         document = self._staged.writes[write].document
         return None if document is None else decode_document(document)
 
-    def _changed(self, collection: int) -> array[int]:
+    def _changed(self, collection: int) -> Vector:
         """Return a write for each document whose existence or constrained values may change."""
-        staged, constraints, changed = self._staged, self._context.constraints[collection], array("i")
+        staged, constraints, changed = self._staged, self._context.constraints[collection], Vector(self._context.spill)
         fields = tuple([field for some in constraints.fields for field in some])
         for last in staged.latest[collection].values if constraints.exist else ():
             if staged.previous[last] == ABSENT:
@@ -123,7 +122,7 @@ class Dependencies:
 
     # Removing parents
 
-    def _follow_cascades(self, changed: Sequence[Sequence[int]]) -> None:
+    def _follow_cascades(self, changed: Sequence[Vector]) -> None:
         staged, context = self._staged, self._context
         restricting: list[tuple[int, Child]] = []
         for prefix, number in self._numbers.items():
@@ -216,7 +215,7 @@ class Dependencies:
             found = context.store.requirements(context.collections[collection], list(batch.values()))
             yield from zip(batch, found, strict=True)
 
-    def _inspect(self, collection: int, writes: Sequence[int]) -> None:
+    def _inspect(self, collection: int, writes: Vector) -> None:
         held: list[tuple[int, Fields, bytes]] = []
         # An operation that removes takes no unique values, so it does not matter which ones it releases.
         puts = ((write, self._before(write)) for write in writes if self._staged.size[write])

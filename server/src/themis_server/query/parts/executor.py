@@ -90,7 +90,7 @@ class PartsExecutor:
         self._ignoring = {number for number, change in enumerate(changes) if change.options.ignore_errors}
         collections = [change.collection for change in changes]
         constraints = store.constraints(collections)
-        revisions = Revisions(run.key_random.choice(PLACEHOLDER_PREFIXES))
+        revisions = Revisions(run.key_random.choice(PLACEHOLDER_PREFIXES), run.spill)
         self._context = StagingContext(
             store,
             store.transaction_limits,
@@ -142,7 +142,7 @@ class PartsExecutor:
 
         Raises:
             QueryError: `written` tells how far it got.
-            NotAtomic: it stores new revisions, and nothing was written.
+            NotAtomic: it needs new revisions before their commit, and nothing was written.
         """
         if self._run.spill is not None:
             self._run.spill.spill_at = _SPILL_AT
@@ -184,20 +184,20 @@ class PartsExecutor:
     def find_offenders(self) -> bool:
         """Evaluate the query once, for the rows that `ignoreErrors` must skip; return whether it found new ones."""
         self._begin(None)
-        return self._evaluate(may_store_revisions=True).dependencies.record_offenders(self._ignoring)
+        return self._evaluate(is_dry_run=True).dependencies.record_offenders(self._ignoring)
 
     def dry_run(self) -> None:
         """Raise the error that the query would end with, and find the rows that `ignoreErrors` must skip."""
         self._begin(None)
-        oversized = self._stage(None, may_store_revisions=True).dependencies.oversized
+        oversized = self._stage(None, is_dry_run=True).dependencies.oversized
         if oversized is not None:
             raise too_large_for_parts(str(oversized), self._context.limits)
 
     # Evaluating
 
-    def _evaluate(self, *, may_store_revisions: bool) -> _Evaluation:
+    def _evaluate(self, *, is_dry_run: bool) -> _Evaluation:
         run, context, sources, began_s = self._run, self._context, self._sources, time.monotonic()
-        staged = StagingArea(context, self._rewound, may_store_revisions=may_store_revisions)
+        staged = StagingArea(context, self._rewound, is_dry_run=is_dry_run)
         log = WriteLog(self._store, None, retains=False, independent=None)
         names, key_seed = [one.name for one in context.collections], context.findings.key_seed + self._round
         store = TrackingStore(
@@ -226,14 +226,14 @@ class PartsExecutor:
             raise row_too_large(len(json), limit)
         return json
 
-    def _stage(self, lock: Callable[[], None] | None, *, may_store_revisions: bool = False) -> _Evaluation:
+    def _stage(self, lock: Callable[[], None] | None, *, is_dry_run: bool = False) -> _Evaluation:
         """Evaluate until no write that may be committed violates a constraint."""
         last_violation = ""
         while True:
             if lock is not None:
                 lock()
             try:
-                evaluation = self._evaluate(may_store_revisions=may_store_revisions)
+                evaluation = self._evaluate(is_dry_run=is_dry_run)
                 if not evaluation.dependencies.record_offenders(self._ignoring):
                     self._check(evaluation)
                     return evaluation
@@ -340,7 +340,7 @@ class PartsExecutor:
         staged, dependencies, sources = evaluation.staged, evaluation.dependencies, self._sources
         schedule = Schedule(staged, dependencies, sources)
         outdated = [source for some in staged.stale.values() for source in some]
-        outdated += [staged.source[write] for write in dependencies.blocked]
+        outdated += [staged.source[write] for write in dependencies.blocked | staged.blocked]
         if outdated and sources is None:
             return None
         before_commit()

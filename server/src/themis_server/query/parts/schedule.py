@@ -12,7 +12,7 @@ from itertools import chain, pairwise
 from typing import Final, NamedTuple
 
 from themis_server.query.constraints import Fields
-from themis_server.query.parts.compact import ABSENT, Adjacency
+from themis_server.query.parts.compact import ABSENT, Adjacency, Vector
 from themis_server.query.parts.dependencies import Dependencies
 from themis_server.query.parts.sources import SourceRows
 from themis_server.query.parts.staging import StagingArea
@@ -56,18 +56,21 @@ class Schedule:
 
     def _arrange(self, more: Sequence[tuple[int, int]]) -> None:
         staged, dependencies, sources = self._staged, self._dependencies, self._sources
-        groups, members = (array("i"), array("i")) if sources is None else sources.merged
+        spill = staged.context.spill
+        groups, members = ((), ()) if sources is None else sources.merged
         removing, removed = dependencies.cascaded_sources
-        later, earlier = groups + members + removing, members + groups + removed
+        later = Vector(spill).extend(chain(groups, members, removing))
+        earlier = Vector(spill).extend(chain(members, groups, removed))
         constrained = zip(dependencies.later, dependencies.earlier, strict=True)
-        for write, other in chain(enumerate(staged.previous), constrained, more):
+        revisions = zip(staged.revision_holders, staged.held_revisions, strict=True)
+        for write, other in chain(enumerate(staged.previous), constrained, revisions, more):
             if other != ABSENT and staged.source[write] != staged.source[other]:
                 later.append(staged.source[write])
                 earlier.append(staged.source[other])
         self.prerequisites = Adjacency(self.source_count, later, earlier)
         """For each source row, those that must commit with or before it."""
         roots = staged.source if sources is None else sources.admitted
-        self._order, self._ends = array("i"), array("i", [0])
+        self._order, self._ends = Vector(spill), Vector(spill).pad(1)
         for component in _components(self.source_count, roots, self.prerequisites):
             self._check(self._unit(component))
             self._order.extend(component)
@@ -102,12 +105,12 @@ class Schedule:
 
     def __iter__(self) -> Iterator[Unit]:
         """Yield the units in order."""
-        return (self._unit(self._order[start:end]) for start, end in pairwise(self._ends))
+        return (self._unit(self._order.slice(start, end)) for start, end in pairwise(self._ends))
 
 
-def _components(count: int, roots: Sequence[int], edges: Adjacency) -> Iterator[Sequence[int]]:
+def _components(count: int, roots: Vector, edges: Adjacency) -> Iterator[Sequence[int]]:
     """Yield the strongly connected components, each after those that it has edges to."""
-    low, stack = array("i", [ABSENT]) * count, array("i")
+    low, stack = Vector(roots.spill).pad(count, ABSENT), array("i")
     for root in roots:
         if low[root] != ABSENT:
             continue

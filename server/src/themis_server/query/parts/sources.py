@@ -19,7 +19,7 @@ import msgspec
 
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.row_buffer import RowBuffer
-from themis_server.query.parts.compact import ABSENT, KeyTable
+from themis_server.query.parts.compact import ABSENT, KeyTable, Vector
 from themis_server.query.planner.source_rows import Segment
 from themis_server.query.run import Run
 
@@ -52,16 +52,16 @@ class SourceRows:
         self._run = run
         self._segments = segments
         self._seed = seed
-        self._numbers = KeyTable(_DIGEST_BYTES)
+        self._numbers = KeyTable(self._run.spill, _DIGEST_BYTES)
         self._states = bytearray()
-        self.segment = array("H")
+        self.segment = Vector(run.spill, "H")
         """The segment that each source row entered first."""
         self._committed = Counter[int]()
         self._outputs: dict[int, RowBuffer] = {}
         self._round = 0
         self._retried: set[int] = set()
         self._admits_new = True
-        self.admitted = array("i")
+        self.admitted = Vector(run.spill)
         """The source rows of this evaluation."""
         self.begin_evaluation()
 
@@ -74,7 +74,7 @@ class SourceRows:
         """Forget an evaluation of which nothing was committed."""
         for source in self.admitted:
             self._states[source] = _State.NEW
-        self.admitted = array("i")
+        self.admitted = Vector(self._run.spill)
         self.merged = array("i"), array("i")
         """Groups, and a source row that each has collected."""
         self.skipped = array("i")
@@ -110,7 +110,7 @@ class SourceRows:
         self._outputs |= self._new_outputs
         self._round += 1
         self._retried, self._admits_new = set(retried), is_last
-        self.admitted = array("i", self._retried)
+        self.admitted = Vector(self._run.spill).extend(self._retried)
 
     def admitted_document(self, document_id: str) -> int:
         """Return the source row of this evaluation that is the document with an `_id`, or `ABSENT`."""
@@ -128,7 +128,7 @@ class SourceRows:
         is_document = value.__class__ is dict and value.get("_id").__class__ is str
         digest = _digest(value["_id"] if is_document else (family, value))
         if loop not in self._occurrences:
-            self._occurrences[loop] = KeyTable(_DIGEST_BYTES)
+            self._occurrences[loop] = KeyTable(self._run.spill, _DIGEST_BYTES)
         if (earlier := self._occurrences[loop].put(digest, 1)) != ABSENT:
             self._occurrences[loop].put(digest, earlier + 1)
         return value["_id"] if is_document and earlier == ABSENT else f"{digest.hex()} {earlier}"

@@ -1,6 +1,6 @@
 """The uncommitted writes of a query of any size. Like a `WriteBuffer`, it shows them to the query's later reads.
 
-Each row's write is retained, and is known by its number. Documents spill to disk; about 50 bytes a write do not.
+Each row's write is retained, and is known by its number. Documents and their index spill to disk.
 """
 
 from __future__ import annotations
@@ -16,10 +16,10 @@ import msgspec
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.lru import LruCache
-from themis_server.query.constraints import Constraints, Document, signature
+from themis_server.query.constraints import Constraints, Document, constrained_values, signature
 from themis_server.query.execution.overlay import Overlay
 from themis_server.query.execution.write_buffer import Findings, needs_revisions
-from themis_server.query.parts.compact import ABSENT, KeyTable
+from themis_server.query.parts.compact import ABSENT, KeyTable, Vector
 from themis_server.query.spill.file import SpillFile
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import (
@@ -76,10 +76,14 @@ _decode_block: Final = msgspec.msgpack.Decoder(list[StagedWrite]).decode
 class Revisions:
     """The versions of staged writes, over all evaluations of a query. Until its commit a write has a placeholder."""
 
-    def __init__(self, prefix: int) -> None:
-        self.versions = array("q")
+    def __init__(self, prefix: int, spill: SpillSpace | None) -> None:
+        self.versions = Vector(spill, "q")
         self.first_placeholder: int = prefix * 10**_NUMBER_DIGITS
         self.pattern = re.compile(rb"%d(\d{%d})" % (prefix, _NUMBER_DIGITS))
+
+    def fill_committed(self, json: bytes) -> bytes:
+        """Like `resolve`, but leave the placeholders of uncommitted writes."""
+        return self.pattern.sub(lambda one: b"%d" % (self.versions[int(one[1])] or int(one[0])), json)
 
     def resolve(self, json: bytes) -> bytes:
         """Replace placeholders with committed versions."""
@@ -157,7 +161,7 @@ class _Images(Mapping[bytes, bytes | None]):
         return len(self._latest)
 
     def __iter__(self) -> Iterator[bytes]:
-        return map(self._latest.key, range(len(self._latest)))
+        return (self._records[number].change.uuid for number in self._latest.values)
 
     def __contains__(self, uuid: object) -> bool:
         return isinstance(uuid, bytes) and self._latest.get(uuid) != ABSENT
@@ -194,18 +198,21 @@ class BeforeImages:
 class StagingArea:
     """The writes of one evaluation. Its arrays are indexed by the number of a write."""
 
-    def __init__(
-        self, context: StagingContext, rewound: Mapping[str, BeforeImages], *, may_store_revisions: bool
-    ) -> None:
+    def __init__(self, context: StagingContext, rewound: Mapping[str, BeforeImages], *, is_dry_run: bool) -> None:
         """The `rewound` collections show their before-images until their operation begins."""
         self.context = context
         self.writes = _Records(context.spill)
-        self.source = array("i")
-        self.collection = array("H")
-        self.previous = array("i")
+        self.source = Vector(context.spill)
+        self.collection = Vector(context.spill, "H")
+        self.previous = Vector(context.spill)
         """The write before it to the same document, or `ABSENT`."""
-        self.size = array("i")
-        self.latest = [KeyTable(UUID_BYTES) for _ in context.collections]
+        self.size = Vector(context.spill)
+        self.revision_holders, self.held_revisions = Vector(context.spill), Vector(context.spill)
+        """Pairs of writes, of which the first stores the revision of the second."""
+        self.stores_revisions = False
+        self.blocked: set[int] = set()
+        """Writes that store the revision of a write that an earlier evaluation has postponed."""
+        self.latest = [KeyTable(context.spill, UUID_BYTES) for _ in context.collections]
         """For each collection, the last write by uuid."""
         self.stale: dict[tuple[int, bytes], list[int]] = {}
         """The source rows of each (collection, uuid) that has changed since it was read."""
@@ -219,8 +226,10 @@ class StagingArea:
             one.name in rewound or constraints.exist
             for one, constraints in zip(context.collections, context.constraints, strict=True)
         ]
-        self._may_store_revisions = may_store_revisions
+        self._is_dry_run = is_dry_run
         self._first_placeholder = context.revisions.first_placeholder + self.first_revision
+        self._ranks: dict[int, int] = {}
+        """The order in which the collections were first written."""
         self._numbers = {one.name: number for number, one in enumerate(context.collections)}
         for name, before in self.rewound.items():
             self.overlays[name] = Overlay(context.store.namespace, before.images)
@@ -258,6 +267,7 @@ class StagingArea:
     ) -> list[WriteOutcome]:
         """Stage the writes of distinct documents, given with their stored values; raises `NotAtomic`."""
         context, number = self.context, self._numbers[collection.name]
+        self._ranks.setdefault(number, len(self._ranks))
         if collection.name not in self.overlays:
             images = _Images(self.writes, self.latest[number], self._first_placeholder)
             self.overlays[collection.name] = Overlay(collection.namespace, images)
@@ -283,10 +293,27 @@ class StagingArea:
             refusal = refusals.get(((collection.namespace, collection.name, change.uuid), hash(change.document)))
             if refusal is not None:
                 return WriteOutcome(WriteStatus.REFUSED, 0, refusal=refusal)
-        search = context.revisions.pattern.search
-        if not self._may_store_revisions and (search(document) or search(change.name.encode())):
-            raise needs_revisions()
         return None
+
+    def _store_revisions(self, write: int, change: Mutation) -> None:
+        """Record the placeholders in a document; raises `NotAtomic` if a commit cannot replace them."""
+        revisions, collection, document = self.context.revisions, self.collection[write], change.document or b""
+        if revisions.pattern.search(change.name.encode()):
+            raise needs_revisions()
+        if not (held := revisions.pattern.findall(document)):
+            return
+        if revisions.pattern.search(constrained_values(document, self.context.constraints[collection].fields)):
+            raise needs_revisions()
+        self.stores_revisions = True
+        for number in map(int, held):
+            if (other := number - self.first_revision) < 0:
+                if not revisions.versions[number]:
+                    self.blocked.add(write)
+            elif self._ranks[self.collection[other]] < self._ranks[collection]:
+                self.revision_holders.append(write)
+                self.held_revisions.append(other)
+            else:
+                raise needs_revisions()
 
     def _add(self, collection: int, writes: RowWrites, before: bytes | None, completed: bytes) -> WriteOutcome:
         name, last = self.context.collections[collection].name, writes[-1][1]
@@ -306,6 +333,8 @@ class StagingArea:
             self.collection.append(collection)
             self.previous.append(previous)
             self.size.append(len(write.document or b""))
+            if not self._is_dry_run:
+                self._store_revisions(number, change)
         return WriteOutcome(WriteStatus.WRITTEN, version, completed)
 
     # For the commit
@@ -332,3 +361,11 @@ class StagingArea:
         if (document := last.document) is None:
             return Operation(number, "delete", change.uuid, version)
         return Operation(number, "put", change.uuid, version, document, change.name, first.change.is_update)
+
+    def with_revisions(self, operation: Operation, writes: Sequence[int]) -> Operation:
+        """Prepare the net effect of writes for a commit, which replaces the placeholders of its own operations."""
+        return msgspec.structs.replace(
+            operation,
+            document=self.context.revisions.fill_committed(operation.document),
+            placeholders=tuple([self._first_placeholder + write for write in writes]),
+        )

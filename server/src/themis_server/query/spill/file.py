@@ -1,8 +1,9 @@
-"""Spill files. All spilled data passes through this module, in whole blocks."""
+"""Spill files. All spilled data passes through this module."""
 
 from __future__ import annotations
 
 import errno
+import mmap
 import os
 import secrets
 import tempfile
@@ -74,6 +75,22 @@ class SpillFile:
         # Allocated here: at the query's memory limit Python raises MemoryError, while the library would abort.
         result = bytearray(len(block) + _CIPHER_SLACK_BYTES)
         return memoryview(result)[: cipher_at(self._key, offset).update_into(block, result)]
+
+
+def map_memory(space: SpillSpace, size: int) -> memoryview:
+    """Return zeroed memory that counts as disk space, since the kernel can page it out; raises `QueryError`.
+
+    It is never encrypted, so it must hold no keys or values.
+    """
+    space.charge(size)
+    try:
+        with tempfile.TemporaryFile(dir=space.directory) as file:
+            os.posix_fallocate(file.fileno(), 0, size)  # a full disk would otherwise kill the process at a page fault
+            mapped = mmap.mmap(file.fileno(), size)
+    except OSError as error:
+        raise _failure(error) from None
+    weakref.finalize(mapped, space.release, size)
+    return memoryview(mapped)
 
 
 def _failure(error: OSError) -> QueryError:
