@@ -9,7 +9,6 @@ from typing import Final, NamedTuple, NoReturn
 
 import msgspec
 
-from themis_server._generated.urn import uuid_from_bytes
 from themis_server.cache.entities import EntityCache
 from themis_server.coordinator.inline_reader import InlineReader, ReadBudget
 from themis_server.coordinator.inline_vectors import InlineVectorSearch
@@ -38,6 +37,9 @@ from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.storage import keys
 from themis_server.storage.ownership import OwnedPages, RowFilter
 from themis_server.storage.pages import PagedReader, Pair, values_at
+from themis_server.storage.placement import (
+    placement_key,
+)
 from themis_server.worker.fulltext import MergedTextIndex, fields_of
 from themis_server.worker.neighbor_search import BudgetExceeded
 from themis_server.worker.secondary_indexes import IndexReader
@@ -178,7 +180,7 @@ class InlineStore:
                 return self._budget.values(found)
             self._open_view_to_fetch(collection, uuids)
         view, shard_map = self._view_of(collection), self._reads.shard_map
-        owners = map(shard_map.table.shard_for_uuid, map(uuid_from_bytes, uuids))
+        owners = [shard_map.owner(placement_key(collection.id, uuid)) for uuid in uuids]
         groups = list(map(shard_map.groups.__getitem__, owners))
         if self._request.fragment_shards and not set(groups).issubset(view.groups):
             raise NeedsFetch(collection, uuids)

@@ -26,6 +26,9 @@ from themis_server.metadata.catalog import Collection
 from themis_server.query.constraints import constrained_values
 from themis_server.query.store import CommitResult, CommitStatus, Mutation, Operation, TransactionLimits
 from themis_server.statemachine.command import SUCCEEDED, Outcome, Status, Write, WriteOp
+from themis_server.storage.placement import (
+    entity_placement,
+)
 from themis_server.worker.write_messages import Commit, DocumentLock, ValidationRequest
 
 _OPS: Final = {"put": WriteOp.PUT, "delete": WriteOp.DELETE, "check": WriteOp.CHECK}
@@ -116,7 +119,7 @@ class QueryTransaction:
         keys = [prefixes[number] + uuid for number, uuid in request.keys if request.collections[number].id > 0]
         if not keys:
             return
-        anchor = min([key[4:] for key in keys]) if self._key is None else identity_of(self._key, b"").anchor
+        anchor = min(map(entity_placement, keys)) if self._key is None else identity_of(self._key, b"").anchor
         lease_ms = LEASE_MS + int(request.evaluation_s * _LEASE_MS_PER_S)
         self._locked = await self._service.begin_locked(self._bounded_context(), anchor, keys, lease_ms)
         if self._is_closed:

@@ -29,6 +29,10 @@ from themis_server.statemachine.command import WriteOp
 from themis_server.storage.engine import CorruptionError
 from themis_server.storage.ownership import ShardOwnership
 from themis_server.storage.pages import values_within
+from themis_server.storage.placement import (
+    placement_key,
+    placement_text,
+)
 
 SLICE: Final = 500
 """Items between yields to the event loop: a batch may take 100 ms, and single reads must not wait for it."""
@@ -162,7 +166,7 @@ class Batches:
         unknown: list[int],
     ) -> None:
         """Separate the reads that local leaders serve, at any level, from the others."""
-        shard_of = self._shards.routing.shard_map_for(context.consistency).table.shard_for_uuid
+        shard_of = self._shards.routing.shard_map_for(context.consistency).shard_of
         collections: dict[str, int | None] = {}
         for position in range(start, min(start + SLICE, len(urns))):
             text = urns[position]
@@ -181,7 +185,7 @@ class Batches:
             if collection is None:
                 unknown.append(position)
                 continue
-            shard_id = shard_of(uuid)
+            shard_id = shard_of(placement_text(collection, uuid))
             replica = local.replicas.get(shard_id)
             if replica is None:
                 _add_remote(remote, shard_id, position, prefix + uuid, collection, uuid)
@@ -249,7 +253,7 @@ class Batches:
             local.positions[start:end], local.names[start:end], local.shard_ids[start:end], values, strict=True
         )
         for position, urn, shard_id, stored in places:
-            is_final = stored is not None or (current and _owns(before[shard_id].ownership, urn))
+            is_final = stored is not None or (current and _owns(before[shard_id].ownership, local.collections, urn))
             if is_final and (all_valid or shard_id not in invalid):
                 results[position] = (urn, stored, None if stored is not None else entity_not_found(urn))
             else:
@@ -285,8 +289,11 @@ class Batches:
                 results[position] = (urns[position], None, handle)
             else:
                 handle = handles.setdefault(prefix, handle)
-                shard_id = self._shards.routing.shard_map_for(context.consistency).table.shard_for_uuid(uuid)
+                shard_id = self._owner(context.consistency, handle.collection.id, uuid)
                 _add_remote(remote, shard_id, position, prefix + uuid, handle.collection.id, uuid)
+
+    def _owner(self, consistency: Consistency, collection: int, uuid: str) -> str:
+        return self._shards.routing.shard_map_for(consistency).shard_of(placement_text(collection, uuid))
 
     async def _resolve(
         self, context: RequestContext, prefix: str, action: Action
@@ -309,7 +316,7 @@ class Batches:
             consistency,
             self._response_bytes_max,
         )
-        dropped: list[tuple[str, int, str, str, int]] = []
+        dropped: list[tuple[int, str, str, int]] = []
         for shard_id, items in remote.items():
             result = fetched[shard_id]
             if result.served is not None:
@@ -327,32 +334,33 @@ class Batches:
                     and result.dropped
                     and (read := int.from_bytes(items.places[at][:4])) in result.dropped
                 ):
-                    dropped.append((shard_id, position, urn[:-_UUID_CHARACTERS], urn[-_UUID_CHARACTERS:], read))
+                    dropped.append((position, urn[:-_UUID_CHARACTERS], urn[-_UUID_CHARACTERS:], read))
         if dropped:
             await self._read_replacements(handles, dropped, consistency, results, provenance)
 
     async def _read_replacements(
         self,
         handles: _Handles,
-        dropped: list[tuple[str, int, str, str, int]],
+        dropped: list[tuple[int, str, str, int]],
         consistency: Consistency,
         results: list[ReadResult | None],
         provenance: Provenance,
     ) -> None:
         """Repeat reads of dropped collections in the collections that have their names now."""
         found: dict[str, int | ThemisServerError] = {}
-        for prefix in {prefix for _, _, prefix, _, _ in dropped}:
+        for prefix in {prefix for _, prefix, _, _ in dropped}:
             try:
                 handles[prefix] = await self._resolver.replacement(handles[prefix]) or handles[prefix]
                 found[prefix] = handles[prefix].collection.id
             except ThemisServerError as error:
                 found[prefix] = error
         remote: dict[str, _RemoteReads] = {}
-        for shard_id, position, prefix, uuid, read in dropped:
+        for position, prefix, uuid, read in dropped:
             collection = found[prefix]
             if isinstance(collection, ThemisServerError):
                 results[position] = (prefix + uuid, None, collection)
             elif collection != read:
+                shard_id = self._owner(consistency, collection, uuid)
                 _add_remote(remote, shard_id, position, prefix + uuid, collection, uuid)
         if remote:
             await self._read_remote(handles, remote, consistency, results, provenance)
@@ -434,8 +442,9 @@ class Batches:
         return [group for group in groups.values() if isinstance(group, WriteGroup)]
 
 
-def _owns(ownership: ShardOwnership, urn: str) -> bool:
-    return uuid_to_bytes(urn[-_UUID_CHARACTERS:]) in ownership.ranges
+def _owns(ownership: ShardOwnership, collections: Mapping[str, int], urn: str) -> bool:
+    prefix, uuid = urn[:-_UUID_CHARACTERS], urn[-_UUID_CHARACTERS:]
+    return placement_key(collections[prefix], uuid_to_bytes(uuid)) in ownership.ranges
 
 
 def _add_remote(

@@ -18,6 +18,9 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolve import CollectionHandle
 from themis_server.gateway.series.writer import MODEL, raw_points
 from themis_server.statemachine.command import SUCCEEDED, Mutate, PointRow, Status, Write, WriteOp
+from themis_server.storage.placement import (
+    placement_key,
+)
 from themis_server.storage.values import NAME_BYTES_MAX
 from themis_server.timeseries import rows
 from themis_server.timeseries.blocks import decode_block
@@ -48,9 +51,9 @@ class _Part:
 class _Partition:
     """The commands for each shard, in order."""
 
-    def __init__(self, gateway: Gateway) -> None:
+    def __init__(self, gateway: Gateway, collection: int) -> None:
         self.shard_map = gateway.routing.topology.shard_map
-        self._shard_of = self.shard_map.table.shard_for_uuid
+        self._collection = collection
         limits = gateway.writes.commands.limits
         self._has_peers = len(gateway.routing.topology.current.nodes) > 1
         self._row_bytes_max = limits.atomic_bytes_max + _PEER_MARGIN_BYTES
@@ -58,7 +61,7 @@ class _Partition:
         self.parts: dict[str, list[_Part]] = {}
 
     def owner(self, uuid: bytes) -> str:
-        return self._shard_of(uuid_from_bytes(uuid))
+        return self.shard_map.owner(placement_key(self._collection, uuid))
 
     def room(self, shard_id: str, size_bytes: int, *, for_block: bool = False) -> _Part:
         if size_bytes > self._row_bytes_max and self._has_peers:
@@ -99,7 +102,7 @@ class BulkLoader:
         """
 
         async def attempt(_table_epoch: int) -> None:
-            partition = _Partition(self._gateway)
+            partition = _Partition(self._gateway, handle.collection.id)
             await self._fill(partition, handle, deleted, entities, points)
             await self._send(partition, handle, key)
 

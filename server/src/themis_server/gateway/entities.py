@@ -29,6 +29,9 @@ from themis_server.gateway.write import EntityWrite, WriteOptions, WritePath
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.read_guard import ROLES, STRONG, Consistency, ReadRequirement
 from themis_server.statemachine.command import Status, Write, WriteOp
+from themis_server.storage.placement import (
+    placement_text,
+)
 
 _STRONG: Final = ReadRequirement()
 _READ: Final = Action.READ
@@ -81,7 +84,8 @@ class Entities:
         if handle is None:
             return None
         collection = handle.collection
-        hit = self._shards.get_local(self._router.shard_of(uuid), collection.id, uuid_to_bytes(uuid), _STRONG)
+        shard_id = self._router.shard_of(placement_text(collection.id, uuid))
+        hit = self._shards.get_local(shard_id, collection.id, uuid_to_bytes(uuid), _STRONG)
         return None if hit is None else Found(collection, *hit)
 
     async def read(self, context: RequestContext, prefix: str, uuid: str) -> Found:
@@ -95,7 +99,7 @@ class Entities:
 
     async def _read(self, handle: CollectionHandle, uuid: str, consistency: Consistency) -> Found:
         place = handle.collection.id.to_bytes(4) + uuid_to_bytes(uuid)
-        shard_id = self._shards.routing.shard_map_for(consistency).table.shard_for_uuid(uuid)
+        shard_id = self._shards.routing.shard_map_for(consistency).shard_of(placement_text(handle.collection.id, uuid))
         entity = await self._shards.read_one(shard_id, place, consistency)
         if entity.dropped and (replacement := await self._resolver.replacement(handle)) is not None:
             return await self._read(replacement, uuid, consistency)
@@ -155,7 +159,7 @@ class Entities:
         self, handle: CollectionHandle, uuid: str, write: Write, key: str | None, table_epoch: int
     ) -> _Result:
         collection, commands = handle.collection, self._writes.commands
-        shard_id, validation, violation = self._router.shard_of(uuid), UNVALIDATED, None
+        shard_id, validation, violation = self._router.shard_of(placement_text(collection.id, uuid)), UNVALIDATED, None
         if collection.schema is not None and write.op != WriteOp.DELETE:
             try:
                 write, validation = await self._validate(handle, uuid, write)
@@ -188,11 +192,12 @@ class Entities:
     async def _write_constrained(
         self, handle: CollectionHandle, uuid: str, mutation: EntityWrite, key: str | None
     ) -> Written | ThemisServerError:
-        provenance, shard_id = Provenance(self._shards.routing.me), self._router.shard_of(uuid)
+        provenance = Provenance(self._shards.routing.me)
         (result,) = await self._writes.constrained.write(handle, [mutation], WriteOptions(key), provenance)
         if isinstance(result, ThemisServerError):
             return result
         outcome, write, collection, replayed = result
+        shard_id = self._router.owner(write.placement)
         served = ServedBy(provenance.node_id, shard_id, ROLES[0], None, provenance.session.get(shard_id, 0))
         failure = outcome_error(outcome, collection, collection.prefix.text + uuid, self._writes.commands.limits, write)
         if failure is not None:

@@ -13,7 +13,6 @@ from functools import lru_cache
 from operator import attrgetter
 from typing import Final, NamedTuple
 
-from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.local_state import LocalState, generation, intact_shards
@@ -46,6 +45,9 @@ from themis_server.shard.replica import Replica, owned_rows
 from themis_server.shard.wire import LookupPart
 from themis_server.storage.engine import BatchReader, CorruptionError
 from themis_server.storage.ownership import ShardOwnership
+from themis_server.storage.placement import (
+    placement_key,
+)
 
 UUID_BYTES: Final = 16
 _FETCHED_BYTES_MAX: Final = 8 << 20
@@ -136,7 +138,7 @@ class ReadSession:
         """Return entities, with None for missing ones, if local replicas can serve them without waiting; else None."""
         routing, found = self._shards.routing, list[bytes | None]()
         for uuid in uuids:
-            shard_id = self._router.shard_of(uuid_from_bytes(uuid))
+            shard_id = self._router.owner(placement_key(collection.id, uuid))
             replica = routing.replicas.by_shard.get(shard_id)
             if replica is None:
                 return None
@@ -358,13 +360,13 @@ class ReadSession:
 
     async def _read(self, collection: Collection, uuids: bytes) -> tuple[list[bytes | None], bool]:
         """Return entities, and whether the collection was dropped."""
-        shard_of = self._shards.routing.shard_map_for(self._requested).table.shard_for_uuid
+        owner = self._shards.routing.shard_map_for(self._requested).owner
         prefix = collection.id.to_bytes(4)
         wanted: dict[str, list[bytes]] = {}
         order: list[str] = []
         for at in range(0, len(uuids), UUID_BYTES):
             uuid = uuids[at : at + UUID_BYTES]
-            shard = shard_of(uuid_from_bytes(uuid))
+            shard = owner(placement_key(collection.id, uuid))
             wanted.setdefault(shard, []).append(prefix + uuid)
             order.append(shard)
         places = {shard: b"".join(keys) for shard, keys in wanted.items()}

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.commands import digest, rules_too_old
 from themis_server.gateway.features import Feature
@@ -11,12 +10,15 @@ from themis_server.gateway.transactions.service import Identity, unwrap_value, w
 from themis_server.gateway.write import WritePath
 from themis_server.statemachine.command import CompareAndSwap, Mutate, MutateResult, Status, Write, WriteOp
 from themis_server.statemachine.idempotency import checksum
+from themis_server.storage.placement import (
+    PlacementKey,
+)
 
 
 def identity_of(name: str, fingerprint: bytes) -> Identity:
     """Return where a record is stored. A transaction with this identity creates it, or is replayed if it exists."""
     place = digest(f"record\n{name}")
-    return Identity(place, fingerprint, place)
+    return Identity(place, fingerprint, PlacementKey(place))
 
 
 class Records:
@@ -49,7 +51,7 @@ class Records:
                 table_epoch=table_epoch,
                 swap=swap,
             )
-            proposed = await self._writes.propose_one(self._router.shard_of(uuid_from_bytes(place)), command)
+            proposed = await self._writes.propose_one(self._router.owner(PlacementKey(place)), command)
             if isinstance(proposed, ThemisServerError):
                 raise proposed
             return proposed[0]

@@ -15,7 +15,6 @@ from typing import Final, NamedTuple, TypeVar
 
 import msgspec
 
-from themis_server._generated.urn import uuid_from_bytes
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit, ranges_moved
 from themis_server.gateway import shard_calls
@@ -76,6 +75,9 @@ from themis_server.statemachine.command import (
 from themis_server.statemachine.move_commands import MoveCommand, MoveResult
 from themis_server.storage.engine import CorruptionError
 from themis_server.storage.ownership import FIRST_EPOCH
+from themis_server.storage.placement import (
+    entity_placement,
+)
 
 P = TypeVar("P")
 R = TypeVar("R")
@@ -253,7 +255,7 @@ class Shards:
         return sum([len(value or b"") for value in result.values[known:]])
 
     def _owner(self, entity_key: bytes) -> str:
-        return self.routing.topology.table.shard_for_uuid(uuid_from_bytes(entity_key[4:]))
+        return self.routing.topology.shard_map.owner(entity_placement(entity_key))
 
     def _has_moved_keys(self, job: Job[ReadPart, ReadResult]) -> bool:
         keys = rerouting.split(job.part.entity_keys, ENTITY_KEY_BYTES)

@@ -10,7 +10,6 @@ from collections.abc import Sequence
 from functools import partial
 from typing import Final, NamedTuple, Protocol
 
-from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError, key_reused
 from themis_server.gateway.commands import CommandBuilder, batch_fingerprint, key_in_collection, outcome_error
 from themis_server.gateway.features import Feature
@@ -260,7 +259,7 @@ class WritePath:
                     if not records_all:
                         continue
                     requested = write = Write(WriteOp.CHECK, collection.id, uuid, b"", _NEVER)
-            shard_id, size = self._router.shard_of(uuid_from_bytes(uuid)), len(write.document) + _ENTRY_BYTES
+            shard_id, size = self._router.owner(write.placement), len(write.document) + _ENTRY_BYTES
             wave, chunk, total = last.get(shard_id, (-1, None, 0))
             if options.atomic and total + size > limits.atomic_bytes_max:
                 raise _too_large_for_atomic(shard_id, limits.atomic_bytes_max)

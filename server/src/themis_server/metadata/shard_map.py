@@ -6,6 +6,11 @@ from collections.abc import Iterable, Mapping
 
 from themis_server._generated.placement import TokenTable
 from themis_server.storage.hash_ranges import HashRanges
+from themis_server.storage.placement import (
+    PlacementKey,
+    PlacementText,
+    placement_hash,
+)
 
 
 class ShardMap:
@@ -28,6 +33,14 @@ class ShardMap:
         self.ranges_since: Mapping[int, int] = {group: since for _, group, since in owning}
         """By group, the epoch that last changed the shard's ranges."""
         self._ranges: dict[str, HashRanges] = {}
+
+    def owner(self, key: PlacementKey) -> str:
+        """Return the shard that owns a placement key."""
+        return self.table.shard_for_hash(placement_hash(key))
+
+    def shard_of(self, key: PlacementText) -> str:
+        """Like `owner`, for a key as text."""
+        return self.table.shard_for_uuid(key)
 
     def ranges(self, shard_id: str) -> HashRanges:
         """Return the hashes that a shard owns."""

@@ -18,6 +18,9 @@ from themis_server.shard.wire import FeedCursor, FeedGap, FeedItem, FeedPart, Wa
 from themis_server.statemachine import events, rules
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import keys, values
+from themis_server.storage.placement import (
+    placement_key,
+)
 
 _EVENTS_MAX: Final = 1024
 """Events of all collections that one read examines; this many block the event loop for two milliseconds."""
@@ -130,7 +133,7 @@ def _item(replica: Replica, version: int, event: events.ChangeEvent) -> FeedItem
     if event.op == WriteOp.DELETE:
         return FeedItem(version, event.uuid, event.name, None, False)
     stored = replica.get(event.collection, event.uuid)
-    if stored is None and event.uuid not in replica.ownership.ranges:
+    if stored is None and placement_key(event.collection, event.uuid) not in replica.ownership.ranges:
         return FeedItem(version, event.uuid, "", None, not event.previous, has_moved=True)
     if stored is None or values.version_of(stored) > version:
         return None

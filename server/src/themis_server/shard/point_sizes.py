@@ -18,6 +18,9 @@ from themis_server.shard.wire import POINTS_KEY_BYTES
 from themis_server.statemachine.points import DELETED
 from themis_server.storage import keys, ownership
 from themis_server.storage.engine import EngineError, Reader, ReadView
+from themis_server.storage.placement import (
+    placement_key,
+)
 from themis_server.timeseries.rows import MULTI_SERIES, UUID_BYTES, series_of
 
 _SMALL_BYTES: Final = 1 << 20
@@ -110,7 +113,9 @@ def measure(view: Reader, group: int, collection: int) -> tuple[int, int]:
     size_bytes = read_bytes = 0
 
     def is_live(series: bytes, version: int) -> bool:
-        return version > deleted.get(series, -1) and (not owned.has_foreign_rows or series in owned.ranges)
+        return version > deleted.get(series, -1) and (
+            not owned.has_foreign_rows or placement_key(collection, series) in owned.ranges
+        )
 
     for key, row in view.scan(*keys.points_range(group, collection)):
         suffix = key[-POINTS_KEY_BYTES:]

@@ -32,6 +32,9 @@ from themis_server.replication.membership import Members
 from themis_server.statemachine.intents import Intent
 from themis_server.statemachine.move_commands import Phase
 from themis_server.storage.ownership import FIRST_EPOCH, UNASSIGNED, ShardOwnership
+from themis_server.storage.placement import (
+    entity_placement,
+)
 
 Role = Literal["leader", "follower", "learner"]
 
@@ -259,7 +262,7 @@ def _is_misrouted(ownership: ShardOwnership, need: ReadRequirement) -> bool:
     if ownership.epoch == need.ranges_since == FIRST_EPOCH:
         return False
     size, keys = _ENTITY_KEY_BYTES, need.entity_keys
-    return not all([keys[at + 4 : at + size] in ownership.ranges for at in range(0, len(keys), size)])
+    return not all([entity_placement(keys[at : at + size]) in ownership.ranges for at in range(0, len(keys), size)])
 
 
 def blocking_intents(intents: Sequence[Intent], need: ReadRequirement) -> list[Intent]:

@@ -19,6 +19,9 @@ from themis_server.statemachine.command import SetInitialSize, encode_command
 from themis_server.storage import keys, ownership
 from themis_server.storage.engine import ReadView, ViewLost
 from themis_server.storage.keys import METADATA_GROUP
+from themis_server.storage.placement import (
+    row_placement,
+)
 
 _SLICE: Final = 256
 _PAUSE_S: Final = 0.005
@@ -50,7 +53,7 @@ class SizeBackfill:
             size_bytes = -collection_stats.decode(view.get(keys.count(group, collection))).size_bytes
             owned = ownership.load(view, group)
             for number, (key, stored) in enumerate(view.scan(*keys.entity_range(group, collection)), 1):
-                if not owned.has_foreign_rows or key[-16:] in owned.ranges:
+                if not owned.has_foreign_rows or row_placement(key) in owned.ranges:
                     size_bytes += len(stored)
                 if number % _SLICE == 0:
                     await asyncio.sleep(_PAUSE_S)

@@ -15,6 +15,10 @@ import msgspec
 from themis_server.indexes.secondary.entries import Index
 from themis_server.statemachine.move_commands import Fenced, MoveCommand, MoveResult
 from themis_server.storage.ownership import Ownership
+from themis_server.storage.placement import (
+    PlacementKey,
+    placement_key,
+)
 
 FORMAT = b"\x01"
 VIOLATED: Final = -1
@@ -52,6 +56,11 @@ class Write(msgspec.Struct, array_like=True, frozen=True, gc=False):
     def entity_key(self) -> bytes:
         """4 bytes of collection id and 16 of uuid."""
         return self.collection.to_bytes(4) + self.uuid
+
+    @property
+    def placement(self) -> PlacementKey:
+        """The placement key of its entity."""
+        return placement_key(self.collection, self.uuid)
 
     def accepts(self, version: int) -> bool:
         """Whether the precondition holds for an entity in this version; 0 if it does not exist."""
@@ -268,8 +277,8 @@ class Receipt(msgspec.Struct, array_like=True, frozen=True):
 
     digest: bytes
     fingerprint: bytes
-    anchor: bytes
-    """The uuid whose owner holds the record."""
+    anchor: PlacementKey
+    """The key whose owner holds the record."""
     retention_ms: int
     records_max: int
     outcomes: tuple[Outcome | int, ...]

@@ -69,6 +69,10 @@ from themis_server.statemachine.transactions import Participant
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.ownership import ShardOwnership
+from themis_server.storage.placement import (
+    PlacementKey,
+    placement_key,
+)
 from themis_server.timeseries.rows import series_of
 
 
@@ -299,7 +303,7 @@ class DataMachine:
         return _Executed(apply_writes(command, proposed, overlay))
 
     def _misrouted(self, command: Mutate) -> WrongShard | Fenced | None:
-        return self._owned.rejection(command.table_epoch, _uuids(command))
+        return self._owned.rejection(command.table_epoch, _placements(command))
 
     def _transact(self, command: TransactionCommand, proposed: int, now_ms: int, overlay: Overlay) -> Result:
         if self.state.rules < rules.TRANSACTIONS:
@@ -443,9 +447,10 @@ def _required_rules(command: Mutate) -> int:
 
 
 def _record_of(command: Mutate, outcomes: tuple[Outcome, ...]) -> Record:
-    uuids, value = b"".join([write.uuid for write in command.writes]), command.swap.value if command.swap else b""
-    return Record(command.fingerprint, command.expires_ms, outcomes, uuids, value)
+    placed, value = b"".join([write.placement for write in command.writes]), command.swap.value if command.swap else b""
+    return Record(command.fingerprint, command.expires_ms, outcomes, placed, value)
 
 
-def _uuids(command: Mutate) -> list[bytes]:
-    return [write.uuid for write in command.writes] + [uuid for row in command.points for uuid in series_of(row.row)]
+def _placements(command: Mutate) -> list[PlacementKey]:
+    series = [placement_key(row.collection, uuid) for row in command.points for uuid in series_of(row.row)]
+    return [write.placement for write in command.writes] + series

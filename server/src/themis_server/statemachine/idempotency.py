@@ -17,6 +17,9 @@ import msgspec
 from themis_server.statemachine.machine import MachineState
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
+from themis_server.storage.placement import (
+    PlacementKey,
+)
 
 _EVICTIONS_PER_WRITE = 2
 _UUID_BYTES = 16
@@ -32,7 +35,7 @@ class Record(msgspec.Struct, array_like=True, frozen=True):
     expires_ms: int
     outcomes: tuple[tuple[int, int], ...]
     uuids: bytes = b""
-    """The entities that the outcomes refer to, 16 bytes each, so that records can move with their range. Absent under
+    """The placement key of each outcome's entity, so that records can move with their range. Absent under
     rules version 0.
     """
     value: bytes = b""
@@ -100,13 +103,13 @@ def load_record(overlay: Overlay, shard: int, digest: bytes, now_ms: int) -> Rec
     return record if record.expires_ms > now_ms else None
 
 
-def uuids_of(stored: bytes) -> list[bytes]:
-    """Return the entities that a stored record refers to."""
+def placements_of(stored: bytes) -> list[PlacementKey]:
+    """Return the placement keys of the entities that a stored record refers to."""
     return _split(_decoder.decode(stored).uuids)
 
 
-def _split(uuids: bytes) -> list[bytes]:
-    return [uuids[at : at + _UUID_BYTES] for at in range(0, len(uuids), _UUID_BYTES)]
+def _split(uuids: bytes) -> list[PlacementKey]:
+    return [PlacementKey(uuids[at : at + _UUID_BYTES]) for at in range(0, len(uuids), _UUID_BYTES)]
 
 
 def merged(own: Record, other: Record) -> Record:

@@ -1,7 +1,7 @@
 """Which rows of a shard travel with a hash range, and their tallies. Pure functions, for both ends of a move.
 
     D O U Q   drop marks, indexes, schema revisions, write fences    all of them, before any data
-    E         entities                                               by uuid; the target derives the index entries
+    E         entities                                               by key; the target derives the index entries
     W         points and their tombstones                            by series; a row of many series is filtered
     I         idempotency records                                    if any of their entities is in the range
 
@@ -21,6 +21,10 @@ from themis_server.statemachine.move_commands import MoveRecord, Row, Tally
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.hash_ranges import HashRanges
+from themis_server.storage.placement import (
+    entity_placement,
+    placement_key,
+)
 from themis_server.timeseries import rows as point_rows
 
 DROPPED, INDEXES, SCHEMA, FENCE, ENTITY, POINTS, RECORD = b"D", b"O", b"U", b"QC", b"E", b"W", b"I"
@@ -29,6 +33,7 @@ ALL: Final = (DROPPED, INDEXES, SCHEMA, FENCE, *DATA, RECORD)
 """The prefixes of the rows' keys, in the order of a copy."""
 SERIES: Final = slice(-24, -8)
 """Of the key of a row of points."""
+_POINTS_COLLECTION: Final = slice(-32, -28)
 UUID: Final = slice(-16, None)
 _CHECKSUM_MODULUS: Final = 1 << 64
 
@@ -79,14 +84,13 @@ def scan(reader: Reader, shard: int, kinds: tuple[bytes, ...], cursor: bytes, li
 def part_in(ranges: HashRanges, key: bytes, value: bytes | None) -> bytes | None:
     """Return what travels of a row; None if nothing does."""
     kind = key[:1]
-    if value is None or (kind == ENTITY and key[UUID] not in ranges):
+    if value is None or (kind == ENTITY and entity_placement(key[1:]) not in ranges):
         return None
     if kind == POINTS and key[SERIES] == point_rows.MULTI_SERIES:
-        wanted = frozenset([series for series in point_rows.series_of(value) if series in ranges])
-        return point_rows.canonical_part(value, wanted) or None
-    if kind == POINTS and key[SERIES] not in ranges:
+        return point_rows.canonical_part(value, _series_within(key, value, ranges)) or None
+    if kind == POINTS and not _series_within(key, value, ranges):
         return None
-    if kind == RECORD and not any(uuid in ranges for uuid in idempotency.uuids_of(value)):
+    if kind == RECORD and not any(placed in ranges for placed in idempotency.placements_of(value)):
         return None
     return value
 
@@ -94,8 +98,14 @@ def part_in(ranges: HashRanges, key: bytes, value: bytes | None) -> bytes | None
 def points_within(key: bytes, row: bytes, ranges: HashRanges) -> bytes:
     """Return the points of a row that are in some ranges; empty if there are none."""
     if key[SERIES] != point_rows.MULTI_SERIES:
-        return row if key[SERIES] in ranges else b""
-    return point_rows.filter_row(row, frozenset([series for series in point_rows.series_of(row) if series in ranges]))
+        return row if _series_within(key, row, ranges) else b""
+    return point_rows.filter_row(row, _series_within(key, row, ranges))
+
+
+def _series_within(key: bytes, row: bytes, ranges: HashRanges) -> frozenset[bytes]:
+    collection = int.from_bytes(key[_POINTS_COLLECTION])
+    members = point_rows.series_of(row) if key[SERIES] == point_rows.MULTI_SERIES else [key[SERIES]]
+    return frozenset([series for series in members if placement_key(collection, series) in ranges])
 
 
 def select(ranges: HashRanges, rows: Iterable[tuple[bytes, bytes]]) -> list[Row]:

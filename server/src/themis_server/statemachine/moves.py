@@ -46,6 +46,9 @@ from themis_server.statemachine.schemas import SchemaRevisions
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.hash_ranges import HashRanges, Ranges
+from themis_server.storage.placement import (
+    entity_placement,
+)
 from themis_server.timeseries.rows import MULTI_SERIES, join_rows
 
 SOURCE_PHASES: Final = (Phase.EXPORTING, Phase.DRAINING, Phase.SEALED)
@@ -184,7 +187,7 @@ class MoveParticipant:
     def seal_if_drained(self, intents: Iterable[Intent], overlay: Overlay) -> None:
         """Seal a draining range once it has no lock."""
         if self.record.phase == Phase.DRAINING and not any(
-            key[4:] in self._ranges for intent in intents for locked in intent.locks for key in locked
+            entity_placement(key) in self._ranges for intent in intents for locked in intent.locks for key in locked
         ):
             self._store(replace(self.record, phase=Phase.SEALED), overlay)
 

@@ -16,6 +16,9 @@ from themis_server.storage import keys, ownership
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.ownership import Ownership, ShardOwnership
+from themis_server.storage.placement import (
+    PlacementKey,
+)
 
 
 class OwnedRanges:
@@ -51,21 +54,21 @@ class OwnedRanges:
         pairs = old.ranges if ranges is None else ranges.pairs
         self.change(Ownership(old.revision + 1, epoch or old.epoch, pairs, has_foreign_rows), overlay)
 
-    def rejection(self, table_epoch: int, uuids: Sequence[bytes]) -> WrongShard | Fenced | None:
+    def rejection(self, table_epoch: int, placed: Sequence[PlacementKey]) -> WrongShard | Fenced | None:
         """Return why the shard does not accept writes to some keys now; None if it does."""
         phase, current = self._phase, self.current
-        if phase == Phase.SEALED and self._is_moving(uuids):
+        if phase == Phase.SEALED and self._is_moving(placed):
             return Fenced(phase)
-        if phase == Phase.IMPORTING and self._is_moving(uuids):
+        if phase == Phase.IMPORTING and self._is_moving(placed):
             # A table from after the move began routes them here only if the move is committed.
             return Fenced(phase) if table_epoch > self._move else WrongShard(current.record.epoch)
-        if table_epoch < current.record.epoch and not all([uuid in current.ranges for uuid in uuids]):
+        if table_epoch < current.record.epoch and not all([key in current.ranges for key in placed]):
             return WrongShard(current.record.epoch)
         return None
 
-    def is_draining(self, uuids: Sequence[bytes]) -> bool:
+    def is_draining(self, placed: Sequence[PlacementKey]) -> bool:
         """Whether no new lock may be granted on some keys."""
-        return self._phase == Phase.DRAINING and self._is_moving(uuids)
+        return self._phase == Phase.DRAINING and self._is_moving(placed)
 
-    def _is_moving(self, uuids: Sequence[bytes]) -> bool:
-        return any(uuid in self._moving for uuid in uuids)
+    def _is_moving(self, placed: Sequence[PlacementKey]) -> bool:
+        return any(key in self._moving for key in placed)

@@ -45,6 +45,9 @@ from themis_server.statemachine.ownership import OwnedRanges
 from themis_server.statemachine.schemas import SchemaRevisions
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
+from themis_server.storage.placement import (
+    PlacementKey,
+)
 
 StoreReceipt = Callable[[Receipt, tuple[Outcome, ...], int, Overlay], None]
 """Stores an idempotency record with these outcomes, given the entry's Unix time in ms."""
@@ -218,15 +221,15 @@ class Participant:
         self._horizon.newest_us = max(self._horizon.newest_us, started_us(transaction))
         overlay.put(keys.transaction_horizon(self._shard), intents.encode(self._horizon))
 
-    def _rejection(self, command: Prepare | Commit, anchors: tuple[bytes, ...]) -> Result | None:
+    def _rejection(self, command: Prepare | Commit, anchors: tuple[PlacementKey, ...]) -> Result | None:
         """Return why the writes cannot be evaluated now: a stale token table or catalog, a cutover, or a lock."""
         write_set, owned = command.write_set, self._owned
         writes = write_set.writes
-        uuids = [*anchors, *[write.uuid for write in writes]]
-        if write_set.table_epoch < owned.trusted_from and (misrouted := owned.rejection(write_set.table_epoch, uuids)):
+        placed = [*anchors, *[write.placement for write in writes]]
+        if write_set.table_epoch < owned.trusted_from and (misrouted := owned.rejection(write_set.table_epoch, placed)):
             return misrouted
         # A transaction that already has locks here must be able to finish.
-        if isinstance(command, Prepare) and owned.is_draining(uuids) and not self._has_intent(command.transaction):
+        if isinstance(command, Prepare) and owned.is_draining(placed) and not self._has_intent(command.transaction):
             return Fenced(Phase.DRAINING)
         if (required := self._schemas.required_catalog(writes)) > write_set.catalog_revision:
             return StaleSchema(required)

@@ -6,17 +6,18 @@ from bisect import bisect_left
 from collections.abc import Iterable
 from typing import TypeAlias
 
-from xxhash import xxh64_intdigest
-
 from themis_server._generated.placement import HASH_MAX
-from themis_server._generated.urn import uuid_from_bytes
+from themis_server.storage.placement import (
+    PlacementKey,
+    placement_hash,
+)
 
 Ranges: TypeAlias = tuple[tuple[int, int], ...]
 """Inclusive [start, end] pairs in ascending order."""
 
 
 class HashRanges:
-    """An immutable set of key hashes. `uuid in ranges` tests the hash of a uuid of 16 bytes."""
+    """An immutable set of key hashes. `key in ranges` tests the hash of a placement key."""
 
     __slots__ = ("_ends", "_starts", "pairs")
 
@@ -34,8 +35,8 @@ class HashRanges:
         self._starts = [start for start, _ in merged]
         self._ends = [end for _, end in merged]
 
-    def __contains__(self, uuid: bytes) -> bool:
-        value = xxh64_intdigest(uuid_from_bytes(uuid).encode())
+    def __contains__(self, key: PlacementKey) -> bool:
+        value = placement_hash(key)
         at = bisect_left(self._ends, value)
         return at < len(self._ends) and self._starts[at] <= value
 

@@ -16,13 +16,15 @@ from themis_server.storage import keys
 from themis_server.storage.engine import BatchReader, Reader
 from themis_server.storage.hash_ranges import HashRanges, Ranges
 from themis_server.storage.pages import PAGE_KEYS, PagedReader, Pair
+from themis_server.storage.placement import (
+    row_placement,
+)
 
 FIRST_EPOCH: Final = 1
 """The epoch of ranges that no move has changed."""
 _BY_UUID: Final = frozenset(b"AE")
 """The kinds of keys that end with the uuid of their entity."""
 _POINTS: Final = ord("W")
-_UUID: Final = slice(-16, None)
 
 
 class Ownership(msgspec.Struct, array_like=True, frozen=True):
@@ -96,7 +98,7 @@ class RowFilter:
         """Return the values of some keys, with None for foreign entities."""
         return [
             None
-            if key[0] in _BY_UUID and (owned := self.owned_at(key)) is not None and key[_UUID] not in owned
+            if key[0] in _BY_UUID and (owned := self.owned_at(key)) is not None and row_placement(key) not in owned
             else value
             for key, value in zip(wanted, values, strict=True)
         ]
@@ -125,7 +127,7 @@ class OwnedRows:
             return self._reader.scan(start, end, limit)
         pairs = self._reader.scan(start, end) if owned else iter(())
         if start[0] != _POINTS:
-            return islice((pair for pair in pairs if pair[0][_UUID] in owned), limit)
+            return islice((pair for pair in pairs if row_placement(pair[0]) in owned), limit)
         return islice(((key, part) for key, row in pairs if (part := self._points_within(key, row, owned))), limit)
 
     def keys_within(self, ranges: Sequence[tuple[bytes, bytes]], limit: int) -> list[bytes]:
@@ -149,7 +151,7 @@ class OwnedPages:
         owned, pages = self._rows.owned_at(start), self._reader.scan(start, end)
         if owned is None:
             return pages
-        return filter(None, ([pair for pair in page if pair[0][_UUID] in owned] for page in pages))
+        return filter(None, ([pair for pair in page if row_placement(pair[0]) in owned] for page in pages))
 
     def scan_values(self, start: bytes, end: bytes) -> Iterator[list[bytes]]:
         """Like `scan`, but yields only values."""
@@ -164,7 +166,7 @@ class OwnedPages:
         owned, pages = self._rows.owned_at(start), self._reader.scan_keys(start, end, descends=descends, first=first)
         if owned is None:
             return pages
-        return filter(None, ([key for key in page if key[_UUID] in owned] for page in pages))
+        return filter(None, ([key for key in page if row_placement(key) in owned] for page in pages))
 
     def scan_ranges(self, ranges: Sequence[tuple[bytes, bytes]]) -> Iterator[list[bytes]]:
         """Like `scan_keys` for one range after another."""

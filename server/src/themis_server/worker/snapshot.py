@@ -18,12 +18,15 @@ from typing import Final
 import msgspec
 
 from themis_server._generated.placement import TokenTable
-from themis_server._generated.urn import uuid_from_bytes
 from themis_server.security.data_keys import DataKeys
 from themis_server.storage import keys, ownership
 from themis_server.storage.binding import PLAINTEXT, Binding
 from themis_server.storage.engine import EngineError
 from themis_server.storage.pages import PagedReader
+from themis_server.storage.placement import (
+    placement_hash,
+    placement_key,
+)
 from themis_server.storage.read_only_instance import ReadOnlyInstance
 from themis_server.worker.channel import Channel
 from themis_server.worker.memory import MemoryLimit
@@ -37,16 +40,16 @@ _ring = msgspec.msgpack.Decoder(Ring)
 
 
 class Placement:
-    """Maps uuids to shards."""
+    """Maps entities to shards."""
 
     def __init__(self, ring: Ring) -> None:
         self.epoch = ring.epoch
-        self._owner_of = TokenTable(ring.tokens).shard_for_uuid
+        self._owner_of = TokenTable(ring.tokens).shard_for_hash
         self._shards = ring.shards
 
-    def shards_of(self, uuids: Sequence[bytes]) -> list[int]:
+    def shards_of(self, collection: int, uuids: Sequence[bytes]) -> list[int]:
         """Return the shard number of each uuid."""
-        return list(map(self._shards.__getitem__, map(self._owner_of, map(uuid_from_bytes, uuids))))
+        return [self._shards[self._owner_of(placement_hash(placement_key(collection, uuid)))] for uuid in uuids]
 
 
 class Snapshot:
@@ -88,7 +91,7 @@ class Snapshot:
         placement = self._placement()
         if placement is None:
             return None
-        shards = placement.shards_of(uuids)
+        shards = placement.shards_of(collection, uuids)
         if not self.shards.issuperset(shards):
             return None
         prefixes = {shard: keys.entity_prefix(shard, collection) for shard in set(shards)}

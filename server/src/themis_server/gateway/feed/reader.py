@@ -21,7 +21,6 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from themis_server._generated.urn import uuid_from_bytes
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, shutting_down
 from themis_server.gateway.context import RequestContext
@@ -41,6 +40,9 @@ from themis_server.security.rights import NOBODY, Principal
 from themis_server.shard.read_guard import STRONG
 from themis_server.shard.wire import FeedCursor, FeedGap, FeedItem, FeedPart, FeedResult
 from themis_server.storage import values
+from themis_server.storage.placement import (
+    placement_key,
+)
 
 START: Final = "start"
 NOW: Final = "now"
@@ -252,10 +254,10 @@ class FeedReader:
 
     async def _read_moved(self, collection: Collection, uuids: Sequence[bytes]) -> dict[bytes, bytes | None]:
         """Read entities from their owners: as many as fit into a batch, and at least the first."""
-        table, number = self._shards.routing.topology.table, collection.id.to_bytes(4)
+        shard_map, number = self._shards.routing.topology.shard_map, collection.id.to_bytes(4)
         by_owner: dict[str, list[bytes]] = {}
         for uuid in dict.fromkeys(uuids):
-            by_owner.setdefault(table.shard_for_uuid(uuid_from_bytes(uuid)), []).append(uuid)
+            by_owner.setdefault(shard_map.owner(placement_key(collection.id, uuid)), []).append(uuid)
         wanted = {owner: b"".join([number + uuid for uuid in owned]) for owner, owned in by_owner.items()}
         found: dict[bytes, bytes | None] = {}
         for owner, read in (await self._shards.read_many(wanted, STRONG, BATCH_BYTES_MAX)).items():

@@ -18,6 +18,9 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.provenance import ServedBy
 from themis_server.gateway.routing.replica_selection import Placement, Routing
 from themis_server.shard.wire import PageResult
+from themis_server.storage.placement import (
+    placement_key,
+)
 
 T = TypeVar("T")
 
@@ -68,7 +71,12 @@ async def moved_page(
         # Up to here every owner has been read.
         end = min([page.pairs[-1][0] for page, _ in pages if page.more], default=None)
         pairs = sorted(
-            [pair for page, _ in pages for pair in page.pairs if (end is None or pair[0] <= end) and pair[0] in ranges]
+            [
+                pair
+                for page, _ in pages
+                for pair in page.pairs
+                if (end is None or pair[0] <= end) and placement_key(request.collection, pair[0]) in ranges
+            ]
         )
         if pairs or end is None:
             more = end is not None or len(pairs) > request.limit

@@ -1,4 +1,4 @@
-"""Maps uuids to shards, and tells which features the cluster's releases allow."""
+"""Maps placement keys to shards, and tells which features the cluster's releases allow."""
 
 from __future__ import annotations
 
@@ -8,9 +8,14 @@ from contextlib import suppress
 from typing import Final
 
 from themis_server._generated.placement import TokenTable
+from themis_server._generated.urn import uuid_from_bytes
 from themis_server.gateway import features
 from themis_server.gateway.features import Feature
 from themis_server.metadata.topology import TopologyView
+from themis_server.storage.placement import (
+    PlacementKey,
+    PlacementText,
+)
 
 _MOVES_S: Final = 3.0
 """How long a write waits for a new token table while its key is moving between shards."""
@@ -51,8 +56,12 @@ class Router:
         """The current token table."""
         return self._topology.table
 
-    def shard_of(self, uuid: str) -> str:
-        """Return the shard that owns a uuid (lower case)."""
-        shard_id = self._topology.table.shard_for_uuid(uuid)
+    def owner(self, key: PlacementKey) -> str:
+        """Return the shard that owns a placement key."""
+        return self.shard_of(PlacementText(uuid_from_bytes(key)))
+
+    def shard_of(self, key: PlacementText) -> str:
+        """Like `owner`, for a key as text."""
+        shard_id = self._topology.table.shard_for_uuid(key)
         self.routed[shard_id] += 1
         return shard_id

@@ -10,7 +10,6 @@ from typing import Any, Final
 import msgspec
 import orjson
 
-from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.facade import Gateway
@@ -25,6 +24,9 @@ from themis_server.metadata.catalog import Collection
 from themis_server.shard.read_guard import Consistency
 from themis_server.shard.wire import PointsPart, PointsResult
 from themis_server.storage import values
+from themis_server.storage.placement import (
+    placement_key,
+)
 from themis_server.timeseries.lookback import RangeExtension
 from themis_server.timeseries.points import Points, Series
 from themis_server.timeseries.reading import assemble_series
@@ -144,7 +146,7 @@ class PointReader:
         shard_map = self._shards.routing.shard_map_for(consistency)
         by_shard: dict[str, list[bytes]] = {}
         for uuid in series or ():
-            by_shard.setdefault(shard_map.table.shard_for_uuid(uuid_from_bytes(uuid)), []).append(uuid)
+            by_shard.setdefault(shard_map.owner(placement_key(collection.id, uuid)), []).append(uuid)
         first, last = bucket_of(times[0]), bucket_of(times[1] - 1)
         left = [
             (

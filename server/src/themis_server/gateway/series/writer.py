@@ -23,6 +23,9 @@ from themis_server.gateway.resolve import Action, CollectionHandle
 from themis_server.metadata.catalog import Collection
 from themis_server.observability.metrics import Counter
 from themis_server.statemachine.command import Mutate, PointRow, Status, Write, WriteOp
+from themis_server.storage.placement import (
+    placement_text,
+)
 from themis_server.timeseries.columns import by_kind, kind_of
 from themis_server.timeseries.points import Points, Series
 from themis_server.timeseries.retention import drop_expired, retained_from
@@ -264,7 +267,7 @@ class PointWriter:
         except (InvalidTags, TypeError) as error:
             detail = str(error) if isinstance(error, InvalidTags) else "a tag value is not a string"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=f"/series/{number}/tags") from None
-        cached.shard_id, cached.epoch = self._router.shard_of(cached.uuid_text), epoch
+        cached.shard_id, cached.epoch = self._router.shard_of(placement_text(collection.id, cached.uuid_text)), epoch
         return cached
 
     async def _write(

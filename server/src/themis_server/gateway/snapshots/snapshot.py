@@ -7,7 +7,6 @@ from typing import Final
 
 import msgspec
 
-from themis_server._generated.urn import uuid_from_bytes
 from themis_server.gateway.routing.rerouting import PageRequest
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.shard_map import ShardMap
@@ -17,6 +16,9 @@ from themis_server.shard.read_guard import Consistency, Level, SnapshotRef
 from themis_server.shard.snapshot_wire import CapturedShard
 from themis_server.shard.wire import PointsPart, PointsResult
 from themis_server.statemachine import events
+from themis_server.storage.placement import (
+    placement_key,
+)
 from themis_server.timeseries.rows import bucket_of
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN
 
@@ -85,7 +87,7 @@ class Snapshot:
 
     async def get(self, collection: int, uuids: Sequence[bytes]) -> list[bytes | None]:
         """Return the stored forms of entities, None for a missing one. The caller bounds their number."""
-        owners = [self.shard_map.table.shard_for_uuid(uuid_from_bytes(uuid)) for uuid in uuids]
+        owners = [self.shard_map.owner(placement_key(collection, uuid)) for uuid in uuids]
         wanted: dict[str, list[bytes]] = {}
         for shard_id, uuid in zip(owners, uuids, strict=True):
             wanted.setdefault(shard_id, []).append(collection.to_bytes(4) + uuid)

@@ -44,6 +44,9 @@ from themis_server.metadata.catalog import Collection
 from themis_server.shard.wire import Failure
 from themis_server.statemachine.command import Outcome, Receipt, SetWriteFence, Status, StepStatus, Write, WriteOp
 from themis_server.storage import values
+from themis_server.storage.placement import (
+    PlacementKey,
+)
 
 T = TypeVar("T")
 _Entry = TypeVar("_Entry")
@@ -63,7 +66,7 @@ class Identity(NamedTuple):
 
     digest: bytes
     fingerprint: bytes
-    anchor: bytes
+    anchor: PlacementKey
 
 
 class Options(NamedTuple):
@@ -140,11 +143,11 @@ class _Request:
     stale_attempts: int = 0
 
     @property
-    def anchor(self) -> bytes:
-        """The lowest written uuid, so that transactions on the same entities take their locks in the same order."""
+    def anchor(self) -> PlacementKey:
+        """The lowest written key, so that transactions on the same entities take their locks in the same order."""
         if self.options.identity is not None:
             return self.options.identity.anchor
-        return min([(write.op == WriteOp.CHECK, write.uuid) for _, write in self.items])[1]
+        return min([(item.write.op == WriteOp.CHECK, item.placement) for item in self.items])[1]
 
 
 class TransactionService:
@@ -176,13 +179,13 @@ class TransactionService:
         """Whether a collection has constraints."""
         return self._environment.covers(collection)
 
-    def begin(self, context: RequestContext, anchor: bytes, lease_ms: int = LEASE_MS) -> Transaction:
+    def begin(self, context: RequestContext, anchor: PlacementKey, lease_ms: int = LEASE_MS) -> Transaction:
         """Begin an attempt in order to take locks early. It must be passed to `run`, or be released."""
         self._router.require(Feature.TRANSACTIONS)
         return Transaction(self._environment, context, anchor, b"", lease_ms)
 
     async def begin_locked(
-        self, context: RequestContext, anchor: bytes, entity_keys: Sequence[bytes], lease_ms: int
+        self, context: RequestContext, anchor: PlacementKey, entity_keys: Sequence[bytes], lease_ms: int
     ) -> Transaction | None:
         """Begin an attempt and lock entities, as its first step; None if they cannot be locked in time."""
         first = self.begin(context, anchor, min(lease_ms, LEASE_MAX_MS))
@@ -404,7 +407,7 @@ class TransactionService:
             entities.add(item.entity_key)
         return chunks
 
-    async def run_background(self, anchor: bytes, body: Callable[[Transaction], Awaitable[T]]) -> T:
+    async def run_background(self, anchor: PlacementKey, body: Callable[[Transaction], Awaitable[T]]) -> T:
         """Commit what `body` stages and return its result; run it again while it loses against other writes.
 
         Raises:

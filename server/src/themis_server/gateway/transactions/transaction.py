@@ -14,7 +14,6 @@ from typing import Final, NamedTuple, Protocol
 
 import msgspec
 
-from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.commands import CommandBuilder, rules_too_old
 from themis_server.gateway.context import RequestContext
@@ -42,6 +41,11 @@ from themis_server.statemachine.command import (
     WriteSet,
 )
 from themis_server.storage import values
+from themis_server.storage.placement import (
+    PlacementKey,
+    entity_placement,
+    placement_key,
+)
 
 WRITES_MAX: Final = 10_000
 """Of documents, cascades included. A transaction may check as many entities again."""
@@ -66,6 +70,11 @@ class Item(NamedTuple):
     def entity_key(self) -> bytes:
         """4 bytes of collection id and 16 of uuid."""
         return self.handle.collection.id.to_bytes(4) + self.write.uuid
+
+    @property
+    def placement(self) -> PlacementKey:
+        """The placement key of its entity."""
+        return placement_key(self.handle.collection.id, self.write.uuid)
 
 
 class RowChange(NamedTuple):
@@ -118,9 +127,9 @@ class Environment:
         """Whether a collection has constraints."""
         return any([constraint.covers(collection) for constraint in self.constraints])
 
-    def group_of(self, uuid: bytes) -> int:
-        """Return the Raft group that owns a uuid."""
-        return self.shards.routing.topology.groups[self.router.shard_of(uuid_from_bytes(uuid))]
+    def group_of(self, key: PlacementKey) -> int:
+        """Return the Raft group that owns a placement key."""
+        return self.shards.routing.topology.groups[self.router.owner(key)]
 
 
 class Transaction:
@@ -130,9 +139,9 @@ class Transaction:
     """
 
     def __init__(
-        self, environment: Environment, context: RequestContext, anchor: bytes, priority: bytes, lease_ms: int
+        self, environment: Environment, context: RequestContext, anchor: PlacementKey, priority: bytes, lease_ms: int
     ) -> None:
-        """Begin an attempt whose home shard owns the uuid `anchor`; an empty `priority` marks a first attempt."""
+        """Begin an attempt whose home shard owns `anchor`; an empty `priority` marks a first attempt."""
         self._environment = environment
         self._anchor = anchor
         self._limits = environment.commands.limits
@@ -178,7 +187,7 @@ class Transaction:
         wanted: dict[str, list[bytes]] = {}
         for key in dict.fromkeys(entity_keys):
             if key not in self._stored:
-                wanted.setdefault(self._environment.router.shard_of(uuid_from_bytes(key[4:])), []).append(key)
+                wanted.setdefault(self._environment.router.owner(entity_placement(key)), []).append(key)
         if wanted:
             places = {shard_id: b"".join(keys) for shard_id, keys in wanted.items()}
             for shard_id, found in (await self._environment.shards.read_many(places, STRONG, _READ_BYTES_MAX)).items():
@@ -354,7 +363,7 @@ class Transaction:
     def _write_sets(self, writes: Iterable[Write]) -> dict[int, WriteSet]:
         by_group: dict[int, list[Write]] = {}
         for write in writes:
-            by_group.setdefault(self._environment.group_of(write.uuid), []).append(write)
+            by_group.setdefault(self._environment.group_of(write.placement), []).append(write)
         return {group: self._write_set(tuple(subset)) for group, subset in by_group.items()}
 
     def _write_set(self, writes: tuple[Write, ...]) -> WriteSet:

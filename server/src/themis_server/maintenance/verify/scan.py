@@ -15,6 +15,10 @@ from themis_server.storage import keys
 from themis_server.storage.engine import Reader
 from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.ownership import Ownership
+from themis_server.storage.placement import (
+    placement_key,
+    row_placement,
+)
 from themis_server.timeseries.rows import MULTI_SERIES, series_of
 
 _SLICE_ROWS: Final = 256
@@ -116,9 +120,11 @@ class Scan:
         elif kind == b"C":
             self._stats[collection] = value
         if kind in (b"E", b"A"):
-            is_foreign = key[-16:] not in self._allowed
+            is_foreign = row_placement(key) not in self._allowed
         else:
-            is_foreign = kind == b"W" and any(series not in self._allowed for series in _series(key, value))
+            is_foreign = kind == b"W" and any(
+                placement_key(collection, series) not in self._allowed for series in _series(key, value)
+            )
         if is_foreign:
             self._foreign[part] += 1
 

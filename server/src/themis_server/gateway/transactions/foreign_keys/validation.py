@@ -34,6 +34,9 @@ from themis_server.shard.replica import Replica
 from themis_server.shard.schema_validation import FIRST_MAX
 from themis_server.shard.wire import ReferenceReport
 from themis_server.storage import values
+from themis_server.storage.placement import (
+    entity_placement,
+)
 
 _ENTITIES: Final = 200
 """Children validated per step."""
@@ -254,7 +257,7 @@ class ReferenceValidator:
         """Yield entities with their stored forms, holding a bounded number of bytes."""
         wanted: dict[str, list[bytes]] = {}
         for key in entity_keys:
-            wanted.setdefault(self._router.shard_of(uuid_from_bytes(key[4:])), []).append(key)
+            wanted.setdefault(self._router.owner(entity_placement(key)), []).append(key)
         while wanted:
             places = {shard_id: b"".join(keys) for shard_id, keys in wanted.items()}
             for shard_id, found in (await self._shards.read_many(places, STRONG, _READ_BYTES_MAX)).items():

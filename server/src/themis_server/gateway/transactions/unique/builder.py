@@ -41,6 +41,9 @@ from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
+from themis_server.storage.placement import (
+    placement_key,
+)
 
 CURSOR_UUID: Final = b"\xff" * 16
 """The cursor is stored among the claims, and is removed with them."""
@@ -148,7 +151,8 @@ class UniqueIndexBuilder:
             await self._service.fence(collection, revision)
             self._fenced.add(index.claims)
         claims = IndexClaims(collection, index)
-        cursor = await self._service.run_background(CURSOR_UUID, partial(self._claim_page, claims))
+        anchor = placement_key(index.claims, CURSOR_UUID)
+        cursor = await self._service.run_background(anchor, partial(self._claim_page, claims))
         if cursor.is_finished:
             await self._finish(collection, claims, cursor)
 
