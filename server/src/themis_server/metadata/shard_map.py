@@ -10,6 +10,8 @@ from themis_server.storage.placement import (
     PlacementKey,
     PlacementText,
     placement_hash,
+    slot_key,
+    slot_of,
 )
 
 
@@ -41,6 +43,13 @@ class ShardMap:
     def shard_of(self, key: PlacementText) -> str:
         """Like `owner`, for a key as text."""
         return self.table.shard_for_uuid(key)
+
+    def shards_of(self, collections: Iterable[int]) -> list[str]:
+        """Return the shards that can have entities of some collections, ordered by id; of no collection, all."""
+        slots = set(map(slot_of, collections))
+        if not slots or None in slots:
+            return list(self.groups)
+        return sorted({self.owner(slot_key(slot)) for slot in slots if slot is not None})
 
     def ranges(self, shard_id: str) -> HashRanges:
         """Return the hashes that a shard owns."""

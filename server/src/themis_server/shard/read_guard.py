@@ -33,6 +33,7 @@ from themis_server.statemachine.intents import Intent
 from themis_server.statemachine.move_commands import Phase
 from themis_server.storage.ownership import FIRST_EPOCH, UNASSIGNED, ShardOwnership
 from themis_server.storage.placement import (
+    HASHED_IDS,
     entity_placement,
 )
 
@@ -43,6 +44,8 @@ ROLES: Final[tuple[Role, ...]] = ("leader", "follower", "learner")
 
 _MS_PER_S: Final = 1000
 _ENTITY_KEY_BYTES: Final = 20
+_HASHED_FIRST_BYTES: Final = HASHED_IDS >> 24
+"""An entity key with a lower first byte is placed by uuid. All others are always checked for ownership."""
 
 
 class Level(IntEnum):
@@ -259,9 +262,9 @@ def _is_misrouted(ownership: ShardOwnership, need: ReadRequirement) -> bool:
     """Whether a shard does not own the entities of a read, or has other ranges than a read of all its rows assumes."""
     if not need.entity_keys or not ownership.is_assigned:
         return ownership.epoch != need.ranges_since
-    if ownership.epoch == need.ranges_since == FIRST_EPOCH:
-        return False
     size, keys = _ENTITY_KEY_BYTES, need.entity_keys
+    if ownership.epoch == need.ranges_since == FIRST_EPOCH and max(keys[::size]) < _HASHED_FIRST_BYTES:
+        return False
     return not all([entity_placement(keys[at : at + size]) in ownership.ranges for at in range(0, len(keys), size)])
 
 

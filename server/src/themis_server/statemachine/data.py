@@ -62,7 +62,7 @@ from themis_server.statemachine.intents import Intent
 from themis_server.statemachine.machine import load_state, save_state
 from themis_server.statemachine.move_commands import Fenced, MoveCommand, MoveResult, Phase
 from themis_server.statemachine.moves import MoveParticipant, ShardParts
-from themis_server.statemachine.ownership import OwnedRanges
+from themis_server.statemachine.ownership import OwnedRanges, has_placement_rule
 from themis_server.statemachine.points import PointWriter
 from themis_server.statemachine.schemas import SchemaRevisions
 from themis_server.statemachine.transactions import Participant
@@ -286,13 +286,12 @@ class DataMachine:
 
     def _execute(self, command: Mutate, proposed: int, overlay: Overlay) -> _Executed | Result:
         """Apply the writes of a command, or return why it is rejected."""
-        if command.table_epoch < self._owned.trusted_from and (misrouted := self._misrouted(command)):
+        if misrouted := self._misrouted(command):
             return misrouted
-        if (
-            self._schemas.fences
-            and (fence := self._schemas.required_fence(command.writes, command.points)) > command.catalog_revision
-        ):
-            return StaleSchema(fence)
+        if self._schemas.fences:
+            points = command.points if self.state.rules >= rules.FENCED_POINTS else ()
+            if (fence := self._schemas.required_fence(command.writes, points)) > command.catalog_revision:
+                return StaleSchema(fence)
         if self._transactions.is_blocked(command):
             return Locked()
         if command.points and self._points.has_missing_series(command.points, command.writes, overlay):
@@ -303,7 +302,10 @@ class DataMachine:
         return _Executed(apply_writes(command, proposed, overlay))
 
     def _misrouted(self, command: Mutate) -> WrongShard | Fenced | None:
-        return self._owned.rejection(command.table_epoch, _placements(command))
+        always = has_placement_rule(command.writes + command.points)
+        if always or command.table_epoch < self._owned.trusted_from:
+            return self._owned.rejection(command.table_epoch, _placements(command), always=always)
+        return None
 
     def _transact(self, command: TransactionCommand, proposed: int, now_ms: int, overlay: Overlay) -> Result:
         if self.state.rules < rules.TRANSACTIONS:
@@ -325,7 +327,7 @@ class DataMachine:
                 return StepResult(StepStatus.DONE, self.state.last_version)
 
     def _swap(self, command: Mutate, swap: CompareAndSwap, now_ms: int, overlay: Overlay) -> Result:
-        if command.table_epoch < self._owned.trusted_from and (misrouted := self._misrouted(command)):
+        if misrouted := self._misrouted(command):
             return misrouted
         record = idempotency.load_record(overlay, self.shard, command.digest, now_ms)
         if record is not None and record.fingerprint != command.fingerprint:
@@ -439,6 +441,8 @@ class DataMachine:
 
 def _required_rules(command: Mutate) -> int:
     """Return the lowest rules version that fully applies a command; older versions would ignore part of it."""
+    if has_placement_rule(command.writes + command.points):
+        return rules.PLACEMENT
     if command.swap is not None:
         return rules.RECORDS
     if command.points:

@@ -1,6 +1,7 @@
 """Which rows of a shard travel with a hash range, and their tallies. Pure functions, for both ends of a move.
 
-    D O U Q   drop marks, indexes, schema revisions, write fences    all of them, before any data
+    D         drop marks                                             all of them, before any data
+    O U Q     indexes, schema revisions, write fences                likewise, unless colocated outside the range
     E         entities                                               by key; the target derives the index entries
     W         points and their tombstones                            by series; a row of many series is filtered
     I         idempotency records                                    if any of their entities is in the range
@@ -89,6 +90,8 @@ def part_in(ranges: HashRanges, key: bytes, value: bytes | None) -> bytes | None
     if kind == POINTS and key[SERIES] == point_rows.MULTI_SERIES:
         return point_rows.canonical_part(value, _series_within(key, value, ranges)) or None
     if kind == POINTS and not _series_within(key, value, ranges):
+        return None
+    if key.startswith((INDEXES, SCHEMA, FENCE)) and not ranges.may_hold(collection_of(key)):
         return None
     if kind == RECORD and not any(placed in ranges for placed in idempotency.placements_of(value)):
         return None

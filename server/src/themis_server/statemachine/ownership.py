@@ -2,23 +2,30 @@
 
 Writes are routed by a token table that may be stale. Each write therefore carries the epoch of its table, and a shard
 whose ranges have changed since then checks the key hashes. A shard never accepts a write for a key that it does not
-own, nor for one in a range that is being handed over.
+own, nor for one in a range that is being handed over. Writes that are not placed by uuid are always checked: a sender
+that ignored their rule would otherwise misplace them silently.
 """
 
 from __future__ import annotations
 
 import math
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
-from themis_server.statemachine.command import WrongShard
+from themis_server.statemachine.command import PointRow, Write, WrongShard
 from themis_server.statemachine.move_commands import Fenced, Phase
 from themis_server.storage import keys, ownership
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.ownership import Ownership, ShardOwnership
 from themis_server.storage.placement import (
+    HASHED_IDS,
     PlacementKey,
 )
+
+
+def has_placement_rule(rows: Iterable[Write | PointRow]) -> bool:
+    """Whether some of these are placed by prefix or by slot."""
+    return any([row.collection >= HASHED_IDS for row in rows])
 
 
 class OwnedRanges:
@@ -54,15 +61,17 @@ class OwnedRanges:
         pairs = old.ranges if ranges is None else ranges.pairs
         self.change(Ownership(old.revision + 1, epoch or old.epoch, pairs, has_foreign_rows), overlay)
 
-    def rejection(self, table_epoch: int, placed: Sequence[PlacementKey]) -> WrongShard | Fenced | None:
-        """Return why the shard does not accept writes to some keys now; None if it does."""
+    def rejection(
+        self, table_epoch: int, placed: Sequence[PlacementKey], *, always: bool = False
+    ) -> WrongShard | Fenced | None:
+        """Return why the shard does not accept writes to some keys now; None if it does. `always`: trust no epoch."""
         phase, current = self._phase, self.current
         if phase == Phase.SEALED and self._is_moving(placed):
             return Fenced(phase)
         if phase == Phase.IMPORTING and self._is_moving(placed):
             # A table from after the move began routes them here only if the move is committed.
             return Fenced(phase) if table_epoch > self._move else WrongShard(current.record.epoch)
-        if table_epoch < current.record.epoch and not all([key in current.ranges for key in placed]):
+        if (always or table_epoch < current.record.epoch) and not all([key in current.ranges for key in set(placed)]):
             return WrongShard(current.record.epoch)
         return None
 

@@ -25,6 +25,9 @@ need them.
    - a batch has one idempotency record in a shard, with an outcome for each position
    - transactions: write intents, locks, transaction records and write fences
    - range moves
+4  release 0.5
+   - collections placed by prefix or by slot (see `storage.placement`); every write to one is checked for ownership
+   - write fences also apply to points
 """
 
 from __future__ import annotations
@@ -41,6 +44,8 @@ RECORDS: Final = 3
 BATCH_RECORDS: Final = 3
 TRANSACTIONS: Final = 3
 MOVES: Final = 3
-NEWEST: Final = 3
-SINCE: Final = {1: "0.2", 2: "0.3", 3: "0.4"}
+PLACEMENT: Final = 4
+FENCED_POINTS: Final = 4
+NEWEST: Final = 4
+SINCE: Final = {1: "0.2", 2: "0.3", 3: "0.4", 4: "0.5"}
 """The release that all nodes must run before each rules version is activated."""

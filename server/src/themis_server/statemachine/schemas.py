@@ -44,7 +44,6 @@ class SchemaRevisions:
     def required_fence(self, writes: tuple[Write, ...], points: tuple[PointRow, ...] = ()) -> int:
         """Return the highest write fence of the collections that are written."""
         fences = [self.fences.get(write.collection, 0) for write in writes if write.op != _CHECK]
-        # Only a drop fences a time series, and only once all nodes run 0.5, so older entries apply as they did.
         if points:
             fences += [self.fences.get(row.collection, 0) for row in points]
         return max(fences, default=0)

@@ -14,7 +14,7 @@ from collections.abc import Callable
 
 import msgspec
 
-from themis_server.statemachine import idempotency, intents
+from themis_server.statemachine import idempotency, intents, rules
 from themis_server.statemachine.changes import EntityChange
 from themis_server.statemachine.command import (
     SUCCEEDED,
@@ -41,7 +41,7 @@ from themis_server.statemachine.entities import EntityWriter
 from themis_server.statemachine.intents import Intent, LockTable, StoredIntent, TransactionRecord
 from themis_server.statemachine.machine import MachineState
 from themis_server.statemachine.move_commands import Fenced, Phase
-from themis_server.statemachine.ownership import OwnedRanges
+from themis_server.statemachine.ownership import OwnedRanges, has_placement_rule
 from themis_server.statemachine.schemas import SchemaRevisions
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
@@ -226,7 +226,10 @@ class Participant:
         write_set, owned = command.write_set, self._owned
         writes = write_set.writes
         placed = [*anchors, *[write.placement for write in writes]]
-        if write_set.table_epoch < owned.trusted_from and (misrouted := owned.rejection(write_set.table_epoch, placed)):
+        always, epoch = has_placement_rule(writes), write_set.table_epoch
+        if always and self._state.rules < rules.PLACEMENT:
+            return StepResult(StepStatus.RULES_TOO_OLD, self._state.last_version)
+        if (always or epoch < owned.trusted_from) and (misrouted := owned.rejection(epoch, placed, always=always)):
             return misrouted
         # A transaction that already has locks here must be able to finish.
         if isinstance(command, Prepare) and owned.is_draining(placed) and not self._has_intent(command.transaction):

@@ -10,6 +10,8 @@ from themis_server._generated.placement import HASH_MAX
 from themis_server.storage.placement import (
     PlacementKey,
     placement_hash,
+    slot_key,
+    slot_of,
 )
 
 Ranges: TypeAlias = tuple[tuple[int, int], ...]
@@ -39,6 +41,11 @@ class HashRanges:
         value = placement_hash(key)
         at = bisect_left(self._ends, value)
         return at < len(self._ends) and self._starts[at] <= value
+
+    def may_hold(self, collection: int) -> bool:
+        """Whether entities of a collection can have these hashes: not if it is colocated elsewhere."""
+        slot = slot_of(collection)
+        return slot is None or slot_key(slot) in self
 
     def __bool__(self) -> bool:
         return bool(self.pairs)

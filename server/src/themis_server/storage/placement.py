@@ -1,27 +1,72 @@
-"""The placement function: the key whose hash selects the shard of an entity."""
+"""The placement function: the key whose hash selects the shard of an entity.
+
+The collection id encodes the rule, so that the state machine needs no catalog:
+
+    leading bits   remainder                     placement key
+    00             a counter                     the uuid
+    01             the same counter              the first four bytes of the uuid, padded with zeros
+    1              14-bit slot, 17-bit serial    a constant for each slot
+
+This is a stored format. See docs/internals/placement.md.
+"""
 
 from __future__ import annotations
 
-from typing import NewType
+from typing import Final, NewType
 
 from xxhash import xxh64_intdigest
 
-from themis_server._generated.urn import uuid_from_bytes
+from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
 
 PlacementKey = NewType("PlacementKey", bytes)
 """16 bytes that are hashed as a uuid is."""
 PlacementText = NewType("PlacementText", str)
 """A placement key, spelled as a lower-case uuid."""
 
+HASHED_IDS: Final = 1 << 30
+"""Collections with a lower id are placed by uuid."""
+PREFIX_BYTES: Final = 4
+SLOTS: Final = 1 << 14
+SERIALS: Final = 1 << 17
+"""How many collection ids a slot has."""
+_COLOCATED: Final = 1 << 31
+_PREFIX_PADDING: Final = bytes(16 - PREFIX_BYTES)
+_SLOT_PREFIX: Final = bytes.fromhex("c010ca7e") + bytes(10)
+
+
+def prefix_placed(counter_id: int) -> int:
+    """Return the id of a collection whose entities share a shard if their uuids share `PREFIX_BYTES`."""
+    return HASHED_IDS + counter_id
+
+
+def colocated_id(slot: int, serial: int) -> int:
+    """Return the id of a collection whose entities are all in the shard of a slot."""
+    return _COLOCATED + slot * SERIALS + serial
+
+
+def slot_of(collection: int) -> int | None:
+    """Return the slot of a colocated collection; None for any other."""
+    return None if collection < _COLOCATED else (collection - _COLOCATED) // SERIALS
+
+
+def slot_key(slot: int) -> PlacementKey:
+    """Return the placement key of everything in a slot."""
+    return PlacementKey(_SLOT_PREFIX + slot.to_bytes(2))
+
 
 def placement_key(collection: int, uuid: bytes) -> PlacementKey:
     """Return the placement key of an entity or a series."""
-    return PlacementKey(uuid)
+    if collection < HASHED_IDS:
+        return PlacementKey(uuid)
+    slot = slot_of(collection)
+    return PlacementKey(uuid[:PREFIX_BYTES] + _PREFIX_PADDING) if slot is None else slot_key(slot)
 
 
 def placement_text(collection: int, uuid: str) -> PlacementText:
     """Like `placement_key`, for the lower-case uuid of a URN."""
-    return PlacementText(uuid)
+    if collection < HASHED_IDS:
+        return PlacementText(uuid)
+    return PlacementText(uuid_from_bytes(placement_key(collection, uuid_to_bytes(uuid))))
 
 
 def entity_placement(entity_key: bytes) -> PlacementKey:

@@ -93,7 +93,7 @@ def test_shards_use_the_newest_rules_version_that_all_nodes_support() -> None:
         1,
         2,
         3,
-        3,
+        4,
     ]
     assert releases.rules_version(__version__) == NEWEST
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Final, NamedTuple
 
 from themis_server.errors import snapshot_lost
@@ -133,12 +133,15 @@ class Routing:
         )
         return Placement(shard_id, group, (consistency.snapshot.nodes[group],))
 
-    def placements(self, shard_map: ShardMap | None = None) -> list[Placement]:
-        """Return the placement of every shard that owns keys, now or in an earlier map, ordered by id."""
+    def placements(self, shard_map: ShardMap | None = None, collections: Sequence[int] = ()) -> list[Placement]:
+        """Return the placement of every shard that owns keys, now or in an earlier map, ordered by id.
+
+        With `collections`, only the shards that can have their entities.
+        """
         self._refresh()
         if shard_map is None or shard_map is self.topology.shard_map:
-            return list(self._owning.values())
-        return [self.placement_in(shard_map, shard_id) for shard_id in shard_map.groups]
+            return list(map(self._owning.__getitem__, self.topology.shard_map.shards_of(collections)))
+        return [self.placement_in(shard_map, shard_id) for shard_id in shard_map.shards_of(collections)]
 
     def placement_in(self, shard_map: ShardMap, shard_id: str) -> Placement:
         """Return the current nodes of a shard, with the ranges that it has in a map."""
