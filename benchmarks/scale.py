@@ -41,7 +41,6 @@ def main() -> None:
             shards=given.shards,
             metadata=given.metadata,
             shards__virtual_nodes="32",
-            limits__uri_bytes_max="65536",
         ) as cluster,
     ):
         print(f"{given.nodes} nodes, {given.shards} shards, {given.metadata}: formed in {cluster.formed_s:.0f} s")

@@ -1500,18 +1500,8 @@ paths:
         - $ref: '#/components/parameters/ChangeTypes'
         - $ref: '#/components/parameters/KeyPrefix'
         - $ref: '#/components/parameters/ChangeFilter'
-        - name: limit
-          in: query
-          description: The maximum number of changes. A response may have fewer, or none, although `caught_up` is false.
-          required: false
-          schema: {type: integer, format: int32, minimum: 1, maximum: 1000, default: 500}
-          example: 100
-        - name: wait_ms
-          in: query
-          description: How many milliseconds to wait for a change if there is none.
-          required: false
-          schema: {type: integer, format: int32, minimum: 0, maximum: 20000, default: 0}
-          example: 100
+        - $ref: '#/components/parameters/ChangesLimit'
+        - $ref: '#/components/parameters/ChangesWait'
       responses:
         '200':
           description: The changes, and where to continue.
@@ -1530,6 +1520,44 @@ paths:
                         position: AZTOxJjhfwfPAAABm1X0xACRkgHPAAE8W5JgAABkLm2x
                     position: AZTOxJjhfwfPAAABm1X0xACRkgHPAAE8W5JgAABkLm2x
                     caught_up: true
+    post:
+      operationId: pollChanges
+      tags: [Changes]
+      summary: Read the next changes after a position of any length.
+      description: |
+        Like readChanges, with the position in the body: it has about 30 characters per shard, and proxies limit URLs.
+        Beyond 200 shards the `position` of a change may begin with a dot. It is then a suffix: append it to the whole
+        position of the previous change. The positions of the first change and of the batch are always whole.
+      x-themis-routing: all
+      x-themis-idempotent: true
+      x-themis-body-limit: entity
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-sdk: {by_hand: [changes]}
+      x-themis-errors: [$every, $path, $body, $read, namespace_not_found, collection_not_found, invalid_position, position_expired, change_feed_unavailable, too_many_requests, metadata_unavailable, rate_limited]
+      parameters:
+        - $ref: '#/components/parameters/ChangeTypes'
+        - $ref: '#/components/parameters/KeyPrefix'
+        - $ref: '#/components/parameters/ChangeFilter'
+        - $ref: '#/components/parameters/ChangesLimit'
+        - $ref: '#/components/parameters/ChangesWait'
+      requestBody:
+        description: Where to begin.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/ChangesRequest'}
+            examples:
+              now:
+                value: {since: now}
+      responses:
+        '200':
+          description: The changes, and where to continue.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ChangeBatch'}
+              examples:
+                now:
+                  value: {changes: [], position: AZTOxJjhfwfPAAABm1X0xACRkgHPAAE8W5JgAABkLm2x, caught_up: true}
   /namespaces/{namespace}/collections/{collection}/changes/stream:
     parameters:
       - $ref: '#/components/parameters/Namespace'
@@ -5272,7 +5300,8 @@ components:
         The caller's session: comma-separated `shard_id:version` pairs, with the greatest version per shard from earlier
         responses. The read waits briefly or moves to another replica until these versions are applied. Send the relevant
         shards or all; shards that the request does not touch, or that no longer exist, are ignored. The header may be
-        repeated to stay within the header size limit. Always include the entry `_epoch`, if you have one. Writes ignore it.
+        repeated to stay within the header size limit. Always include the entries `_epoch` and `_floor`, if you have them.
+        Writes ignore it.
       required: false
       schema:
         type: string
@@ -5364,6 +5393,20 @@ components:
       required: false
       schema: {type: string, minLength: 1, default: now}
       example: start
+    ChangesLimit:
+      name: limit
+      in: query
+      description: The maximum number of changes. A response may have fewer, or none, although `caught_up` is false.
+      required: false
+      schema: {type: integer, format: int32, minimum: 1, maximum: 1000, default: 500}
+      example: 100
+    ChangesWait:
+      name: wait_ms
+      in: query
+      description: How many milliseconds to wait for a change if there is none.
+      required: false
+      schema: {type: integer, format: int32, minimum: 0, maximum: 20000, default: 0}
+      example: 100
     ChangeTypes:
       name: types
       in: query
@@ -5507,8 +5550,10 @@ components:
     Themis-Session:
       description: |
         The versions of the shards that the response touched, as comma-separated `shard_id:version` pairs; for a write, the
-        version written. Keep the greatest version per shard and send it with your reads. Omitted if more than 256 shards
-        were touched. Once ranges have moved, the entry `_epoch` has the epoch of the token table; keep it like a shard's.
+        version written. Keep the greatest version per shard and send it with your reads. Once ranges have moved, the entry
+        `_epoch` has the epoch of the token table. Of more than 256 shards only the 64 newest are listed, and `_floor` has the
+        greatest version of the others. Keep both like a shard's. A floor comes with `_epoch:9007199254740991`, which makes
+        every read strong; a client that sends the floor with every read may skip that entry.
       required: false
       schema: {type: string, minLength: 1, maxLength: 32768, pattern: '^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}:[1-9][0-9]{0,15}(,[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}:[1-9][0-9]{0,15})*$'}
       example: shard_001:347839217664000
@@ -6442,6 +6487,13 @@ components:
         version: {description: The version of the write., $ref: '#/components/schemas/Version'}
         document: {description: 'For a put, the whole document as this write left it.', $ref: '#/components/schemas/Document'}
         position: {type: string, description: Where to resume after this change. It is opaque.}
+    ChangesRequest:
+      type: object
+      description: Where to read a change feed.
+      additionalProperties: false
+      required: [since]
+      properties:
+        since: {type: string, minLength: 1, description: '`start`, `now`, or a position from this feed.'}
     ChangeBatch:
       type: object
       description: The next changes to a collection.

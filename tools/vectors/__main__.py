@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 from pathlib import Path
 
-from tools.vectors import etags, hashes, names, rings, urns, versions
+from tools.vectors import etags, hashes, names, rings, sessions, urns, versions
 from tools.vectors.vector import Suite
 
 VECTORS = Path(__file__).resolve().parents[2] / "spec" / "vectors"
@@ -13,7 +13,15 @@ VECTORS = Path(__file__).resolve().parents[2] / "spec" / "vectors"
 
 def suites() -> tuple[Suite, ...]:
     """All suites, one for each file."""
-    return (urns.suite(), hashes.suite(), rings.suite(), etags.suite(), versions.suite(), names.suite())
+    return (
+        urns.suite(),
+        hashes.suite(),
+        rings.suite(),
+        etags.suite(),
+        versions.suite(),
+        names.suite(),
+        sessions.suite(),
+    )
 
 
 def main(arguments: list[str] | None = None, folder: Path = VECTORS) -> int:

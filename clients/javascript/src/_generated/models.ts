@@ -1342,6 +1342,12 @@ export interface ChangeRecord {
   readonly position: string;
 }
 
+/** Where to read a change feed. */
+export interface ChangesRequest {
+  /** `start`, `now`, or a position from this feed. */
+  readonly since: string;
+}
+
 /** The next changes to a collection. */
 export interface ChangeBatch {
   /** The changes, in order for each entity. */

@@ -36,6 +36,7 @@ export type OperationId =
   | "countCollection"
   | "listEntities"
   | "readChanges"
+  | "pollChanges"
   | "listGraphs"
   | "createGraph"
   | "listSavedQueries"
@@ -377,6 +378,14 @@ export const OPERATIONS: Readonly<Record<OperationId, Operation>> = {
   readChanges: {
     operationId: "readChanges",
     method: "GET",
+    path: "/namespaces/{namespace}/collections/{collection}/changes",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  pollChanges: {
+    operationId: "pollChanges",
+    method: "POST",
     path: "/namespaces/{namespace}/collections/{collection}/changes",
     idempotent: true,
     isKeyed: false,

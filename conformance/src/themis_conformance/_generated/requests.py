@@ -44,6 +44,7 @@ REQUESTS: Final[dict[str, tuple[str, str]]] = {
     "patchByKey": ("PATCH", "/namespaces/{namespace}/collections/{collection}/entities/{key}"),
     "deleteByKey": ("DELETE", "/namespaces/{namespace}/collections/{collection}/entities/{key}"),
     "readChanges": ("GET", "/namespaces/{namespace}/collections/{collection}/changes"),
+    "pollChanges": ("POST", "/namespaces/{namespace}/collections/{collection}/changes"),
     "streamChanges": ("GET", "/namespaces/{namespace}/collections/{collection}/changes/stream"),
     "listGraphs": ("GET", "/namespaces/{namespace}/graphs"),
     "createGraph": ("POST", "/namespaces/{namespace}/graphs"),

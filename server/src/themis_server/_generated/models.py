@@ -44,6 +44,7 @@ __all__ = [
     "ChangeBatch",
     "ChangeRecord",
     "ChangeType",
+    "ChangesRequest",
     "ClusterNode",
     "ClusterNodeDetail",
     "ClusterNodeList",
@@ -1164,6 +1165,13 @@ class ChangeRecord(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True
 
     position: str
     """Where to resume after this change. It is opaque."""
+
+
+class ChangesRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):
+    """Where to read a change feed."""
+
+    since: Annotated[str, msgspec.Meta(min_length=1)]
+    """`start`, `now`, or a position from this feed."""
 
 
 class ChangeBatch(msgspec.Struct, kw_only=True, frozen=True):

@@ -361,7 +361,8 @@ class Server(web.Server):
 
     def __call__(self, delegate: Principal | None = None) -> RequestHandler:
         """Make the protocol of a new connection; see `Origin.delegate`."""
-        return Connection(self, delegate, loop=self._loop, **self._options)
+        target, header = self.edge.line_limits()
+        return Connection(self, delegate, loop=self._loop, max_line_size=target, max_field_size=header, **self._options)
 
     def pre_shutdown(self) -> None:
         """Close connections that are idle, and the others after the request that is under way."""

@@ -28,6 +28,7 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler, Routes
 from themis_server.config import Config
 from themis_server.errors import ThemisServerError, data_damaged
+from themis_server.gateway.feed.position import CHARACTERS_PER_SHARD_MAX, SHORT_SHARDS_MAX
 from themis_server.ids import RequestIds
 from themis_server.metadata.topology import TopologyView
 from themis_server.observability.instruments import Instruments
@@ -96,8 +97,6 @@ class Edge:
             self,
             access_log=None,
             keepalive_timeout=limits.idle_timeout_s,
-            max_line_size=limits.uri_bytes_max,
-            max_field_size=limits.header_bytes_max,
             max_headers=limits.headers_max,
             auto_decompress=False,
         )
@@ -111,6 +110,12 @@ class Edge:
         )
         self._listener.start()
         self._server.start_sweeping(limits.header_timeout_s)
+
+    def line_limits(self) -> tuple[int, int]:
+        """Return the longest request target and header, in bytes. Either must have room for a feed position."""
+        shards = len(self._topology.current.shards)
+        extra = shards * CHARACTERS_PER_SHARD_MAX if shards > SHORT_SHARDS_MAX else 0
+        return self._limits.uri_bytes_max + extra, self._limits.header_bytes_max + extra
 
     def admit(self, sock: socket.socket, principal: Principal) -> None:
         """Serve a socket passed in by a child process of the node: without TLS, and on behalf of a principal."""
@@ -348,9 +353,9 @@ class Edge:
         if isinstance(error, TooManyHeaders):
             error.fields["limit"] = self._limits.headers_max
         elif error.code == ErrorCode.HEADERS_TOO_LARGE:
-            error.fields["limit"] = self._limits.header_bytes_max
+            error.fields["limit"] = self.line_limits()[1]
         elif error.code == ErrorCode.URI_TOO_LONG:
-            error.fields["limit"] = self._limits.uri_bytes_max
+            error.fields["limit"] = self.line_limits()[0]
         self._unmatched.begin()
         request_id = self._ids.next()
         response = problem(error, instance="", request_id=request_id)

@@ -274,11 +274,21 @@ class Limits(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     ] = 64
     headers_max: Annotated[int, Meta(ge=8, le=1024, description="Maximum header fields in a request.")] = 64
     header_bytes_max: Annotated[
-        int, Meta(ge=256, le=64 * _KIB, description="Maximum size of a request header field, name and value.")
+        int,
+        Meta(
+            ge=256,
+            le=64 * _KIB,
+            description="Maximum size of a request header field, name and value. Grows like uri_bytes_max.",
+        ),
     ] = 8 * _KIB
-    uri_bytes_max: Annotated[int, Meta(ge=256, le=64 * _KIB, description="Maximum length of the request target.")] = (
-        8 * _KIB
-    )
+    uri_bytes_max: Annotated[
+        int,
+        Meta(
+            ge=256,
+            le=64 * _KIB,
+            description="Maximum length of the request target. Beyond 200 shards, 48 bytes per shard are added.",
+        ),
+    ] = 8 * _KIB
     header_timeout_s: Annotated[
         float, Meta(ge=0.05, le=3600, description="Timeout for receiving all headers of a request.")
     ] = 5.0

@@ -111,6 +111,8 @@ class Gateway:
         if shard_map is None:
             raise not_ready(f"this node does not have the token table of epoch {table_epoch}")
         consistency = session.for_table(consistency, shard_map.epoch)
+        if consistency.level_at_floor is not None:  # a strong query takes any response as proof that a shard is current
+            consistency = STRONG
         context = RequestContext(consistency, principal=principal)
         return ReadSession(context, self.resolver, self.router, self._shards, self.scanner, shard_map)
 

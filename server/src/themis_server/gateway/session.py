@@ -6,12 +6,15 @@ Tokens are parsed strictly and bounded in size. Unknown shards, from an older to
 
 Once ranges have moved, a token also has the entry `_epoch:N`, the epoch of the token table. A version of a key's new
 owner says nothing about the replicas of its old one, which a node with an older table would ask.
+
+A token of too many shards is folded: `_floor:V` replaces the older entries, and is an upper bound on what the client
+has seen in any shard without a greater entry. An idle shard never reaches V, so a read is strong instead of waiting.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Callable, Iterable, Mapping
 from typing import Final
 
 from themis_server.errors import ErrorCode, ThemisServerError
@@ -20,9 +23,14 @@ from themis_server.statemachine.version import VERSION_MAX
 
 HEADER: Final = "Themis-Session"
 EPOCH: Final = "_epoch"
+FLOOR: Final = "_floor"
 SHARDS_MAX: Final = 256
-"""A response that touched more shards has no token: it would not fit into a header."""
+"""A token of more shards is folded: it would not fit into a header."""
 
+_KEPT: Final = 64
+"""The shards that a folded token lists. It then fits the 4 KiB that nginx allows for all headers of a response."""
+_UNREACHABLE_EPOCH: Final = VERSION_MAX
+"""The epoch of a folded token. SDKs and nodes of release 0.4 ignore the floor, and this makes their reads strong."""
 _SENT_MAX: Final = 4096
 _ENTRY: Final = re.compile(r"([A-Za-z0-9_][A-Za-z0-9_.-]{0,62}):([1-9][0-9]{0,15})", re.ASCII)
 
@@ -50,20 +58,44 @@ def parse(text: str) -> dict[str, int]:
 
 
 def render(session: Mapping[str, int]) -> str:
-    """Return the token; empty if there are no versions, or too many."""
+    """Return the token; empty if there are no versions."""
     if len(session) > SHARDS_MAX:
-        return ""
+        session = _fold(session)
     return ",".join([f"{shard_id}:{version}" for shard_id, version in sorted(session.items()) if version > 0])
 
 
+def _fold(session: Mapping[str, int]) -> dict[str, int]:
+    newest = sorted(session.keys() - {EPOCH, FLOOR}, key=lambda shard_id: (-session[shard_id], shard_id))
+    floor = max(session[newest[_KEPT]], session.get(FLOOR, 0))
+    return {EPOCH: _UNREACHABLE_EPOCH, FLOOR: floor} | {shard_id: session[shard_id] for shard_id in newest[:_KEPT]}
+
+
 def for_table(consistency: Consistency, table_epoch: int) -> Consistency:
-    """Return how to read with a token table: from leaders, if the session has seen a newer one.
+    """Return how to read with a token table: strongly, if the session has seen a newer one or has a floor.
 
     A leader refuses keys that have moved, and the read then waits for the new table.
     """
-    if consistency.session.get(EPOCH, 0) > table_epoch and consistency.level != Level.SNAPSHOT:
+    if consistency.level in (Level.STRONG, Level.SNAPSHOT):
+        return consistency
+    if consistency.session.get(EPOCH, 0) > table_epoch:
         return consistency._replace(level=Level.STRONG)
+    if FLOOR in consistency.session:
+        return consistency._replace(level=Level.STRONG, level_at_floor=consistency.level)
     return consistency
+
+
+def for_shards(consistency: Consistency, shard_ids: Iterable[str], applied: Callable[[str], int]) -> Consistency:
+    """Return the requested level again if some shards are all known to have reached the session's floor.
+
+    `applied` returns the version of a shard's local replica, or 0.
+    """
+    seen, level = consistency.session, consistency.level_at_floor
+    if level is None:
+        return consistency
+    needed = {shard_id: max(seen.get(shard_id, 0), seen[FLOOR]) for shard_id in shard_ids}
+    if any(max(seen.get(shard_id, 0), applied(shard_id)) < seen[FLOOR] for shard_id in needed):
+        return consistency
+    return Consistency(level, consistency.max_lag_ms, needed)
 
 
 def _invalid(detail: str) -> ThemisServerError:

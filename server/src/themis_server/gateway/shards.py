@@ -17,7 +17,7 @@ import msgspec
 
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit, ranges_moved
-from themis_server.gateway import shard_calls
+from themis_server.gateway import session, shard_calls
 from themis_server.gateway.coalescing import Coalescer
 from themis_server.gateway.job_results import merge_served, require_complete, response_of, served_by, write_result
 from themis_server.gateway.provenance import ServedBy
@@ -145,6 +145,8 @@ class Shards:
         Raises:
             ThemisServerError: no replica that meets the consistency level is reachable.
         """
+        if consistency.level_at_floor is not None:
+            consistency = session.for_shards(consistency, [shard_id], self._replicas.version)
         need = requirement_for(shard_id, consistency)
         replica = self._replicas.by_shard.get(shard_id)
         if replica is not None and (replica.view.is_leader or need.level != Level.STRONG):
@@ -193,6 +195,7 @@ class Shards:
             bytes_max: reading stops once the values total this many bytes.
             probes: ask these very shards, whether or not they own the keys.
         """
+        consistency = session.for_shards(consistency, wanted, self._replicas.version)
         fetched = {shard_id: ShardValues() for shard_id in wanted}
         by_need: dict[tuple[Level, int], list[str]] = {}
         for shard_id in wanted:

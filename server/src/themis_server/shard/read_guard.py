@@ -75,6 +75,8 @@ class Consistency(NamedTuple):
     """From shard id to the version that the caller has seen there."""
     snapshot: SnapshotRef | None = None
     """With `Level.SNAPSHOT`: the snapshot, once `gateway.snapshots` has opened it. No read is served without."""
+    level_at_floor: Level | None = None
+    """The requested level, if the read is strong only because its session has a floor (see `gateway.session`)."""
 
 
 STRONG: Final = Consistency()

@@ -34,3 +34,8 @@ class Replicas:
         replica = self.by_group.pop(group, None)
         if replica is not None:
             self.by_shard.pop(replica.shard_id, None)
+
+    def version(self, shard_id: str) -> int:
+        """Return the version that the replica of a shard has applied; 0 if there is none."""
+        replica = self.by_shard.get(shard_id)
+        return 0 if replica is None else replica.view.version

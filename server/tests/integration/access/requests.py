@@ -196,6 +196,7 @@ REQUESTS: dict[str, Callable[[Stage], Request]] = {
     "patchByKey": lambda s: Request({"a": 1}, at=s.new_key()),
     "deleteByKey": lambda s: Request(at=s.new_key()),
     "readChanges": lambda _: Request(query="since=start"),
+    "pollChanges": _fixed({"since": "start"}),
     "createGraph": lambda s: Request(_graph(s)),
     "dropGraph": _drop_graph,
     "saveQuery": lambda s: Request({"query": "RETURN 1"}, at={"name": s.removed("/namespaces/shop/queries/spare")}),

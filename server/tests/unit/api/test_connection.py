@@ -69,6 +69,9 @@ class FakeTransport(asyncio.Transport):
 class FakeEdge:
     """A fake `Edge` whose responses the test controls."""
 
+    def line_limits(self) -> tuple[int, int]:
+        return 8190, 8190
+
     def __init__(self) -> None:
         self.targets: list[str] = []
         self.finish: Callable[[Response | None], object] = lambda answer: None

@@ -19,7 +19,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.feed import position as positions
 from themis_server.gateway.feed import reader, watcher
-from themis_server.gateway.feed.batch import ChangeFilter
+from themis_server.gateway.feed.batch import BatchBuilder, ChangeFilter
 from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.metadata.catalog import NO_EXTRAS, CollectionOptions
@@ -459,3 +459,30 @@ async def test_a_feed_that_was_turned_off_has_no_gap_afterwards():
         await refused(read(node, since), ErrorCode.CHANGE_FEED_UNAVAILABLE)
         await node.catalog.alter_collection(*USERS, CollectionOptions(), 0)
         assert (await drain(node, since))[0] == [("delete", "a")]
+
+
+async def test_the_changes_of_2048_shards_share_their_cursors(cluster):
+    node = cluster.nodes["node-1"]
+    await put(node, "a")
+    collection, rng = await node.collection(prefix().text), random.Random(1)
+    cursors = {group: FeedCursor(group, 1 << 50, 1 << 40, 1 << 20) for group in range(1, 2049)}
+    first = positions.Position.of(collection, cursors.values(), 0, None)
+    builder = BatchBuilder(collection, first, EVERYTHING, 1000, suffixes=True)
+    whole = ""
+
+    for step in range(1000):
+        assert not builder.is_full
+        for group in rng.sample(range(1, 2049), rng.randint(1, 2)):
+            cursors[group] = FeedCursor(group, (1 << 50) + step, 1 << 40, 1 << 20)
+            builder.advance(cursors[group])
+        await builder.add(FeedItem(step, bytes(16), "a", None, False))
+        text = builder.changes[-1].position
+        whole = whole + text if text[0] == "." else text
+        assert len(whole) <= 2048 * positions.CHARACTERS_PER_SHARD_MAX
+        if step % 50 == 0:
+            assert positions.decode(whole, *USERS).cursors == tuple(cursors.values())
+
+    base, _, skipping = [change.position for change in builder.changes[:3]]
+    for garbled in (base + skipping, skipping, skipping[1:], base + "."):
+        with pytest.raises(ThemisServerError, match="is not a position"):
+            positions.decode(garbled, *USERS)

@@ -1,13 +1,18 @@
 from __future__ import annotations
 
+import json
 from contextlib import suppress
+from pathlib import Path
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from server.tests.unit.inprocess import urn
+from server.tests.unit.inprocess_cluster import InProcessCluster, document, get, leads_all, put
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway import session
+from themis_server.shard.read_guard import Consistency, Level
 from themis_server.statemachine.version import VERSION_MAX
 
 shard_ids = st.from_regex(r"\A[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")
@@ -66,7 +71,47 @@ def test_no_text_does_more_harm_than_to_be_refused(text: str) -> None:
         assert all(0 < version <= VERSION_MAX for version in session.parse(text).values())
 
 
-def test_nothing_seen_and_too_much_seen_make_no_token() -> None:
+def test_a_token_lists_up_to_256_shards() -> None:
     assert session.render({}) == session.render({"s1": 0}) == ""
-    assert session.render({f"s{number}": 1 for number in range(257)}) == ""
     assert len(session.render({f"s{number}": 1 for number in range(256)}).split(",")) == 256
+
+
+def test_more_shards_are_folded_as_the_vectors_say() -> None:
+    for vector in json.loads((Path(__file__).parents[4] / "spec/vectors/session.json").read_text())["vectors"]:
+        assert session.render(session.parse(vector["input"]["token"])) == vector["expect"]["token"]
+
+
+def test_a_token_of_2048_shards_is_short_and_forgets_nothing() -> None:
+    seen = {f"shard_{number:03}": VERSION_MAX - number * 997 % 2048 for number in range(1, 2049)}
+
+    token = session.render(seen)
+
+    folded = session.parse(token)
+    assert len(token) < 2048
+    assert all(folded.get(shard_id, folded["_floor"]) >= version for shard_id, version in seen.items())
+    from_released_sdk = Consistency(Level.EVENTUAL, 0, {"_epoch": folded["_epoch"]})
+    assert session.for_table(from_released_sdk, 1000).level == Level.STRONG
+
+
+@pytest.mark.parametrize("has_older_entry", [False, True])
+@pytest.mark.parametrize("above", [0, 1 << 30])
+async def test_a_floor_is_not_served_by_a_lagging_replica_and_not_waited_for(
+    cluster: InProcessCluster, above: int, has_older_entry: bool
+) -> None:
+    leader = await leads_all(cluster)
+    follower = cluster.others(leader)[0]
+    old = await put(leader, 1, b'{"n":1}')
+    await cluster.until(lambda: follower.replicas.version(old.served.shard_id) >= old.version)
+    follower.held = True
+    new = await put(leader, 1, b'{"n":2}')
+    seen = {"_floor": new.version + above} | ({old.served.shard_id: old.version} if has_older_entry else {})
+    context = follower.gateway.context(Consistency(Level.EVENTUAL, 0, seen))
+
+    found = await get(follower, 1, context.consistency)
+    batch, _ = await follower.batches.read(context, [urn(1)])
+
+    assert document(found) == b'{"n":2}'
+    assert batch == [(urn(1), found.stored, None)]
+    follower.release()
+    await cluster.until(lambda: follower.replicas.version(new.served.shard_id) >= new.version)
+    assert (await get(follower, 1, context.consistency)).served.role == ("leader" if above else "follower")

@@ -42,6 +42,7 @@ __all__ = [
     "ChangeBatch",
     "ChangeRecord",
     "ChangeType",
+    "ChangesRequest",
     "ClusterNode",
     "ClusterNodeDetail",
     "ClusterNodeList",
@@ -1146,6 +1147,13 @@ class ChangeRecord(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True
 
     position: str
     """Where to resume after this change. It is opaque."""
+
+
+class ChangesRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):
+    """Where to read a change feed."""
+
+    since: str
+    """`start`, `now`, or a position from this feed."""
 
 
 class ChangeBatch(msgspec.Struct, kw_only=True, frozen=True):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Iterator, Mapping
 from functools import partial
 from typing import Any, Final
 
@@ -21,16 +21,19 @@ from themis_server.api.routes import Handler
 from themis_server.coordinator import document_filters
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.feed.batch import TYPES, Batch, Change, ChangeFilter
+from themis_server.gateway.feed.position import SUFFIX
 from themis_server.gateway.feed.reader import FeedReader
 from themis_server.gateway.resolve import QualifiedName
 
 STREAMS_MAX: Final = 256
 """Each stream holds one batch while its consumer is slow."""
 _STREAM_BATCH_CHANGES: Final = 500
+_SEND_BYTES: Final = 1 << 20
 _RECONNECT: Final = b"retry: 1000\n\n"
 
 _encode: Final = msgspec.json.Encoder().encode
 _filter_decoder: Final = msgspec.json.Decoder(dict[str, Any])
+_request_decoder: Final = msgspec.json.Decoder(models.ChangesRequest)
 
 _Send = Callable[[bytes], Awaitable[None]]
 
@@ -45,7 +48,7 @@ class ChangeHandlers:
 
     def handlers(self) -> Mapping[str, Handler]:
         """Return operationId -> handler."""
-        return {"readChanges": self.read, "streamChanges": self.stream}
+        return {"readChanges": self.read, "pollChanges": self.poll, "streamChanges": self.stream}
 
     def close(self) -> None:
         """End all long polls and streams, so that they do not delay the node's shutdown."""
@@ -57,10 +60,17 @@ class ChangeHandlers:
 
     async def read(self, call: Call) -> Response:
         """Return the next batch of changes, waiting for one if asked to."""
+        return await self._poll(call, str(call.query()["since"]), suffixes=False)
+
+    async def poll(self, call: Call) -> Response:
+        """Like `read`, for a position that is too long for a URL."""
+        return await self._poll(call, decode_body(_request_decoder, await call.body()).since, suffixes=True)
+
+    async def _poll(self, call: Call, since: str, *, suffixes: bool) -> Response:
         query = call.query()
         name, wanted = QualifiedName(*call.path_values()), _change_filter(query)
         batch = await call.cancel_on_disconnect(
-            self._read(call, name, str(query["since"]), wanted, int(query["limit"]), int(query["wait_ms"]) / 1000)
+            self._read(call, name, since, wanted, int(query["limit"]), int(query["wait_ms"]) / 1000, suffixes=suffixes)
         )
         changes = [_model(change) for change in batch.changes]
         body = models.ChangeBatch(changes=changes, position=batch.position, caught_up=batch.caught_up)
@@ -69,10 +79,20 @@ class ChangeHandlers:
         return response
 
     async def _read(
-        self, call: Call, name: QualifiedName, since: str, wanted: ChangeFilter, limit: int, wait_s: float
+        self,
+        call: Call,
+        name: QualifiedName,
+        since: str,
+        wanted: ChangeFilter,
+        limit: int,
+        wait_s: float,
+        *,
+        suffixes: bool,
     ) -> Batch:
         await call.recheck()  # may identify a caller who arrived in the mode open
-        return await call.while_permitted(self._feeds.read(name, since, wanted, limit, wait_s, call.principal))
+        return await call.while_permitted(
+            self._feeds.read(name, since, wanted, limit, wait_s, call.principal, suffixes=suffixes)
+        )
 
     async def stream(self, call: Call) -> Response:
         """Send changes until the client disconnects. The first batch is read here, so that its error has a status."""
@@ -81,7 +101,7 @@ class ChangeHandlers:
         if call.request.version < HttpVersion11:
             detail = "a stream of changes needs HTTP/1.1, also through proxies; or use the long poll"
             raise ThemisServerError(ErrorCode.BAD_REQUEST, detail)
-        read = partial(self._read, call, name, wanted=wanted, limit=_STREAM_BATCH_CHANGES)
+        read = partial(self._read, call, name, wanted=wanted, limit=_STREAM_BATCH_CHANGES, suffixes=True)
         first = await read(call.headers.get("Last-Event-ID") or str(query["since"]), wait_s=0)
         if len(self._streams) >= STREAMS_MAX:
             detail = f"too many streams of changes on this node (limit {STREAMS_MAX}); use another, or the long poll"
@@ -102,8 +122,9 @@ class ChangeHandlers:
             batch = first.pop()
             await send(_RECONNECT)
             while True:
-                if not self._is_closed:  # sending may block; the consumer gets this batch from another node
-                    await send(_events(batch))
+                for events in _events(batch):
+                    if not self._is_closed:  # sending may block; the consumer gets the rest from another node
+                        await send(events)
                 try:
                     batch = await read(batch.position)
                 except ThemisServerError as error:
@@ -116,17 +137,23 @@ class ChangeHandlers:
             self._streams.discard(transport)
 
 
-def _events(batch: Batch) -> bytes:
-    """Return a batch as server-sent events, with a heartbeat where no change carries its position."""
-    # A document is stored as it was sent. JSON has line breaks only as white space, and here they would end a field.
-    events = [
-        b"id: %b\ndata: %b\n\n" % (change.position.encode(), _encode(_model(change)).translate(None, b"\r\n"))
-        for change in batch.changes
-    ]
-    if not batch.changes or batch.changes[-1].position != batch.position:
+def _events(batch: Batch) -> Iterator[bytes]:
+    """Yield a batch as server-sent events, with a heartbeat where no change carries its position."""
+    events: list[bytes] = []
+    position, size = "", 0
+    for change in batch.changes:
+        position = position + change.position if change.position.startswith(SUFFIX) else change.position
+        # A document is stored as it was sent. JSON has line breaks only as white space; here they would end a field.
+        data = _encode(_model(change._replace(position=position))).translate(None, b"\r\n")
+        events.append(b"id: %b\ndata: %b\n\n" % (position.encode(), data))
+        size += len(events[-1])
+        if size >= _SEND_BYTES:
+            yield b"".join(events)
+            events, size = [], 0
+    if position != batch.position:
         data = orjson.dumps({"position": batch.position})
         events.append(b"event: heartbeat\nid: %b\ndata: %b\n\n" % (batch.position.encode(), data))
-    return b"".join(events)
+    yield b"".join(events)
 
 
 def _model(change: Change) -> models.ChangeRecord:

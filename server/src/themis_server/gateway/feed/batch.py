@@ -11,7 +11,7 @@ from themis_server.gateway.feed import position as positions
 from themis_server.gateway.feed.position import Position
 from themis_server.gateway.pacer import Pacer
 from themis_server.metadata.catalog import Collection
-from themis_server.shard.wire import FeedItem
+from themis_server.shard.wire import FeedCursor, FeedItem
 from themis_server.storage import values
 
 ChangeType = Literal["put", "delete", "leave"]
@@ -30,6 +30,7 @@ class Change(NamedTuple):
     version: int
     document: bytes | None
     position: str
+    """If the reader asked for suffixes, it may be one, to the position of the previous change."""
 
 
 class ChangeFilter(NamedTuple):
@@ -56,7 +57,9 @@ class Batch(NamedTuple):
 class BatchBuilder:
     """The changes so far, and the parts of the position after them."""
 
-    def __init__(self, collection: Collection, position: Position, wanted: ChangeFilter, limit: int) -> None:
+    def __init__(
+        self, collection: Collection, position: Position, wanted: ChangeFilter, limit: int, *, suffixes: bool = False
+    ) -> None:
         self.collection = collection
         self.cursors = {cursor.group: cursor for cursor in position.cursors}
         self.deletions = position.deletions
@@ -66,6 +69,11 @@ class BatchBuilder:
         self._wanted = wanted
         self._size = 0
         self._pacer = Pacer()
+        self._has_suffixes = suffixes and len(self.cursors) > positions.SHORT_SHARDS_MAX
+        self._advanced: dict[int, FeedCursor] = {}
+        """The cursors that have changed since the last change."""
+        self._checksum = b""
+        self._suffix_room = 0
 
     @property
     def is_full(self) -> bool:
@@ -75,6 +83,30 @@ class BatchBuilder:
     def position(self) -> str:
         """Return the current position."""
         return positions.encode(Position.of(self.collection, self.cursors.values(), self.deletions, self.after))
+
+    def begin_round(self) -> None:
+        """Give the next change a whole position. Until then `cursors` may be changed directly."""
+        self._suffix_room = 0
+
+    def advance(self, cursor: FeedCursor) -> None:
+        """Move the cursor of one shard."""
+        self.cursors[cursor.group] = self._advanced[cursor.group] = cursor
+
+    def _position_of_change(self) -> str:
+        advanced, self._advanced = self._advanced, {}
+        if self._suffix_room:
+            suffix = self._encode(advanced, self._checksum)
+            if len(suffix) <= self._suffix_room:
+                self._suffix_room -= len(suffix)
+                return suffix
+        whole = self._encode(self.cursors, b"")
+        self._suffix_room = len(whole) // 4 if self._has_suffixes else 0
+        return whole
+
+    def _encode(self, cursors: dict[int, FeedCursor], previous: bytes) -> str:
+        position = Position.of(self.collection, cursors.values(), self.deletions, self.after)
+        text, self._checksum = positions.encode_part(position, previous)
+        return text
 
     async def _matches(self, key: str, document: bytes) -> bool:
         condition = self._wanted.condition
@@ -99,7 +131,9 @@ class BatchBuilder:
                     return
                 kind, document = "leave", None  # the previous document is gone, and it may have matched
         if kind in wanted.types:
-            change = Change(kind, key, self.collection.prefix.text + uuid, version, document, self.position())
+            change = Change(
+                kind, key, self.collection.prefix.text + uuid, version, document, self._position_of_change()
+            )
             self.changes.append(change)
             self.room -= 1
             self._size += len(document or b"") + len(change.position)

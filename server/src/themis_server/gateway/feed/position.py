@@ -2,6 +2,9 @@
 
     base64url(format:1  MessagePack(Position)  crc32:4)
 
+Suffixes may follow, each a dot and another such text. A suffix has only the cursors that have changed, and its checksum
+continues the one before. They spare a batch of changes in a large cluster from repeating every cursor for each change.
+
 Consumers store positions, so this is a format: fields are only appended, with a default, and a change that an older
 release must not ignore raises `_FORMAT`.
 """
@@ -21,6 +24,12 @@ from themis_server.shard.wire import FeedCursor
 
 _FORMAT: Final = 1
 _CHECKSUM_BYTES: Final = 4
+SUFFIX: Final = "."
+SHORT_SHARDS_MAX: Final = 200
+"""Up to this many shards a position fits the usual 8 KiB of a URL or header, and never has suffixes."""
+CHARACTERS_PER_SHARD_MAX: Final = 48
+"""A cursor takes up to 36 characters, and suffixes add up to a quarter."""
+_SUFFIXES_MAX: Final = 1000
 
 
 class Position(msgspec.Struct, array_like=True, frozen=True):
@@ -54,28 +63,42 @@ _decode: Final = msgspec.msgpack.Decoder(Position).decode
 
 def encode(position: Position) -> str:
     """Return the text of a position. It is safe in URLs, headers and shells."""
+    return encode_part(position, b"")[0]
+
+
+def encode_part(position: Position, previous: bytes) -> tuple[str, bytes]:
+    """Return a text and its checksum. Given the checksum of the `previous` part, it is a suffix to that."""
     body = b"%c%b" % (_FORMAT, _encode(position))
-    return base64.urlsafe_b64encode(body + _checksum(body)).rstrip(b"=").decode()
+    checksum = _checksum(previous + body)
+    return (SUFFIX if previous else "") + base64.urlsafe_b64encode(body + checksum).rstrip(b"=").decode(), checksum
 
 
 def decode(text: str, namespace: str, collection: str) -> Position:
     """Parse a position that was given for a collection; raises invalid_position."""
+    cursors: dict[int, FeedCursor] = {}
+    checksum = b""
+    for part in text.split(SUFFIX, _SUFFIXES_MAX):
+        position, checksum = _decode_part(part, checksum)
+        cursors.update({cursor.group: cursor for cursor in position.cursors})
+    if position.name != _name_checksum(namespace, collection):
+        raise invalid_position(f"the position belongs to another collection than {namespace}/{collection}")
+    return msgspec.structs.replace(position, cursors=tuple(cursors.values()))
+
+
+def _decode_part(text: str, previous: bytes) -> tuple[Position, bytes]:
     try:
         raw = base64.b64decode(text + "=" * (-len(text) % 4), altchars=b"-_", validate=True)
     except ValueError:
         raw = b""
     body = raw[:-_CHECKSUM_BYTES]
-    if not body or raw[-_CHECKSUM_BYTES:] != _checksum(body):
+    if not body or raw[-_CHECKSUM_BYTES:] != _checksum(previous + body):
         raise invalid_position(f"{text[:40]!r} is not a position, or it was altered or truncated")
     if body[0] != _FORMAT:
         raise invalid_position(f"the position has format {body[0]}, and this release reads format {_FORMAT}")
     try:
-        position = _decode(body[1:])
+        return _decode(body[1:]), raw[-_CHECKSUM_BYTES:]
     except (msgspec.MsgspecError, UnicodeDecodeError, RecursionError):
         raise invalid_position("the position was not issued by a server") from None
-    if position.name != _name_checksum(namespace, collection):
-        raise invalid_position(f"the position belongs to another collection than {namespace}/{collection}")
-    return position
 
 
 def invalid_position(problem: str) -> ThemisServerError:

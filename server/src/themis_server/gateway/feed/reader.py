@@ -24,7 +24,7 @@ from msgspec.structs import replace
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, shutting_down
 from themis_server.gateway.context import RequestContext
-from themis_server.gateway.features import Feature
+from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.feed import position as positions
 from themis_server.gateway.feed.batch import BATCH_BYTES_MAX, Batch, BatchBuilder, ChangeFilter
 from themis_server.gateway.feed.position import Position, invalid_position, position_expired
@@ -47,6 +47,8 @@ from themis_server.storage.placement import (
 START: Final = "start"
 NOW: Final = "now"
 _SHARE_ITEMS_MIN: Final = 8
+_SHARE_BYTES_MIN: Final = 8 << 10
+"""A listing gets only as far as the shortest share, so with one entity per shard each round would yield one."""
 _WORK_S: Final = 0.25
 """A read that finds little to return goes on for this long, and then reports how far it got."""
 
@@ -80,11 +82,14 @@ class FeedReader:
         limit: int,
         wait_s: float,
         principal: Principal = NOBODY,
+        *,
+        suffixes: bool = False,
     ) -> Batch:
         """Return up to `limit` changes after `since`, waiting up to `wait_s` for the first.
 
         "now" and "start" are answered at once, with a position only. A consumer that repeated "now" would miss changes,
-        and one that repeated "start" after handling a listed entity would miss its delete.
+        and one that repeated "start" after handling a listed entity would miss its delete. With `suffixes`, the
+        position of a change may be a suffix to that of the previous one (see `position`).
 
         Raises:
             ThemisServerError: invalid_position, position_expired, change_feed_unavailable; the collection does not
@@ -93,6 +98,7 @@ class FeedReader:
         if self._watcher.is_closed:
             raise shutting_down()
         self._router.require(Feature.CHANGE_FEED)
+        suffixes = suffixes and is_enabled(Feature.POSITION_SUFFIXES, self._shards.routing.topology.current)
         position = None if since in (START, NOW) else positions.decode(since, *name)
         context = RequestContext(principal=principal)
         handle = await self._resolver.resolve(context, name, Action.READ)
@@ -106,7 +112,7 @@ class FeedReader:
                 if position is None:
                     first = await rerouting.repeat_after_moves(partial(self._first_position, collection, since))
                     return Batch([], positions.encode(first), caught_up=since == NOW)
-                return await self._fill(BatchBuilder(collection, position, wanted, limit), wait_s)
+                return await self._fill(BatchBuilder(collection, position, wanted, limit, suffixes=suffixes), wait_s)
             except _CollectionDropped:
                 replacement = await self._resolver.replacement(handle)
                 if replacement is None:
@@ -155,6 +161,7 @@ class FeedReader:
 
         async def advance() -> None:
             nonlocal behind, read_under
+            builder.begin_round()
             topology, table_epoch, places = view.current, view.table_epoch, self._align(builder)
             if builder.after is not None:
                 await self._list(builder, places)
@@ -243,7 +250,7 @@ class FeedReader:
                 break
             group = result.end.group
             left[group] -= 1
-            builder.cursors[group] = _cursor_before(result, left[group], item.version)
+            builder.advance(_cursor_before(result, left[group], item.version))
             if not item.has_moved:
                 await builder.add(item)
             elif (stored := moved[item.uuid]) is not None and values.version_of(stored) <= item.version:
@@ -272,7 +279,10 @@ class FeedReader:
         """Read each shard for its share of the room in a batch."""
         room, count = builder.room, max(len(places), 1)
         share = min(room, max(room // count + room // 8, _SHARE_ITEMS_MIN))
-        part = FeedPart(1, 0, builder.collection.id, None, share, BATCH_BYTES_MAX // count, builder.after)
+        share_bytes = BATCH_BYTES_MAX // count
+        if count > positions.SHORT_SHARDS_MAX and builder.after is not None:
+            share, share_bytes = min(room, _SHARE_ITEMS_MIN), _SHARE_BYTES_MIN
+        part = FeedPart(1, 0, builder.collection.id, None, share, share_bytes, builder.after)
         return await self._read([(p, replace(part, group=p.group, cursor=builder.cursors[p.group])) for p in places])
 
     async def _read(self, wanted: Sequence[tuple[Placement, FeedPart]]) -> list[FeedResult]:

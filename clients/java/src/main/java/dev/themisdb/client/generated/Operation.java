@@ -526,6 +526,20 @@ public enum Operation {
       Routing.ALL,
       true),
 
+  /** Read the next changes after a position of any length. */
+  POLL_CHANGES(
+      "pollChanges",
+      "POST",
+      "/namespaces/{namespace}/collections/{collection}/changes",
+      List.of("namespace", "collection"),
+      List.of("types", "key_prefix", "filter", "limit", "wait_ms"),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.ALL,
+      true),
+
   /** Follow the changes to a collection as server-sent events. */
   STREAM_CHANGES(
       "streamChanges",

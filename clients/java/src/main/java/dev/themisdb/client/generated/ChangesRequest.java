@@ -1,0 +1,21 @@
+// Generated from spec/ by `python -m tools.codegen`: do not edit.
+
+package dev.themisdb.client.generated;
+
+import java.util.Objects;
+
+/**
+ * Where to read a change feed.
+ *
+ * @param since {@code start}, {@code now}, or a position from this feed
+ */
+public record ChangesRequest(String since) {
+  /**
+   * Checks what must be there, and copies the lists.
+   *
+   * @param since {@code start}, {@code now}, or a position from this feed
+   */
+  public ChangesRequest {
+    Objects.requireNonNull(since, "since");
+  }
+}
