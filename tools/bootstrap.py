@@ -74,6 +74,8 @@ def state() -> str:
 
 BRIEF_JVM = ("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
 """For a Java program that ends before the work of its optimising compiler has paid off."""
+BRIEF_JDK_TOOL = tuple(f"-J{flag}" for flag in BRIEF_JVM)
+"""The same for javac and javadoc."""
 
 
 def environment() -> dict[str, str]:

@@ -109,9 +109,12 @@
         <configuration>
           <release>17</release>
           <showWarnings>true</showWarnings>
-          <!-- Error Prone lives inside of javac, which must be opened to it. -->
+          <!-- Error Prone lives inside of javac, which must be opened to it. The forked JVMs here and below
+               end before their optimizing compiler pays off. -->
           <fork>true</fork>
           <compilerArgs>
+            <arg>-J-XX:TieredStopAtLevel=1</arg>
+            <arg>-J-XX:+UseSerialGC</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -147,6 +150,8 @@
             <configuration>
               <!-- The same without NullAway: a null in a test is a failure of that test. -->
               <compilerArgs combine.self="override">
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <arg>-J-XX:+UseSerialGC</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -192,6 +197,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.2</version>
         <configuration>
+          <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
           <trimStackTrace>false</trimStackTrace>
           <!-- OpenTelemetry's SDK for tests has no modules; the package test runs the module as one. -->
           <useModulePath>false</useModulePath>
@@ -232,6 +238,10 @@
         <artifactId>maven-javadoc-plugin</artifactId>
         <version>3.11.2</version>
         <configuration>
+          <additionalJOptions>
+            <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+            <additionalJOption>-J-XX:+UseSerialGC</additionalJOption>
+          </additionalJOptions>
           <doclint>all</doclint>
           <failOnWarnings>true</failOnWarnings>
           <notimestamp>true</notimestamp>

@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import Final
 
 from conformance.mutants.plan import ROOT, SOURCES, Mutant, PlanError, Target
-from tools.bootstrap import BRIEF_JVM
+from tools.bootstrap import BRIEF_JDK_TOOL, BRIEF_JVM
 
 __all__ = ["adapter_command", "server_environment"]
 
@@ -96,7 +96,7 @@ def _java_whole() -> tempfile.TemporaryDirectory[str]:
 
 
 def _compile_java(sources: Sequence[Path], path: Sequence[Path], to: Path, mutant: Mutant | None) -> None:
-    flags = ["-J-XX:TieredStopAtLevel=1", "-nowarn", "-proc:none", "-implicit:none", "--release", "17"]
+    flags = [*BRIEF_JDK_TOOL, "-nowarn", "-proc:none", "-implicit:none", "--release", "17"]
     _build(["javac", *flags, "-cp", _joined(path), "-d", str(to), *map(str, sources)], mutant)
 
 

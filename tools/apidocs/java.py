@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from tools.apidocs.symbols import ApiDocsError, Symbol, run
+from tools.bootstrap import BRIEF_JDK_TOOL
 
 _DOCLET = Path(__file__).with_name("PublicNames.java")
 
@@ -27,7 +28,7 @@ def symbols(sources: Path, libraries: Sequence[Path] = ()) -> list[Symbol]:
         raise ApiDocsError(f"{sources} has no Java sources")
     with tempfile.TemporaryDirectory() as scratch:
         output = Path(scratch, "names.txt")
-        run(["javac", "-d", scratch, str(_DOCLET)], sources)
+        run(["javac", *BRIEF_JDK_TOOL, "-d", scratch, str(_DOCLET)], sources)
         doclet = ["-docletpath", scratch, "-doclet", "PublicNames", "--names", str(output)]
         run([*_JAVADOC, *doclet, *_path(sources, libraries), *files], sources)
         lines = output.read_text(encoding="utf-8").splitlines()
@@ -50,7 +51,7 @@ def pages(sources: Path, libraries: Sequence[Path], site: Path) -> None:
     run([*_JAVADOC, *looks, *_path(sources, libraries), "-d", str(site), *files], sources)
 
 
-_JAVADOC = ("javadoc", "-quiet", "-encoding", "UTF-8")
+_JAVADOC = ("javadoc", *BRIEF_JDK_TOOL, "-quiet", "-encoding", "UTF-8")
 
 
 def _path(sources: Path, libraries: Sequence[Path]) -> list[str]:

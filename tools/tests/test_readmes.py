@@ -17,7 +17,7 @@ from pathlib import Path
 import pytest
 
 from tools import ports, sdks, tree
-from tools.bootstrap import BRIEF_JVM
+from tools.bootstrap import BRIEF_JDK_TOOL, BRIEF_JVM
 from tools.demo import node
 
 _DOCUMENTED = "http://127.0.0.1:8080"
@@ -104,8 +104,7 @@ def java(tmp_path_factory: pytest.TempPathFactory, endpoint: str) -> Callable[[s
         assert found is not None, "a Java example is a class with a main method"
         source = folder / f"{found[1]}.java"
         source.write_text(program.replace(_DOCUMENTED, endpoint), encoding="utf-8")
-        brief = [f"-J{flag}" for flag in BRIEF_JVM]
-        run("javac", *brief, "-Xlint:all", "-Werror", "-cp", libraries, "-d", folder, source, folder=folder)
+        run("javac", *BRIEF_JDK_TOOL, "-Xlint:all", "-Werror", "-cp", libraries, "-d", folder, source, folder=folder)
         return run("java", *BRIEF_JVM, "-cp", os.pathsep.join([str(folder), libraries]), found[1], folder=folder)
 
     return compile_and_run
