@@ -27,6 +27,10 @@ info:
     on any replica. To merge two tokens, take every shard in either, with its greatest version. A token is not secret, needs
     no cleanup, and need not outlive its caller.
 
+    **Placement.** All entities of a colocated namespace are in the shard of its placement key, which a response reports in
+    `Themis-Placement`. A client hashes that key instead of the entity's UUID, and sends it back in the same header. Without
+    it, a request for one entity gets no `Themis-Role: leader`, and is read strongly unless its session names the shard.
+
     **Access.** A cluster in the mode `enforced` needs `Authorization: Bearer TOKEN` or the client certificate of a user.
     InfluxDB's clients may send the token as `Token` or as the password of `Basic`. `x-themis-access` names the role that an
     operation needs. A namespace in which the caller has no role looks absent. A node that requires a login, and whose
@@ -105,6 +109,8 @@ x-themis-every-operation:
       $ref: '#/components/headers/X-Request-Id'
     Themis-Topology-Epoch:
       $ref: '#/components/headers/Themis-Topology-Epoch'
+    Themis-Placement:
+      $ref: '#/components/headers/Themis-Placement'
     Cache-Control:
       $ref: '#/components/headers/Cache-Control'
 
@@ -616,7 +622,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: cluster}
       x-themis-sdk: create_namespace
-      x-themis-errors: [$every, $body, $write, $catalogue_write, namespace_exists]
+      x-themis-errors: [$every, $body, $write, $catalogue_write, namespace_exists, quota_exceeded]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -5579,6 +5585,13 @@ components:
       required: true
       schema: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991}
       example: 42
+    Themis-Placement:
+      description: |
+        `namespace=key` for each namespace of the request (at most 16) whose placement differs from the request's header of
+        this name. The key is a UUID, or `hashed`, which a request need not send.
+      required: false
+      schema: {type: string}
+      example: acme=c010ca7e-0000-0000-0000-000000000a2f
     Themis-Error:
       description: |
         The error code, as in the body. For HEAD, which has no body (RFC 9110, section 9.3.2), it is the only detail besides
@@ -6018,6 +6031,9 @@ components:
         name: {description: Its name., $ref: '#/components/schemas/Name'}
         options: {description: Its options., $ref: '#/components/schemas/NamespaceOptions'}
         created_at: {type: string, format: date-time, description: When it was created (RFC 3339).}
+        placement: {description: Its placement. Releases before 0.5 omit it., $ref: '#/components/schemas/Placement'}
+        shard: {type: string, description: The shard that has a colocated namespace now.}
+        placement_key: {type: string, description: "For a colocated namespace, the UUID whose hash selects its shard."}
     NamespaceOptions:
       type: object
       description: The options of a namespace.
@@ -6038,6 +6054,11 @@ components:
       properties:
         name: {description: Its name., $ref: '#/components/schemas/Name'}
         options: {description: Its options., $ref: '#/components/schemas/NamespaceOptionsChange'}
+        placement: {description: 'Its placement; by default, that of the setting `catalog.default_placement`.', $ref: '#/components/schemas/Placement'}
+    Placement:
+      type: string
+      description: "`hashed` spreads a namespace's entities over all shards; `colocated` keeps them in one, where its queries and transactions then run."
+      enum: [hashed, colocated]
     NamespaceAlter:
       type: object
       description: Changes to a namespace.

@@ -57,6 +57,7 @@ import {
   type NodeChanged,
   type NodeRemoved,
   type OidcToken,
+  Placement,
   type QueryLanguage,
   type QueryList,
   type QueryOptimizer,
@@ -246,6 +247,11 @@ export interface CreateNamespaceOptions extends WriteOptions {
    * the server's setting.
    */
   readonly autoCreateCollections?: boolean;
+
+  /**
+   * Its placement; by default, that of the setting `catalog.default_placement`.
+   */
+  readonly placement?: Placement;
 }
 
 /** Options of `alterNamespace`. */
@@ -1108,7 +1114,11 @@ export abstract class OperationMethods {
    */
   async createNamespace(name: string, options: CreateNamespaceOptions = {}): Promise<Namespace> {
     return ask(this.#core, "createNamespace", isNamespace, options, {
-      body: { name: checkName(name, "name"), options: { auto_create_collections: options.autoCreateCollections } },
+      body: {
+        name: checkName(name, "name"),
+        placement: ifGiven(checkChoice, options.placement, "placement", Object.values(Placement)),
+        options: { auto_create_collections: options.autoCreateCollections },
+      },
     });
   }
 

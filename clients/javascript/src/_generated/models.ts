@@ -86,6 +86,23 @@ export const TransactionOp = {
 export type TransactionOp = (typeof TransactionOp)[keyof typeof TransactionOp];
 
 /**
+ * `hashed` spreads a namespace's entities over all shards; `colocated` keeps
+ * them in one, where its queries and transactions then run.
+ */
+export const Placement = {
+  /** `hashed`. */
+  HASHED: "hashed",
+  /** `colocated`. */
+  COLOCATED: "colocated",
+} as const;
+
+/**
+ * `hashed` spreads a namespace's entities over all shards; `colocated` keeps
+ * them in one, where its queries and transactions then run.
+ */
+export type Placement = (typeof Placement)[keyof typeof Placement];
+
+/**
  * `local`: each shard indexes its own documents, so a lookup reads every shard.
  * `global`: a copy of each document, or of its indexed and `stored` attributes,
  * is also placed by the value of the first field. A lookup by that value reads
@@ -776,6 +793,15 @@ export interface Namespace {
 
   /** When it was created (RFC 3339). */
   readonly created_at: string;
+
+  /** Its placement. Releases before 0.5 omit it. */
+  readonly placement?: string;
+
+  /** The shard that has a colocated namespace now. */
+  readonly shard?: string;
+
+  /** For a colocated namespace, the UUID whose hash selects its shard. */
+  readonly placement_key?: string;
 }
 
 /**
@@ -797,6 +823,11 @@ export interface NamespaceCreate {
 
   /** Its options. */
   readonly options?: NamespaceOptionsChange;
+
+  /**
+   * Its placement; by default, that of the setting `catalog.default_placement`.
+   */
+  readonly placement?: Placement;
 }
 
 /** Changes to a namespace. */

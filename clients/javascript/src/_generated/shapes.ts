@@ -215,6 +215,9 @@ export const isNamespace: Shape<Namespace> = record<Namespace>({
   name: text,
   options: isNamespaceOptions,
   created_at: text,
+  placement: optional(text),
+  shard: optional(text),
+  placement_key: optional(text),
 });
 
 export const isNamespaceList: Shape<NamespaceList> = record<NamespaceList>({

@@ -164,6 +164,7 @@ __all__ = [
     "PackedTokenTable",
     "PasswordChange",
     "PlacedShard",
+    "Placement",
     "Point",
     "PointsAppended",
     "PointsDownsampling",
@@ -281,6 +282,11 @@ writes of steps that are too many to send, and fails with transaction_too_large 
 
 TransactionOp: TypeAlias = Literal["check", "put", "patch", "delete"]
 """The kind of an operation. `check` writes nothing and needs `if_match`; `put` and `patch` need `doc`."""
+
+Placement: TypeAlias = Literal["hashed", "colocated"]
+"""`hashed` spreads a namespace's entities over all shards; `colocated` keeps them in one, where its queries and
+transactions then run.
+"""
 
 IndexScope: TypeAlias = Literal["local", "global"]
 """`local`: each shard indexes its own documents, so a lookup reads every shard. `global`: a copy of each
@@ -608,7 +614,7 @@ class NamespaceOptions(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """Whether the first write into an unknown collection creates it."""
 
 
-class Namespace(msgspec.Struct, kw_only=True, frozen=True):
+class Namespace(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """A namespace."""
 
     name: str
@@ -619,6 +625,15 @@ class Namespace(msgspec.Struct, kw_only=True, frozen=True):
 
     created_at: datetime.datetime
     """When it was created (RFC 3339)."""
+
+    placement: Placement | None = None
+    """Its placement. Releases before 0.5 omit it."""
+
+    shard: str | None = None
+    """The shard that has a colocated namespace now."""
+
+    placement_key: str | None = None
+    """For a colocated namespace, the UUID whose hash selects its shard."""
 
 
 class NamespaceOptionsChange(
@@ -638,6 +653,9 @@ class NamespaceCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_
 
     options: NamespaceOptionsChange | msgspec.UnsetType = msgspec.UNSET
     """Its options."""
+
+    placement: Placement | msgspec.UnsetType = msgspec.UNSET
+    """Its placement; by default, that of the setting `catalog.default_placement`."""
 
 
 class NamespaceAlter(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True):

@@ -16,13 +16,13 @@ from themis_server.errors import ThemisServerError
 
 # The headers of spec/openapi.yaml, and those for trace propagation (W3C Trace Context and Baggage).
 _ALLOWED_HEADERS: Final = (
-    "Authorization, Baggage, Content-Type, Idempotency-Key, If-Match, If-None-Match, Themis-Session, Traceparent, "
-    "Tracestate, X-Request-Id"
+    "Authorization, Baggage, Content-Type, Idempotency-Key, If-Match, If-None-Match, Themis-Placement, "
+    "Themis-Session, Traceparent, Tracestate, X-Request-Id"
 )
 # Content-Encoding is for pages behind a proxy that compresses: it tells that Content-Length is not the body's.
 _EXPOSED_HEADERS: Final = (
     "Content-Encoding, ETag, Idempotency-Replayed, Retry-After, Themis-Error, Themis-Lag-Ms, Themis-Name, Themis-Node, "
-    "Themis-Ordered, Themis-Role, Themis-Session, Themis-Topology-Epoch, X-Request-Id"
+    "Themis-Ordered, Themis-Placement, Themis-Role, Themis-Session, Themis-Topology-Epoch, X-Request-Id"
 )
 _PREFLIGHT_AGE_S: Final = 600
 

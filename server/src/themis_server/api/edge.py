@@ -22,6 +22,7 @@ from themis_server.api.gate import ADMINISTRATION, Gate
 from themis_server.api.hosts import LocalHosts
 from themis_server.api.listener import Listener
 from themis_server.api.metering import Meter
+from themis_server.api.placement import PlacementHints
 from themis_server.api.problems import problem
 from themis_server.api.request import Request
 from themis_server.api.response import Response
@@ -62,7 +63,9 @@ class Edge:
         gate: Gate,
         meter: Meter,
         auditor: Auditor,
+        hints: PlacementHints,
     ) -> None:
+        self._hints = hints
         self._meter = meter
         self._auditor = auditor
         self._gate = gate
@@ -228,6 +231,8 @@ class Edge:
             response = self._internal(error, request, path, request_id)
         if self._topology.table_epoch > FIRST_EPOCH:
             response.head = with_table_epoch(response.head, self._topology.table_epoch)
+        if admitted is not None:
+            self._hints.add(admitted, response)
         if admitted is not None and (
             failure is not None or admitted.operation.operation_id in self._auditor.operations
         ):

@@ -37,13 +37,7 @@ class Meter:
 
     def charge_path(self, call: Call) -> None:
         """Charge a call to the namespace in its path, if there is one; raises rate_limited."""
-        operation = call.operation.operation_id
-        if operation in _BY_URN:
-            namespace = namespace_of(call.raw_path_values[0])
-        elif operation in _BY_NAME:
-            namespace = unquote(call.raw_path_values[0])
-        else:
-            return
+        namespace = namespace_in_path(call)
         if namespace in self.limits:
             self.charge(call, (namespace,), deletes=call.operation.method == "DELETE")
 
@@ -60,6 +54,14 @@ class Meter:
         """Count an error in the metrics, if it is the refusal by a quota."""
         if (quota := error.fields.get("quota")) is not None:
             self._refusals.labels(str(quota)).inc()
+
+
+def namespace_in_path(call: Call) -> str:
+    """Return the namespace that the path of a call names; empty if there is none."""
+    operation = call.operation.operation_id
+    if operation in _BY_URN:
+        return namespace_of(call.raw_path_values[0])
+    return unquote(call.raw_path_values[0]) if operation in _BY_NAME else ""
 
 
 def namespace_of(urn: str) -> str:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-import msgspec
 from msgspec.structs import replace
 
 from themis_server.backup.definitions import Definitions
@@ -12,16 +11,20 @@ from themis_server.backup.errors import listed
 from themis_server.backup.plan import Plan
 from themis_server.backup.publication import conflict
 from themis_server.gateway.facade import Gateway
-from themis_server.metadata.catalog import NO_EXTRAS, Catalog, namespace_key
-from themis_server.metadata.store import Put
+from themis_server.metadata.catalog import NO_EXTRAS, Catalog
 
 
-async def create_missing(catalog: Catalog, plan: Plan, now_ms: int) -> None:
-    """Create the namespaces that the cluster lacks, with their quotas. All but a copy get back their identity."""
+async def create_missing(gateway: Gateway, plan: Plan, now_ms: int) -> None:
+    """Create the namespaces that the cluster lacks, with their quotas. All but a copy get back their identity.
+
+    A colocated one gets a new slot, since its old one may be taken.
+    """
+    catalog = gateway.catalog_sync.catalog
     for name, record in plan.definitions.namespaces.items():
         if name not in catalog.namespaces:
-            data = msgspec.json.encode(replace(record, created_ms=record.created_ms or now_ms))
-            await catalog.commit({namespace_key(name): 0}, [Put(namespace_key(name), data)], NO_EXTRAS)
+            slot = gateway.placement.new_slot("hashed" if record.slot is None else "colocated")
+            restored = replace(record, created_ms=record.created_ms or now_ms, slot=slot)
+            await catalog.add_namespace(name, restored, NO_EXTRAS)
 
 
 def other_tenant(catalog: Catalog, definitions: Definitions, name: str) -> list[str]:

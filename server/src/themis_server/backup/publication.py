@@ -110,6 +110,8 @@ async def publish(
                 record = replace(record, quota=quota)
             else:
                 notes.append(f"the namespace {name} existed with another quota, and keeps it")
+        if not plan.is_partial and (record.slot is None) != (definitions.namespaces[name].slot is None):
+            notes.append(f"the namespace {name} existed with another placement, and keeps it")
         # Changes of foreign keys compare this record, so none can commit on a check that this restore outdates.
         pending.append(_Change({namespace_key(name): namespace.revision}, [_put(namespace_key(name), record)]))
     for change in _merged(pending):

@@ -98,7 +98,7 @@ class Restorer:
         if not was_begun:
             mark = Put(prefix + _NEW, b"{}") if self._is_new_cluster(plan) else Delete(prefix + _NEW)
             await self._store.transaction({}, [mark])
-        await namespaces.create_missing(self._catalog, plan, self._clock.unix_ms())
+        await namespaces.create_missing(self._gateway, plan, self._clock.unix_ms())
         progress = [await self._stage(plan, prefix, position, value, own) for position, value in enumerate(known)]
         chunks, ids = [one.chunks for one in progress], [one.collection for one in progress]
         if chunks != [expectation.chunks for expectation in plan.expectations]:

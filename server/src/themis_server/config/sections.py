@@ -516,6 +516,10 @@ class Catalog(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
             )
         ),
     ] = True
+    default_placement: Annotated[
+        Literal["hashed", "colocated"],
+        Meta(description="The placement of a new namespace that names none, also one created by a first write."),
+    ] = "hashed"
 
 
 class Log(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):

@@ -6,13 +6,15 @@ from collections.abc import Sequence
 from functools import lru_cache
 from typing import Final, NamedTuple
 
-from themis_server._generated.urn import uuid_from_bytes
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.read_session import ReadSession
 from themis_server.metadata.catalog import Catalog
 from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.routing import PredictedRouting, Strategy, Target
 from themis_server.shard.read_guard import is_strong
+from themis_server.storage.placement import (
+    placement_key,
+)
 
 _POINT_SHARDS: Final = 2
 """A lookup by a unique value reads the shard of the value, then that of the document."""
@@ -54,7 +56,7 @@ def predict(
     unknown = 0
     for target in targets:
         if target.uuids is not None:
-            known.update([shard_map.table.shard_for_uuid(uuid_from_bytes(uuid)) for uuid in target.uuids])
+            known.update([shard_map.owner(placement_key(target.collection, uuid)) for uuid in target.uuids])
         elif target.shards_max is None or (more := _constraint_shards(target, gateway.catalog_sync.catalog)) is None:
             known.update(shard_map.groups)
         else:

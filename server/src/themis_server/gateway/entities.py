@@ -88,21 +88,27 @@ class Entities:
         hit = self._shards.get_local(shard_id, collection.id, uuid_to_bytes(uuid), _STRONG)
         return None if hit is None else Found(collection, *hit)
 
-    async def read(self, context: RequestContext, prefix: str, uuid: str) -> Found:
+    async def read(self, context: RequestContext, prefix: str, uuid: str, routed_by: str = "") -> Found:
         """Read an entity from a replica that meets the context's consistency level.
+
+        A client may send only the session entry of the shard that owns the key `routed_by`. If that is not the entity's
+        placement key, the entry that matters may be missing, and only a strong read is sure to satisfy it.
 
         Raises:
             ThemisServerError: the collection cannot be resolved, or no such replica is reachable.
         """
         handle = await self._resolver.resolve(context, prefix, _READ)
-        return await self._read(handle, uuid, context.consistency)
+        return await self._read(handle, uuid, context.consistency, routed_by)
 
-    async def _read(self, handle: CollectionHandle, uuid: str, consistency: Consistency) -> Found:
+    async def _read(self, handle: CollectionHandle, uuid: str, consistency: Consistency, routed_by: str = "") -> Found:
         place = handle.collection.id.to_bytes(4) + uuid_to_bytes(uuid)
-        shard_id = self._shards.routing.shard_map_for(consistency).shard_of(placement_text(handle.collection.id, uuid))
+        key = placement_text(handle.collection.id, uuid)
+        shard_id = self._shards.routing.shard_map_for(consistency).shard_of(key)
+        if routed_by and routed_by != key and shard_id not in consistency.session:
+            consistency = STRONG
         entity = await self._shards.read_one(shard_id, place, consistency)
         if entity.dropped and (replacement := await self._resolver.replacement(handle)) is not None:
-            return await self._read(replacement, uuid, consistency)
+            return await self._read(replacement, uuid, consistency, routed_by)
         return Found(handle.collection, entity.stored, entity.served)
 
     async def write(

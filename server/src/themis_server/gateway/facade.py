@@ -14,6 +14,7 @@ from themis_server.gateway.context import RequestContext
 from themis_server.gateway.entities import Entities
 from themis_server.gateway.features import Feature
 from themis_server.gateway.feed.reader import FeedReader
+from themis_server.gateway.namespace_placement import NamespacePlacement, PlacementMode
 from themis_server.gateway.quotas.requests import RequestQuotas
 from themis_server.gateway.quotas.storage import StorageQuotas
 from themis_server.gateway.read_session import ReadSession
@@ -50,6 +51,7 @@ class Gateway:
         *,
         response_bytes_max: int,
         request_timeout_s: float,
+        default_placement: PlacementMode = "hashed",
     ) -> None:
         self._shards = shards
         self._now_s = clock.monotonic_s
@@ -57,6 +59,9 @@ class Gateway:
         self.catalog_sync = catalog_sync
         self.routing = shards.routing
         self.router = router = Router(shards.routing.topology)
+        self.placement = NamespacePlacement(catalog_sync.catalog, shards.routing.topology, default_placement)
+        catalog_sync.catalog.default_slot = self.placement.new_slot
+        catalog_sync.catalog.barrier.all_write_marker = lambda: router.has(Feature.CHANGE_MARKER)
         self.access = AccessControl(catalog_sync, clock)
         self.resolver = resolver = Resolver(catalog_sync, self.access, clock)
         self.request_quotas = RequestQuotas(catalog_sync.catalog, self.access, clock)

@@ -76,7 +76,7 @@ class Scanner:
         result = await read(handle)
         if not is_empty(result) or not self._resolver.may_be_stale:
             return result
-        shard_ids = self._shards.routing.shard_map_for(handle.context.consistency).groups
+        shard_ids = self._shards.routing.shard_map_for(handle.context.consistency).shards_of([handle.collection.id])
         if not await self.is_dropped(handle.collection.id, handle.context.consistency, shard_ids):
             return result
         replacement = await self._resolver.replacement(handle)
@@ -125,7 +125,7 @@ class Scanner:
     async def shard_totals(self, collections: Iterable[Collection]) -> dict[str, int | None]:
         """Return each shard's entity count over some collections; None for a shard that does not respond in time."""
         jobs = await self._shards.count(
-            [collection.id for collection in collections], STRONG, timeout_s=STATUS_TIMEOUT_S
+            [collection.id for collection in collections], STRONG, in_all_shards=True, timeout_s=STATUS_TIMEOUT_S
         )
         return {
             job.place.shard_id: None if job.error is not None or job.response is None else sum(job.response.counts)
@@ -144,7 +144,9 @@ class Scanner:
         provenance = Provenance(self._shards.routing.me)
         collection, consistency = handle.collection, handle.context.consistency
         routing = self._shards.routing
-        streams = [_Stream(place, after) for place in routing.placements(routing.shard_map_for(consistency))]
+        streams = [
+            _Stream(place, after) for place in routing.placements(routing.shard_map_for(consistency), [collection.id])
+        ]
         share = max(limit // len(streams) + limit // 8, _SHARE_ITEMS_MIN)
         bytes_max = self._page_bytes_max
         share_bytes = bytes_max // len(streams)

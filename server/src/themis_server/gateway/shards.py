@@ -355,13 +355,13 @@ class Shards:
         await (runs[0] if len(runs) == 1 else asyncio.gather(*runs))
         return [results[at] for at in range(len(commands))]
 
-    async def await_intents(self) -> None:
-        """Wait until every write intent that exists now, in any shard, is resolved.
+    async def await_intents(self, collections: Sequence[int] = ()) -> None:
+        """Wait until every write intent that exists now, in any shard or in those of some collections, is resolved.
 
         Raises:
             ThemisServerError: some shards cannot be read, or their intents remain; it names them.
         """
-        require_complete(await self._count_all(CountPart(1, 0, (), awaits_all_intents=True), STRONG))
+        require_complete(await self._count_all(CountPart(1, 0, (), awaits_all_intents=True), collections, STRONG))
 
     async def move(self, group: int, command: MoveCommand, timeout_s: float) -> MoveResult:
         """Send a command of a range move to a Raft group; raises `ThemisServerError`."""
@@ -370,14 +370,16 @@ class Shards:
         await self._dispatcher.dispatch([job], Operation(shard_calls.move, read=False, timeout_s=timeout_s))
         return response_of(job)
 
-    async def on_every_shard(self, send: Callable[[list[Placement]], Awaitable[None]]) -> None:
-        """Make an idempotent change in every shard that owns keys, or that is about to.
+    async def on_every_shard(
+        self, send: Callable[[list[Placement]], Awaitable[None]], collections: Sequence[int] = ()
+    ) -> None:
+        """Make an idempotent change in every shard that owns keys (with `collections`, theirs), or that is about to.
 
         A move carries such changes to its target up to its cutover. They are repeated if there was one meanwhile.
         """
 
         async def attempt() -> None:
-            places = self.routing.placements()
+            places = self.routing.placements(collections=collections)
             await send(places)
             require_complete(await self._count_in(places, CountPart(1, 0, ()), STRONG, math.inf))
 
@@ -406,11 +408,12 @@ class Shards:
         *,
         with_indexes: bool = False,
         with_schemas: bool = False,
+        in_all_shards: bool = False,
         timeout_s: float = math.inf,
     ) -> list[Job[CountPart, CountResult]]:
-        """Count entities of collections in every shard; each job has its response or its error."""
+        """Count entities of collections in the shards that can have any; each job has its response or its error."""
         part = CountPart(1, 0, tuple(collections), with_indexes, with_schemas)
-        return await self._count_all(part, consistency, timeout_s)
+        return await self._count_all(part, () if in_all_shards else collections, consistency, timeout_s)
 
     async def leaders(self, places: Sequence[Placement]) -> dict[int, str]:
         """Return the node that leads each group, once it has the ranges of its placement; raises as `points`."""
@@ -418,10 +421,10 @@ class Shards:
         return {job.place.group: job.node_id for job, _ in self.responses(jobs)}
 
     async def _count_all(
-        self, part: CountPart, consistency: Consistency, timeout_s: float = math.inf
+        self, part: CountPart, collections: Sequence[int], consistency: Consistency, timeout_s: float = math.inf
     ) -> list[Job[CountPart, CountResult]]:
         for _ in range(rerouting.ATTEMPTS_MAX):
-            places = self.routing.placements(self.routing.shard_map_for(consistency))
+            places = self.routing.placements(self.routing.shard_map_for(consistency), collections)
             jobs = await self._count_in(places, part, consistency, timeout_s)
             if not any(rerouting.has_moved(job.error) for job in jobs):
                 break

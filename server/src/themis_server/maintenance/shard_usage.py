@@ -72,7 +72,9 @@ class UsageMeter:
         collections = [each.id for named in self._catalog.collections.values() for each in named.values()]
         return {
             job.place.group: Usage(sum([size or 0 for size in counted.sizes or ()]), sum(counted.counts))
-            for job, counted in self._shards.responses(await self._shards.count(collections, STRONG))
+            for job, counted in self._shards.responses(
+                await self._shards.count(collections, STRONG, in_all_shards=True)
+            )
         }
 
     async def loads(self, topology: Topology) -> dict[int, Usage]:

@@ -8,7 +8,8 @@
     /catalog/queries/{namespace}/{name}           QueryRecord (see metadata.saved_queries)
     /catalog/access/                              users, tokens and the access mode (see metadata.access)
     /catalog/dropping/{id}                        a dropped collection, or claims of an index, still being removed
-    /catalog/next_id                              the id for the next collection, or for the claims of a unique index
+    /catalog/next_id, slots/, skipped_serials     id counters (see metadata.collection_ids)
+    /catalog/changed                              written with every change (see metadata.catalog_barrier)
 
 Entity keys contain the collection id. A drop removes the name immediately and the data later; ids are never reused, so
 a new collection with the same name never sees the old one's entities.
@@ -17,7 +18,6 @@ a new collection with the same name never sees the old one's entities.
 from __future__ import annotations
 
 import asyncio
-import contextlib
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import NamedTuple
 
@@ -27,6 +27,7 @@ from themis_server._generated.urn import UrnPrefix
 from themis_server.errors import ErrorCode, ThemisServerError, model_mismatch, namespace_not_found
 from themis_server.indexes.secondary.entries import Index
 from themis_server.metadata import access
+from themis_server.metadata.catalog_barrier import CATCH_UP_S, CHANGED, CatalogBarrier
 from themis_server.metadata.catalog_records import (
     CollectionOptions,
     CollectionRecord,
@@ -38,6 +39,7 @@ from themis_server.metadata.catalog_records import (
     NamespaceRecord,
     Quota,
 )
+from themis_server.metadata.collection_ids import COUNTERS, IdAllocator
 from themis_server.metadata.foreign_keys import ForeignKeys, collect_keys
 from themis_server.metadata.graphs import graph_registry
 from themis_server.metadata.quotas import check_collections
@@ -52,10 +54,7 @@ _NAMESPACES = "/catalog/namespaces/"
 _COLLECTIONS = "/catalog/collections/"
 _INDEXES = "/catalog/indexes/"
 _DROPPING = "/catalog/dropping/"
-NEXT_ID = "/catalog/next_id"
 _DAY_MS = 86_400_000
-_CATCH_UP_S = 5.0
-_CONFLICT_CATCH_UP_S = 1.0
 _RETRY_S = 0.5
 
 _log = get_logger(__name__).limited(burst=3, interval_s=60.0)
@@ -107,8 +106,12 @@ class Catalog:
         self._store = store
         self._auto_create_namespaces = auto_create_namespaces
         self._auto_create_collections = auto_create_collections
-        self._changed = asyncio.Event()
-        self._revision = 0
+        self.barrier = CatalogBarrier(store, self._revision_of)
+        self.ids = IdAllocator(store)
+        self.default_slot: Callable[[], int | None] = lambda: None
+        """Chooses the slot of a namespace that its first collection creates; None for a hashed one."""
+        self.subscribers: list[set[int]] = []
+        """Each gets the id of every collection that is created, changed or dropped."""
         self.namespaces: dict[str, Namespace] = {}
         self.collections: dict[str, dict[str, Collection]] = {}
         self.by_prefix: dict[str, Collection] = {}
@@ -133,16 +136,18 @@ class Catalog:
     @property
     def revision(self) -> int:
         """The store revision of the latest change seen by this node."""
-        return self._revision
+        return self.barrier.revision
 
     async def load(self) -> None:
         """Load the whole catalog, from the local replica or cache if there is one."""
         listing = await self._store.list(ROOT, stale=True)
-        if listing.revision < self._revision:
+        if listing.revision < self.revision:
             raise ThemisServerError(
                 ErrorCode.METADATA_UNAVAILABLE,
                 "the only available copy of the catalog is older than the one this node has loaded",
             )
+        self._notify(*self.by_id)
+        self.ids.clear()
         self.namespaces, self.collections, self.by_prefix, self.by_id, self.indexes = {}, {}, {}, {}, {}
         self.schemas, self._foreign_keys = {}, None
         self.graphs, self.queries = graph_registry(), query_registry()
@@ -150,7 +155,7 @@ class Catalog:
         self.quotas.clear()  # others hold this object
         for key, value in listing.values.items():
             self._apply(key, value.data, value.revision)
-        self._advance(listing.revision)
+        self.barrier.advance(listing.revision)
 
     async def follow(self) -> None:
         """Apply catalog changes until canceled; keep the last state while the store is unreachable."""
@@ -160,34 +165,18 @@ class Catalog:
                 if stale:
                     await self.load()
                     stale = False
-                async for event in self._store.watch(ROOT, self._revision):
+                async for event in self._store.watch(ROOT, self.revision):
                     self._apply(event.key, event.data, event.revision)
-                    self._advance(event.revision)
+                    self.barrier.advance(event.revision)
             except Compacted:
                 stale = True
             except ThemisServerError as error:
                 _log.warning("catalog.follow.failed", why=str(error))
                 await asyncio.sleep(_RETRY_S)
 
-    def _advance(self, revision: int) -> None:
-        self._revision = max(self._revision, revision)
-        self._changed.set()
-        self._changed = asyncio.Event()
-
-    async def wait_for_revision(self, revision: int, timeout_s: float = _CATCH_UP_S) -> None:
-        """Wait until this node has seen `revision`; raises outcome_unknown on timeout.
-
-        The metadata leader applies a change, and this node learns of it through its watch.
-        """
-        try:
-            async with asyncio.timeout(timeout_s):
-                while self._revision < revision:
-                    await self._changed.wait()
-        except TimeoutError:
-            raise ThemisServerError(
-                ErrorCode.OUTCOME_UNKNOWN,
-                f"the catalog was changed, but this node has not seen the change within {timeout_s:g} s",
-            ) from None
+    async def wait_for_revision(self, revision: int, timeout_s: float = CATCH_UP_S) -> None:
+        """Wait until this node has seen `revision`; raises outcome_unknown on timeout."""
+        await self.barrier.wait_for_revision(revision, timeout_s)
 
     async def confirm(self, namespace: str, name: str = "") -> None:
         """Read barrier: bring the cached namespace, and optionally one of its collections, up to date.
@@ -196,42 +185,19 @@ class Catalog:
             ThemisServerError: the store is unreachable, or this node does not catch up in time.
         """
         keys = [_NAMESPACES + namespace, *([f"{_COLLECTIONS}{namespace}/{name}"] if name else [])]
-        values = await asyncio.gather(*[self._store.get(key) for key in keys])
-        revisions = [None if value is None else value.revision for value in values]
-        await self._wait_for_keys(dict(zip(keys, revisions, strict=True)))
+        await self.barrier.confirm(keys)
 
     async def confirm_all(self) -> None:
-        """Read barrier: bring the whole cached catalog up to date.
-
-        Raises:
-            ThemisServerError: the store is unreachable, or this node does not catch up in time.
-        """
-        listing = await self._store.list(ROOT)
-        known = [_NAMESPACES + name for name in self.namespaces]
-        known += [f"{_COLLECTIONS}{space}/{name}" for space, names in self.collections.items() for name in names]
-        known += [*self.graphs.keys(), *self.queries.keys()]
-        stored: dict[str, int | None] = {key: value.revision for key, value in listing.values.items()}
-        await self._wait_for_keys({**dict.fromkeys(known), **stored})
+        """Read barrier: bring the whole cached catalog up to date; raises as `confirm`."""
+        await self.barrier.confirm_all(ROOT, self._cached_keys)
 
     async def confirm_access(self) -> None:
         """Read barrier: bring the cached users, tokens and access mode up to date; raises as `confirm`."""
-        if (changed := await self._store.get(access.CHANGED)) is not None:
-            await self._wait_for_keys({access.CHANGED: changed.revision})
+        await self.barrier.confirm_marker(access.CHANGED)
 
-    async def _wait_for_keys(self, values: Mapping[str, int | None]) -> None:
-        """Wait until this node has seen each key at the given revision, or its deletion (None)."""
-        deleted = {key: self._revision_of(key) for key, revision in values.items() if revision is None}
-        latest = max([revision for revision in values.values() if revision is not None], default=0)
-        try:
-            async with asyncio.timeout(_CATCH_UP_S):
-                while self._revision < latest:
-                    await self._changed.wait()
-                while any(known is not None and self._revision_of(key) == known for key, known in deleted.items()):
-                    await self._changed.wait()
-        except TimeoutError:
-            raise ThemisServerError(
-                ErrorCode.METADATA_UNAVAILABLE, "this node lags behind the metadata", retry_after_s=1
-            ) from None
+    def _cached_keys(self) -> list[str]:
+        known = [*map(namespace_key, self.namespaces), *map(collection_key, self.by_prefix.values())]
+        return [*known, *self.graphs.keys(), *self.queries.keys()]
 
     def _revision_of(self, key: str) -> int | None:
         if key.startswith(_NAMESPACES):
@@ -250,6 +216,7 @@ class Catalog:
         if key.startswith(_NAMESPACES):
             name = key.removeprefix(_NAMESPACES)
             self.quotas.pop(name, None)
+            self.ids.slots.pop(name, None)
             self.access.invalidate()
             if data is None:
                 self.namespaces.pop(name, None)
@@ -257,6 +224,10 @@ class Catalog:
                 self.namespaces[name] = Namespace(name, record := _namespace_decoder.decode(data), revision)
                 if record.quota is not None:
                     self.quotas[name] = record.quota
+                if record.slot is not None:
+                    self.ids.slots[name] = record.slot
+        elif key.startswith(COUNTERS):
+            self.ids.apply(key, data, revision)
         elif key.startswith(_COLLECTIONS):
             namespace, _, name = key.removeprefix(_COLLECTIONS).partition("/")
             self._apply_collection(namespace, name, data, revision)
@@ -276,6 +247,7 @@ class Catalog:
         if old is not None:
             self.by_prefix.pop(old.prefix.text, None)
             self.by_id.pop(old.id, None)
+            self._notify(old.id)
         if data is None:
             if not siblings:
                 del self.collections[namespace]
@@ -317,6 +289,11 @@ class Catalog:
             collection.schema.is_edge_schema = collection.record.model == "graph"
         self.collections[collection.namespace][collection.name] = collection
         self.by_prefix[collection.prefix.text] = self.by_id[collection.id] = collection
+        self._notify(collection.id)
+
+    def _notify(self, *collection_ids: int) -> None:
+        for changed in self.subscribers:
+            changed.update(collection_ids)
 
     # Lookups
 
@@ -373,14 +350,16 @@ class Catalog:
     async def create_namespace(
         self, name: str, options: NamespaceOptions, now_ms: int, extras: TransactionExtras = NO_EXTRAS
     ) -> Namespace:
-        """Create a namespace, or raise namespace_exists."""
-        record = NamespaceRecord(options, now_ms)
-        await self.commit(
-            {_NAMESPACES + name: 0},
-            [Put(_NAMESPACES + name, msgspec.json.encode(record))],
-            extras,
-            lambda: self._check_namespace_absent(name),
-        )
+        """Create a namespace with the default placement, or raise namespace_exists."""
+        return await self.add_namespace(name, NamespaceRecord(options, now_ms, slot=self.default_slot()), extras)
+
+    async def add_namespace(self, name: str, record: NamespaceRecord, extras: TransactionExtras) -> Namespace:
+        """Create a namespace from a record whose slot, if any, was just chosen; or raise namespace_exists."""
+        compares, puts = {_NAMESPACES + name: 0}, [Put(_NAMESPACES + name, msgspec.json.encode(record))]
+        if record.slot is not None:
+            reserved = self.ids.reserve(record.slot)
+            compares, puts = compares | reserved.compares, [*puts, *reserved.puts]
+        await self.commit(compares, puts, extras, lambda: self._check_namespace_absent(name))
         return self.namespace(name)
 
     def _check_namespace_absent(self, name: str) -> None:
@@ -419,31 +398,21 @@ class Catalog:
         extras: Callable[[CollectionRecord], TransactionExtras],
         staged_for: str = "",
     ) -> Collection:
-        collection_id, counter_revision = await self.next_id()
-        key = f"{_COLLECTIONS}{prefix.namespace}/{prefix.collection}"
-        record = CollectionRecord(collection_id, prefix.model, options, now_ms, staged_for=staged_for)
-        compares = {NEXT_ID: counter_revision, key: 0}
-        ops: list[Put | Delete] = [
-            Put(NEXT_ID, b"%d" % (collection_id + 1)),
-            Put(key, msgspec.json.encode(record)),
-        ]
         namespace = self.namespaces.get(prefix.namespace)
-        compares[_NAMESPACES + prefix.namespace] = 0 if namespace is None else namespace.revision
+        slot = self.default_slot() if namespace is None else namespace.record.slot
+        taken = self.ids.reserve(slot) if namespace is None and slot is not None else await self.ids.take(slot)
+        key, parent_key = f"{_COLLECTIONS}{prefix.namespace}/{prefix.collection}", _NAMESPACES + prefix.namespace
+        record = CollectionRecord(taken.first, prefix.model, options, now_ms, staged_for=staged_for)
+        compares = {**taken.compares, key: 0, parent_key: 0 if namespace is None else namespace.revision}
+        ops = [*taken.puts, Put(key, msgspec.json.encode(record))]
         if namespace is None:
-            ops.append(
-                Put(_NAMESPACES + prefix.namespace, msgspec.json.encode(NamespaceRecord(NamespaceOptions(), now_ms)))
-            )
+            ops.append(Put(parent_key, msgspec.json.encode(NamespaceRecord(NamespaceOptions(), now_ms, slot=slot))))
         elif namespace.record.quota is not None and not staged_for:
             # The comparisons fail if a collection or the quota comes between.
             siblings = f"{_COLLECTIONS}{namespace.name}/"
             await check_collections(self._store, _NAMESPACES + namespace.name, siblings, prefix.collection)
         await self.commit(compares, ops, extras(record), lambda: self._check_collection_absent(prefix))
         return self.collection(prefix.namespace, prefix.collection)
-
-    async def next_id(self) -> tuple[int, int]:
-        """Return the next collection id, and the revision of `NEXT_ID` to compare when taking it."""
-        counter = await self._store.get(NEXT_ID)
-        return (1, 0) if counter is None else (int(counter.data), counter.revision)
 
     def _check_collection_absent(self, prefix: UrnPrefix) -> None:
         existing = self.collections.get(prefix.namespace, {}).get(prefix.collection)
@@ -493,7 +462,7 @@ class Catalog:
         compares, ops = self.drop_operations(collections)
         # Creating a collection does not change the namespace's revision, so the id counter is compared as well.
         compares[_NAMESPACES + name] = namespace.revision
-        _, compares[NEXT_ID] = await self.next_id()
+        compares |= (await self.ids.take(namespace.record.slot, 0)).compares
         compares[marker_key(name)] = marker.revision if (marker := await self._store.get(marker_key(name))) else 0
         await self.confirm_all()  # every collection up to that counter
         if list(self.collections.get(name, {}).values()) != collections:
@@ -548,10 +517,11 @@ class Catalog:
             precheck: Raises if the cached catalog forbids the change; called first, and again after a conflict.
         """
         precheck()
-        revision = await self._store.transaction({**compares, **extras.compares}, [*ops, *extras.puts])
+        ops = [*ops, *extras.puts, Put(CHANGED, b"{}")]
+        revision = await self._store.transaction({**compares, **extras.compares}, ops)
         if revision is None:
             # A concurrent change won. Once it is visible here, the precheck may give a more specific error.
-            await self._catch_up(compares)
+            await self.barrier.catch_up(compares)
             precheck()
             raise ThemisServerError(
                 ErrorCode.METADATA_CONFLICT,
@@ -559,13 +529,6 @@ class Catalog:
                 retry_after_s=0,
             )
         await self.wait_for_revision(revision)
-
-    async def _catch_up(self, keys: Iterable[str]) -> None:
-        """Wait briefly until this node has seen the current values of the keys."""
-        values = await asyncio.gather(*[self._store.get(key) for key in keys])
-        latest = max((value.revision for value in values if value is not None), default=0)
-        with contextlib.suppress(ThemisServerError):
-            await self.wait_for_revision(latest, _CONFLICT_CATCH_UP_S)
 
 
 def begin_removal(collection_id: int) -> Put:

@@ -47,6 +47,8 @@ class NamespaceRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     created_ms: int
     """Part of its identity, so it never changes."""
     quota: Quota | None = None
+    slot: int | None = None
+    """If it is colocated: where its new collections go (see `storage.placement`)."""
 
 
 class NamespaceId(NamedTuple):

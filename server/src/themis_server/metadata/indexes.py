@@ -9,7 +9,6 @@ import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata.catalog import (
-    NEXT_ID,
     NO_EXTRAS,
     Catalog,
     Collection,
@@ -20,6 +19,9 @@ from themis_server.metadata.catalog import (
 )
 from themis_server.metadata.catalog_records import BuildFailure, IndexesRecord, IndexRecord, Uniqueness
 from themis_server.metadata.store import Put
+from themis_server.storage.placement import (
+    slot_of,
+)
 
 INDEXES_MAX: Final = 64
 """Per collection; each index adds to the cost of a write."""
@@ -87,8 +89,9 @@ async def create(
     index = msgspec.structs.replace(definition, number=record.next_number)
     compares, puts = _unchanged(catalog, collection), []
     if index.uniqueness is not None:
-        claims, compares[NEXT_ID] = await catalog.next_id()
-        index, puts = msgspec.structs.replace(index, claims=claims), [Put(NEXT_ID, b"%d" % (claims + 1))]
+        taken = await catalog.ids.take(slot_of(collection.id))
+        index, puts = msgspec.structs.replace(index, claims=taken.first), list(taken.puts)
+        compares |= taken.compares
     # The index goes first: a node that has seen part of this revision must not pass its write fence without it.
     stored = _put(collection, IndexesRecord(record.next_number + 1, (*kept, index)))
     await catalog.commit(compares, [stored, *puts], extras(index))
@@ -105,17 +108,18 @@ def require_room(existing: Sequence[IndexRecord]) -> None:
 
 async def recreate(catalog: Catalog, collection: Collection, record: IndexesRecord) -> None:
     """Give a collection without indexes those from a backup. They keep their numbers, which foreign keys refer to."""
-    claims, counter_revision = await catalog.next_id()
-    created = []
+    unique = [index for index in record.indexes if index.uniqueness is not None and index.failure is None]
+    taken = await catalog.ids.take(slot_of(collection.id), len(unique))
+    claims, created = taken.first, []
     for index in record.indexes:
-        if index.uniqueness is None or index.failure is not None:
+        if index not in unique:
             created.append(msgspec.structs.replace(index, claims=0))
         else:
             was_enforced = index.uniqueness == Uniqueness.HOLDS or index.is_rebuilding
             created.append(_unbuilt(index, claims, _RESTORE if was_enforced else ""))
             claims += 1
-    compares = {indexes_key(collection): 0, collection_key(collection): collection.revision, NEXT_ID: counter_revision}
-    puts = [_put(collection, IndexesRecord(record.next_number, tuple(created))), Put(NEXT_ID, b"%d" % claims)]
+    compares = {indexes_key(collection): 0, collection_key(collection): collection.revision, **taken.compares}
+    puts = [_put(collection, IndexesRecord(record.next_number, tuple(created))), *taken.puts]
     await catalog.commit(compares, puts, NO_EXTRAS)
 
 
@@ -131,12 +135,12 @@ async def rebuild(
     Raises:
         ThemisServerError: metadata_conflict if the catalog was modified concurrently.
     """
-    claims, counter_revision = await catalog.next_id()
+    taken = await catalog.ids.take(slot_of(collection.id))
     if index not in indexes_of(catalog, collection):
         detail = f"the index {index.name!r} was modified concurrently; nothing was changed"
         raise ThemisServerError(ErrorCode.METADATA_CONFLICT, detail, retry_after_s=0)
-    rebuilt = _unbuilt(index, claims, recovery)
-    counter = TransactionExtras({NEXT_ID: counter_revision}, (Put(NEXT_ID, b"%d" % (claims + 1)),))
+    rebuilt = _unbuilt(index, taken.first, recovery)
+    counter = TransactionExtras(taken.compares, taken.puts)
     await _replace(catalog, collection, index, rebuilt, counter.joined(extras(rebuilt)))
     return rebuilt
 

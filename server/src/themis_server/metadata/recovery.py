@@ -28,8 +28,6 @@ EPOCHS_SKIPPED: Final = 1000
 """The lost majority may have made topology changes that no survivor has seen."""
 TERMS_SKIPPED: Final = 1000
 """Likewise for elections: messages from any earlier term are rejected."""
-IDS_SKIPPED: Final = 1000
-"""Collection ids: a collection unknown to all survivors may have been created, and its data may exist."""
 METADATA: Final = "metadata"
 
 Action: TypeAlias = Literal["kept", "rebuilt", "empty"]

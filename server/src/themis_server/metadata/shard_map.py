@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
+from functools import cache
 
 from themis_server._generated.placement import TokenTable
 from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.placement import (
+    SLOTS,
     PlacementKey,
     PlacementText,
     placement_hash,
@@ -22,7 +24,7 @@ class ShardMap:
     twice. A shard serves it only while its own ranges are those of `ranges_since`.
     """
 
-    __slots__ = ("__weakref__", "_ranges", "epoch", "groups", "ranges_since", "table")
+    __slots__ = ("__weakref__", "_ranges", "_slots", "epoch", "groups", "ranges_since", "table")
 
     def __init__(self, epoch: int, table: TokenTable, shards: Iterable[tuple[str, int, int]]) -> None:
         """`shards` has the id, the group and `Shard.ranges_since` of each shard."""
@@ -35,6 +37,7 @@ class ShardMap:
         self.ranges_since: Mapping[int, int] = {group: since for _, group, since in owning}
         """By group, the epoch that last changed the shard's ranges."""
         self._ranges: dict[str, HashRanges] = {}
+        self._slots: dict[str, list[int]] = {}
 
     def owner(self, key: PlacementKey) -> str:
         """Return the shard that owns a placement key."""
@@ -51,6 +54,13 @@ class ShardMap:
             return list(self.groups)
         return sorted({self.owner(slot_key(slot)) for slot in slots if slot is not None})
 
+    def slots(self, shard_id: str) -> Sequence[int]:
+        """Return the slots that a shard owns."""
+        if not self._slots:
+            for slot, owner in enumerate(map(self.table.shard_for_hash, _slot_hashes())):
+                self._slots.setdefault(owner, []).append(slot)
+        return self._slots.get(shard_id, ())
+
     def ranges(self, shard_id: str) -> HashRanges:
         """Return the hashes that a shard owns."""
         found = self._ranges.get(shard_id)
@@ -61,3 +71,8 @@ class ShardMap:
     def owners(self, ranges: HashRanges) -> list[str]:
         """Return the shards that own some of these hashes."""
         return [shard_id for shard_id in self.groups if self.ranges(shard_id) & ranges]
+
+
+@cache
+def _slot_hashes() -> list[int]:
+    return [placement_hash(slot_key(slot)) for slot in range(SLOTS)]

@@ -14,12 +14,12 @@ from typing import Final, NamedTuple
 import msgspec
 
 from themis_server.metadata import catalog, fencing
+from themis_server.metadata.catalog_barrier import CHANGED
+from themis_server.metadata.collection_ids import COUNTERS, skip_ids
 from themis_server.metadata.local_cache import LocalCache, fingerprint, load_listing
 from themis_server.metadata.store import Delete, Listing, Put
 from themis_server.metadata.topology import Topology
 
-IDS_SKIPPED: Final = 1000
-"""Collection ids: one created just before the store was lost may be unknown to all nodes, yet have data."""
 EPOCHS_SKIPPED: Final = 1000
 """Used when a node that may have newer state was excluded."""
 REVISIONS_SKIPPED: Final = 1000
@@ -152,15 +152,17 @@ class Comparison:
         """Return the operations that make the stored catalog equal to the cached one."""
         stored = self.stored.catalog.values
         desired = dict(self.cached.catalog)
-        before = stored.get(catalog.NEXT_ID)
-        ids = [data for data in (desired.get(catalog.NEXT_ID), before and before.data) if data]
-        desired[catalog.NEXT_ID] = b"%d" % (max(map(int, ids), default=1) + IDS_SKIPPED)
+        for key, value in stored.items():
+            if key.startswith(COUNTERS):
+                desired[key] = max(desired.get(key, value.data), value.data, key=int)
+        desired |= skip_ids(desired.get)
         puts: list[Put | Delete] = [Put(key, data) for key, data in sorted(desired.items())]
         return [*puts, *(Delete(key) for key in sorted(stored.keys() - desired.keys()))]
 
     def differences(self) -> tuple[int, int, int]:
         """Return how many catalog entries are missing from the store, differ, and exist only in the store."""
-        stored = {key: value.data for key, value in self.stored.catalog.values.items() if key != catalog.NEXT_ID}
-        local_copy = {key: data for key, data in self.cached.catalog.items() if key != catalog.NEXT_ID}
+        ignored = (*COUNTERS, CHANGED)
+        stored = {key: value.data for key, value in self.stored.catalog.values.items() if not key.startswith(ignored)}
+        local_copy = {key: data for key, data in self.cached.catalog.items() if not key.startswith(ignored)}
         others = sum(stored[key] != local_copy[key] for key in stored.keys() & local_copy.keys())
         return len(local_copy.keys() - stored.keys()), others, len(stored.keys() - local_copy.keys())

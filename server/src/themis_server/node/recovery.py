@@ -22,11 +22,11 @@ from themis_server.clock import SystemClock
 from themis_server.config import Encryption
 from themis_server.ids import raft_id
 from themis_server.maintenance.constraint_recovery import mark_recovered
-from themis_server.metadata import catalog
 from themis_server.metadata import topology as topologies
+from themis_server.metadata.collection_ids import skip_ids
 from themis_server.metadata.fencing import NAME as SEEN
 from themis_server.metadata.fencing import Fence
-from themis_server.metadata.recovery import IDS_SKIPPED, GroupPlan, Plan, RecoveryRefused, Survey
+from themis_server.metadata.recovery import GroupPlan, Plan, RecoveryRefused, Survey
 from themis_server.metadata.topology import KEY, Topology
 from themis_server.node.encryption import unlock
 from themis_server.node.local_values import DiskMetadataCache
@@ -222,11 +222,10 @@ def _closing_entry(at_end: Reader, group: int, topology: Topology | None) -> byt
     """Return a group's closing log entry; the metadata's sets the new topology and removes leases and join tokens."""
     if group != meta.GROUP or topology is None:
         return b""
-    counter = meta.read(at_end, catalog.NEXT_ID)
-    next_id = (1 if counter is None else int(counter.value)) + IDS_SKIPPED
+    counters = skip_ids(lambda key: None if (stored := meta.read(at_end, key)) is None else stored.value)
     ops = [
         MetadataOp(KEY, topologies.encode(topology)),
-        MetadataOp(catalog.NEXT_ID, b"%d" % next_id),
+        *(MetadataOp(key, value) for key, value in counters.items()),
         *(MetadataOp(key, None) for key in meta.read_prefix(at_end, join_tokens.PREFIX)),
     ]
     ends = [encode_command(LeaseEnd(lease.number)) for lease in meta.leases(at_end)]

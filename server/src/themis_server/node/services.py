@@ -36,6 +36,7 @@ from themis_server.api.handlers.system import SystemHandlers
 from themis_server.api.handlers.timeseries import TimeSeriesHandlers
 from themis_server.api.handlers.transactions import TransactionHandlers
 from themis_server.api.handlers.vector import VectorHandlers
+from themis_server.api.placement import PlacementHints
 from themis_server.backup.drop_retention import ScheduledDropRetention
 from themis_server.backup.restore import Restorer
 from themis_server.backup.schedule import BackupSchedule
@@ -190,6 +191,7 @@ def build_services(components: Components) -> Services:
         write_limits,
         response_bytes_max=limits.batch_response_bytes_max,
         request_timeout_s=limits.request_timeout_s,
+        default_placement=config.catalog.default_placement,
     )
     watch_transactions(gateway, components.instruments)
     moves = move_service(
@@ -323,7 +325,14 @@ def build_services(components: Components) -> Services:
     )
     handlers = {operation: handler for family in families for operation, handler in family.handlers().items()}
     edge = Edge(
-        config, handlers, components.instruments, components.topology, access.gate, governance.meter, governance.auditor
+        config,
+        handlers,
+        components.instruments,
+        components.topology,
+        access.gate,
+        governance.meter,
+        governance.auditor,
+        PlacementHints(gateway),
     )
     methods = {
         **components.status.handlers(metrics=admin.local_metrics),

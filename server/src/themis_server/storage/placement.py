@@ -12,6 +12,7 @@ This is a stored format. See docs/internals/placement.md.
 
 from __future__ import annotations
 
+from functools import cache
 from typing import Final, NewType
 
 from xxhash import xxh64_intdigest
@@ -54,6 +55,12 @@ def slot_key(slot: int) -> PlacementKey:
     return PlacementKey(_SLOT_PREFIX + slot.to_bytes(2))
 
 
+@cache
+def slot_text(slot: int) -> PlacementText:
+    """Like `slot_key`, as clients see it."""
+    return PlacementText(uuid_from_bytes(slot_key(slot)))
+
+
 def placement_key(collection: int, uuid: bytes) -> PlacementKey:
     """Return the placement key of an entity or a series."""
     if collection < HASHED_IDS:
@@ -66,6 +73,8 @@ def placement_text(collection: int, uuid: str) -> PlacementText:
     """Like `placement_key`, for the lower-case uuid of a URN."""
     if collection < HASHED_IDS:
         return PlacementText(uuid)
+    if (slot := slot_of(collection)) is not None:
+        return slot_text(slot)
     return PlacementText(uuid_from_bytes(placement_key(collection, uuid_to_bytes(uuid))))
 
 

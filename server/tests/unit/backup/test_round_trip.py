@@ -290,7 +290,7 @@ _COVERED = {
     "Scope": "namespaces read_only",
     "CollectionDefinition": "namespace name record indexes schema",
     "NamedRecord": "namespace name record",
-    "NamespaceRecord": "options created_ms quota",
+    "NamespaceRecord": "options created_ms quota slot",
     "Quota": "stored_bytes collections requests_per_s concurrent_queries",
     "NamespaceOptions": "auto_create_collections",
     "CollectionRecord": "id model options created_ms points_expired_ms staged_for",

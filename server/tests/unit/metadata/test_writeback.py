@@ -7,12 +7,12 @@ import msgspec
 from server.tests.unit.metadata.world import node
 from themis_server.metadata import topology as topologies
 from themis_server.metadata import transitions
+from themis_server.metadata.collection_ids import IDS_SKIPPED
 from themis_server.metadata.local_cache import InMemoryCache, fingerprint
 from themis_server.metadata.store import Delete, Listing, Put, Value
 from themis_server.metadata.topology import Topology
 from themis_server.metadata.writeback import (
     EPOCHS_SKIPPED,
-    IDS_SKIPPED,
     REVISIONS_SKIPPED,
     CachedMetadata,
     Comparison,

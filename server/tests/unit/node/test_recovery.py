@@ -16,10 +16,9 @@ import themis_native
 from themis_server.clock import SystemClock
 from themis_server.config import load_with_origins
 from themis_server.ids import raft_id
-from themis_server.metadata import catalog
 from themis_server.metadata import topology as topologies
+from themis_server.metadata.collection_ids import IDS_SKIPPED, NEXT_ID, SKIPPED
 from themis_server.metadata.recovery import (
-    IDS_SKIPPED,
     TERMS_SKIPPED,
     Plan,
     RecoveryRefused,
@@ -162,7 +161,7 @@ def metadata_log() -> list[bytes | None]:
     """Return the metadata log: a lease with its key, the catalog's id counter, a join token and the topology."""
     ops = (
         MetadataOp("/nodes/node-2", b"report", 1),
-        MetadataOp(catalog.NEXT_ID, b"12"),
+        MetadataOp(NEXT_ID, b"12"),
         MetadataOp("/join-tokens/abc", b"token"),
         MetadataOp("/catalog/namespaces/app", b"app"),
     )
@@ -250,9 +249,10 @@ def test_the_chosen_log_is_kept_in_full_with_one_voter(survivor: Path, plan: Pla
         assert plan.topology is not None
         assert topologies.decode(stored.value) == plan.topology
         assert DiskMetadataCache(state).load("topology") == stored.value
-        counter = meta.read(state, catalog.NEXT_ID)
+        counter = meta.read(state, NEXT_ID)
         assert counter is not None
         assert int(counter.value) == 12 + IDS_SKIPPED
+        assert int(meta.read(state, SKIPPED).value) == IDS_SKIPPED
         assert meta.read(state, "/catalog/namespaces/app") is not None
         assert meta.read_prefix(state, "/nodes/") == meta.read_prefix(state, "/join-tokens/") == {}
     assert any("shard_002: this copy is discarded; the group continues from node-2" in line for line in said)

@@ -86,6 +86,7 @@ from themis._generated.models import (
     OidcLogin,
     OidcToken,
     PasswordChange,
+    Placement,
     PointsAppended,
     PointsDownsampling,
     PointsFound,
@@ -145,6 +146,7 @@ class OperationMethods(Methods):
         name: str,
         *,
         auto_create_collections: bool | None = None,
+        placement: Placement | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
     ) -> Namespace:
@@ -156,6 +158,7 @@ class OperationMethods(Methods):
             name: Its name.
             auto_create_collections: Whether the first write into an unknown collection creates it. Initially the
                 server's setting.
+            placement: Its placement; by default, that of the setting `catalog.default_placement`.
 
         Raises:
             AlreadyExists: A namespace of this name exists already.
@@ -168,6 +171,9 @@ class OperationMethods(Methods):
                 timeout,
                 body=NamespaceCreate(
                     name=check_name(name, "name"),
+                    placement=None
+                    if placement is None
+                    else check_choice(placement, "placement", ("hashed", "colocated")),
                     options=NamespaceOptionsChange(auto_create_collections=auto_create_collections),
                 ),
                 key=idempotency_key,

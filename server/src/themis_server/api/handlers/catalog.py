@@ -25,9 +25,16 @@ from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedNam
 from themis_server.gateway.sampling import ANY_REPLICA, sample_fields_of
 from themis_server.gateway.scan import Page
 from themis_server.metadata.catalog import Catalog, Collection
-from themis_server.metadata.catalog_records import CollectionOptions, CollectionRecord, Namespace, NamespaceOptions
+from themis_server.metadata.catalog_records import (
+    CollectionOptions,
+    CollectionRecord,
+    Namespace,
+    NamespaceOptions,
+    NamespaceRecord,
+)
 from themis_server.shard.read_guard import STRONG, Consistency
 from themis_server.storage import values
+from themis_server.storage.placement import slot_text
 
 _encode = msgspec.json.Encoder().encode
 _create_namespace = msgspec.json.Decoder(models.NamespaceCreate)
@@ -82,7 +89,7 @@ class CatalogHandlers:
         await self._freshness.confirm_all()
         allows = self._gateway.access.allows
         found = {name: one for name, one in self._catalog.namespaces.items() if allows(call.principal, "reader", name)}
-        return page_by_name(call, "namespaces", found, _namespace)
+        return page_by_name(call, "namespaces", found, self._namespace)
 
     async def create_namespace(self, call: Call) -> Response:
         """Create a namespace."""
@@ -93,10 +100,10 @@ class CatalogHandlers:
         options = _merge_options(self._namespace_defaults, body.options)
 
         async def create(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
-            now_ms = self._clock.unix_ms()
-            preview = models.Namespace(name=body.name, options=_namespace_options(options), created_at=time_of(now_ms))
-            outcome = (201, _encode(preview))
-            await self._catalog.create_namespace(body.name, options, now_ms, record_outcome(outcome))
+            slot = self._gateway.placement.new_slot(None if body.placement is msgspec.UNSET else body.placement)
+            record = NamespaceRecord(options, self._clock.unix_ms(), slot=slot)
+            outcome = (201, _encode(self._namespace(Namespace(body.name, record, 0))))
+            await self._catalog.add_namespace(body.name, record, record_outcome(outcome))
             return outcome
 
         return await run_idempotent(self._changes, call, raw, create)
@@ -106,7 +113,7 @@ class CatalogHandlers:
         call.query()
         (name,) = call.path_values()
         namespace = await self._freshness.look_up(lambda: self._catalog.namespace(name), name)
-        return Response(200, _encode(_namespace(namespace)))
+        return Response(200, _encode(self._namespace(namespace)))
 
     async def alter_namespace(self, call: Call) -> Response:
         """Change options of a namespace."""
@@ -119,7 +126,7 @@ class CatalogHandlers:
             old = self._catalog.namespace(name)
             options = _merge_options(old.record.options, body.options)
             changed = old._replace(record=msgspec.structs.replace(old.record, options=options))
-            outcome = (200, _encode(_namespace(changed)))
+            outcome = (200, _encode(self._namespace(changed)))
             await self._catalog.alter_namespace(name, options, record_outcome(outcome))
             return outcome
 
@@ -136,6 +143,17 @@ class CatalogHandlers:
             return outcome
 
         return await run_idempotent(self._changes, call, b"force" if force else b"", drop)
+
+    def _namespace(self, namespace: Namespace) -> models.Namespace:
+        record, slot = namespace.record, namespace.record.slot
+        return models.Namespace(
+            name=namespace.name,
+            options=models.NamespaceOptions(auto_create_collections=record.options.auto_create_collections),
+            created_at=time_of(record.created_ms),
+            placement="hashed" if slot is None else "colocated",
+            shard=None if slot is None else self._gateway.placement.shard_of(slot),
+            placement_key=None if slot is None else slot_text(slot),
+        )
 
     # Collections
 
@@ -295,18 +313,6 @@ def _merge_options(options: Any, change: Any) -> Any:
     given = {name: getattr(change, name) for name in change.__struct_fields__}
     return msgspec.structs.replace(
         options, **{name: value for name, value in given.items() if value is not msgspec.UNSET}
-    )
-
-
-def _namespace_options(options: NamespaceOptions) -> models.NamespaceOptions:
-    return models.NamespaceOptions(auto_create_collections=options.auto_create_collections)
-
-
-def _namespace(namespace: Namespace) -> models.Namespace:
-    return models.Namespace(
-        name=namespace.name,
-        options=_namespace_options(namespace.record.options),
-        created_at=time_of(namespace.record.created_ms),
     )
 
 

@@ -12,6 +12,7 @@ from themis_server.api.call import Call
 from themis_server.api.codec import DocumentRules, check_document, parse_if_match, parse_if_none_match
 from themis_server.api.consistency import ErrorWithHeaders, consistency_of, read_headers, write_headers
 from themis_server.api.names import name_header, validate_name
+from themis_server.api.placement import routing_key
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError, entity_not_found, precondition_failed
@@ -86,7 +87,8 @@ class EntityHandlers:
         context = self._context(consistency, call.principal)
         found = self._entities.read_local(context, prefix, uuid) if consistency is STRONG else None
         if found is None:
-            found = await self._entities.read(context, prefix, uuid)
+            routed_by = "" if consistency is STRONG else routing_key(call, uuid)
+            found = await self._entities.read(context, prefix, uuid, routed_by)
         stored = found.stored
         if stored is None:
             raise ErrorWithHeaders(entity_not_found(prefix + uuid), read_headers(found.served))

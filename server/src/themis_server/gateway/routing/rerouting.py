@@ -62,7 +62,8 @@ async def moved_page(
     """Return the page that a shard would have if it still owned the ranges of the request's placement."""
     assert request.place.shard_map is not None
     ranges, current = request.place.shard_map.ranges(request.place.shard_id), routing.topology.shard_map
-    owners = [routing.placement_in(current, shard_id) for shard_id in current.owners(ranges)]
+    holders = set(current.owners(ranges))
+    owners = [place for place in routing.placements(current, [request.collection]) if place.shard_id in holders]
     if not owners:
         return PageResult("leader", 0, 0, [], False), ServedBy(routing.me, request.place.shard_id, "leader", 0, 0)
     request = request._replace(bytes_max=max(request.bytes_max // len(owners), 1))

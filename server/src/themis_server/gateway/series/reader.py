@@ -1,4 +1,4 @@
-"""Reads the points of the series that match some tags, from all shards."""
+"""Reads the points of the series that match some tags, from their shards."""
 
 from __future__ import annotations
 
@@ -162,7 +162,7 @@ class PointReader:
                     min(_AT_ONCE_BYTES, bytes_max),
                 ),
             )
-            for place in self._shards.routing.placements(shard_map)
+            for place in self._shards.routing.placements(shard_map, [collection.id])
             if series is None or place.shard_id in by_shard
         ]
         by_group: dict[int, PointsResult] = {}

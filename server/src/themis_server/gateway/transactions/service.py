@@ -442,8 +442,8 @@ class TransactionService:
                 if reply.status == StepStatus.RULES_TOO_OLD:
                     raise rules_too_old()
 
-        await self.shards.on_every_shard(send)
-        await self.shards.await_intents()
+        await self.shards.on_every_shard(send, [collection.id])
+        await self.shards.await_intents([collection.id])
 
 
 def is_conflict(failure: ItemFailure) -> bool:

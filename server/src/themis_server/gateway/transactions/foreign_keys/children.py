@@ -63,7 +63,7 @@ async def candidates(
         for parent, change in parents.items()
         for values in product(*key.spellings(parent, change.name, change.before or b""))
     ]
-    pending = [(place, deque(cursors)) for place in shards.routing.placements()]
+    pending = [(place, deque(cursors)) for place in shards.routing.placements(collections=[key.child])]
     prefix, count, size = key.child.to_bytes(4), _FIRST_COUNT, _FIRST_COUNT
     while requests := [(place, queue, taken) for place, queue in pending if (taken := _take(queue, skipped))]:
         count = min(count, _ENTRIES_MAX // max([len(taken) for *_, taken in requests]))
@@ -94,7 +94,7 @@ async def spellings_in_use(
     for start in range(0, len(spellings), _SPANS_MAX):
         wanted = spellings[start : start + _SPANS_MAX]
         cursors = [_cursor(b"", values) for values in wanted]
-        parts = [(place, _part(place, key, cursors, 1)) for place in shards.routing.placements()]
+        parts = [(place, _part(place, key, cursors, 1)) for place in shards.routing.placements(collections=[key.child])]
         for result, _ in await shards.index_lookup(parts, STRONG):
             used.update(wanted if result.by_span is None else compress(wanted, result.by_span))
     return used

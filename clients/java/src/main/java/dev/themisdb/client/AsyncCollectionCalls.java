@@ -93,6 +93,7 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
     var ask = new RequestBuilder(Operation.CREATE_NAMESPACE, options);
     ask.member("name", name, RequestBuilder.NAME);
     ask.option("auto_create_collections", settings.autoCreateCollections(), null);
+    ask.member("placement", settings.placement(), null);
     return run(() -> ask.answer(core(), Namespace.class));
   }
 

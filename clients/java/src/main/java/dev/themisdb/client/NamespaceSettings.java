@@ -2,6 +2,7 @@
 
 package dev.themisdb.client;
 
+import dev.themisdb.client.generated.Placement;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,9 +17,11 @@ public final class NamespaceSettings {
   public static final NamespaceSettings DEFAULT = builder().build();
 
   private final @Nullable Boolean autoCreateCollections;
+  private final @Nullable Placement placement;
 
   private NamespaceSettings(Builder builder) {
     autoCreateCollections = builder.autoCreateCollections;
+    placement = builder.placement;
   }
 
   /**
@@ -39,10 +42,20 @@ public final class NamespaceSettings {
     return autoCreateCollections;
   }
 
+  /**
+   * Its placement; by default, that of the setting {@code catalog.default_placement}.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable Placement placement() {
+    return placement;
+  }
+
   /** Makes {@link NamespaceSettings}. */
   public static final class Builder {
 
     private @Nullable Boolean autoCreateCollections;
+    private @Nullable Placement placement;
 
     private Builder() {}
 
@@ -55,6 +68,17 @@ public final class NamespaceSettings {
      */
     public Builder autoCreateCollections(boolean autoCreateCollections) {
       this.autoCreateCollections = autoCreateCollections;
+      return this;
+    }
+
+    /**
+     * Its placement; by default, that of the setting {@code catalog.default_placement}.
+     *
+     * @param placement what to take
+     * @return this
+     */
+    public Builder placement(Placement placement) {
+      this.placement = placement;
       return this;
     }
 

@@ -11,16 +11,31 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name its name
  * @param options its options; null if absent
+ * @param placement its placement; by default, that of the setting {@code
+ *     catalog.default_placement}; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
-public record NamespaceCreate(String name, @Nullable NamespaceOptionsChange options) {
+public record NamespaceCreate(
+    String name, @Nullable NamespaceOptionsChange options, @Nullable Placement placement) {
   /**
    * Checks what must be there, and copies the lists.
    *
    * @param name its name
    * @param options its options; null if absent
+   * @param placement its placement; by default, that of the setting {@code
+   *     catalog.default_placement}; null if absent
    */
   public NamespaceCreate {
     Objects.requireNonNull(name, "name");
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param name its name
+   * @param options its options; null if absent
+   */
+  public NamespaceCreate(String name, @Nullable NamespaceOptionsChange options) {
+    this(name, options, null);
   }
 }
