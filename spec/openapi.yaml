@@ -5559,7 +5559,7 @@ components:
         version written. Keep the greatest version per shard and send it with your reads. Once ranges have moved, the entry
         `_epoch` has the epoch of the token table. Of more than 256 shards only the 64 newest are listed, and `_floor` has the
         greatest version of the others. Keep both like a shard's. A floor comes with `_epoch:9007199254740991`, which makes
-        every read strong; a client that sends the floor with every read may skip that entry.
+        every read strong unless the token also has the floor and a second `_epoch` entry with the real epoch, or 1.
       required: false
       schema: {type: string, minLength: 1, maxLength: 32768, pattern: '^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}:[1-9][0-9]{0,15}(,[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}:[1-9][0-9]{0,15})*$'}
       example: shard_001:347839217664000

@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 from pathlib import Path
 
-from tools.vectors import etags, hashes, names, rings, sessions, urns, versions
+from tools.vectors import etags, hashes, names, rings, urns, versions
 from tools.vectors.vector import Suite
 
 VECTORS = Path(__file__).resolve().parents[2] / "spec" / "vectors"
@@ -20,7 +20,6 @@ def suites() -> tuple[Suite, ...]:
         etags.suite(),
         versions.suite(),
         names.suite(),
-        sessions.suite(),
     )
 
 

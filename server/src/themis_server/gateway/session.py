@@ -42,7 +42,7 @@ def parse(text: str) -> dict[str, int]:
         ThemisServerError: invalid_header.
     """
     session: dict[str, int] = {}
-    entries = text.split(",")
+    entries, is_folded = text.split(","), False
     if len(entries) > _SENT_MAX:
         raise _invalid(f"the session token names {len(entries)} shards; the limit is {_SENT_MAX}")
     for entry in entries:
@@ -52,8 +52,12 @@ def parse(text: str) -> dict[str, int]:
         version = int(matched[2])
         if version > VERSION_MAX:
             raise _invalid(f"the session gives {matched[1]} a version above {VERSION_MAX}")
-        if version > session.get(matched[1], 0):
+        if version == _UNREACHABLE_EPOCH and matched[1] == EPOCH:
+            is_folded = True
+        elif version > session.get(matched[1], 0):
             session[matched[1]] = version
+    if is_folded and not (FLOOR in session and EPOCH in session):  # the client has lost one of them
+        session[EPOCH] = _UNREACHABLE_EPOCH
     return session
 
 

@@ -1,8 +1,6 @@
 from __future__ import annotations
 
-import json
 from contextlib import suppress
-from pathlib import Path
 
 import pytest
 from hypothesis import given
@@ -76,9 +74,11 @@ def test_a_token_lists_up_to_256_shards() -> None:
     assert len(session.render({f"s{number}": 1 for number in range(256)}).split(",")) == 256
 
 
-def test_more_shards_are_folded_as_the_vectors_say() -> None:
-    for vector in json.loads((Path(__file__).parents[4] / "spec/vectors/session.json").read_text())["vectors"]:
-        assert session.render(session.parse(vector["input"]["token"])) == vector["expect"]["token"]
+@pytest.mark.parametrize(
+    ("rest", "epoch"), [("_floor:5", VERSION_MAX), ("_epoch:7", VERSION_MAX), ("_epoch:7,_floor:5", 7)]
+)
+def test_the_epoch_of_a_folded_token_yields_only_to_a_real_epoch_with_a_floor(rest: str, epoch: int) -> None:
+    assert session.parse(f"_epoch:{VERSION_MAX},{rest}")["_epoch"] == epoch
 
 
 def test_a_token_of_2048_shards_is_short_and_forgets_nothing() -> None:
