@@ -272,3 +272,62 @@ def test_a_write_that_the_only_replica_cannot_apply_leaves_the_other_shards_runn
             assert {cluster.get(node, urn(n)).json().get("code") for n in range(20)} == {None, "data_damaged"}
             cluster.kill(node)
             cluster.start(node)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("lost", "encrypted"), [("CURRENT", False), ("*.sst", True)])
+def test_a_state_that_cannot_be_opened_is_rebuilt_with_the_writes_that_only_its_log_has(tmp_path, lost, encrypted):
+    if encrypted:
+        need_extension()
+    with filled(tmp_path, encrypted=encrypted) as cluster:
+        node, second, behind = cluster.nodes
+        cluster.stop(node)
+        cluster.start(node)  # now it has SST files
+        cluster.stop(behind)
+        documents = DOCUMENTS | {urn(n): {"n": -n} for n in range(20)}
+        cluster.put_all(node, {urn(n): documents[urn(n)] for n in range(20)})
+        cluster.kill(node)
+        cluster.kill(second)
+        min(Path(node.data, "data").glob(lost)).unlink()
+
+        cluster.start(behind)
+        cluster.start(node)
+        assert rebuilt(node) == ["the metadata group", "shard_001", "shard_002"]
+        until(lambda: read_all(cluster, node, documents) == documents, "all rows from two nodes", WAIT_S)
+        cluster.start(second)
+        cluster.kill(node)
+        cluster.start(node)
+        assert_whole(cluster, node, documents)
+
+
+@pytest.mark.slow
+def test_a_cursor_that_meets_damage_ends_and_its_query_runs_again_during_the_repair(tmp_path):
+    with filled(tmp_path, shards=1) as cluster:
+        node = cluster.nodes[0]
+        restart_damaged(cluster, node, b"row-890-", **{"raft.snapshot_bytes_per_s": "65536"})
+        text = "FOR i IN 1..40 RETURN i < 30 ? i : SUM(FOR d IN things RETURN d.n + 0 * i * RAND())"
+
+        def last_page() -> dict:
+            query = {"query": text, "namespace": "app", "batch_size": 2}
+            page = cluster.ask(node, "POST", "/query/aql", json=query, timeout_s=60).json()
+            while page.get("cursor"):
+                page = cluster.ask(node, "POST", f"/query/cursor/{page['cursor']}", json={}, timeout_s=60).json()
+            return page
+
+        assert "run the query again" in last_page()["detail"]
+        assert last_page()["results"] == [sum(range(900))] * 2
+
+
+@pytest.mark.slow
+def test_the_scrub_finds_damage_in_the_raft_log(tmp_path):
+    with filled(tmp_path, nodes=1) as cluster:
+        [node] = cluster.nodes
+        cluster.stop(node)
+        node.settings = {**node.settings, "storage.scrub_interval_s": "1"}
+        cluster.start(node)
+        min(Path(node.data, "raft").glob("*.sst")).unlink()
+
+        assert rebuilt(node) == []
+        cluster.kill(node)
+        cluster.start(node)
+        assert_whole(cluster, node)

@@ -326,7 +326,7 @@ class QueryDataService:
 
     async def _open_snapshot(self, _: OpenSnapshot) -> SnapshotInfo:
         """Return which shards the query may read from this node's files."""
-        if not self.reads_files:
+        if not self.reads_files or self._services.local_state.is_damaged:
             return SnapshotInfo(0, {})
         local_state = self._services.local_state
         local_state.flush_if_large()

@@ -248,6 +248,9 @@ class RunningQuery:
                 self._finish("ended")
         except Exception as error:
             failure = error if isinstance(error, ThemisServerError) else failures.unexpected(error, self.query_id)
+            if failure.code == ErrorCode.DATA_DAMAGED and self.last is not None and not self.request.fragment_shards:
+                # The query ends here, so no repair can make a retry of this cursor succeed.
+                failure = failures.cursor_not_found("its query met damaged data on a node's disk; run the query again")
             self._finish("failed", self._unless_in_commit(failure))
             if not batch.done():
                 batch.set_exception(self._error or failure)

@@ -111,6 +111,11 @@ class LocalState:
         """Return the sequence number of the last write; raises `EngineError`."""
         return self._state.sequence_number()
 
+    @property
+    def is_damaged(self) -> bool:
+        """Whether the files await a repair. Only reads through the gateway can fall back on another replica."""
+        return self._state.damage.cause is not None
+
     def flush_if_large(self) -> None:
         """Flush large memtables, because every worker would replay them into its own memory."""
         now_s = asyncio.get_running_loop().time()

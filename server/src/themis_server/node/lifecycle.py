@@ -212,7 +212,12 @@ class Node:
         files = config.storage.max_open_files
         self._budget = descriptors.divide(descriptors.raise_limit(files), files)
         self._stores = open_stores(
-            config, self._clock, self._instruments, max_open_files=self._budget.files, check=check_start
+            config,
+            self._clock,
+            self._instruments,
+            max_open_files=self._budget.files,
+            check=check_start,
+            can_repair=True,
         )
         self._stores.recover_snapshots()
         self._fence = Fence(self._stores.local)
@@ -225,7 +230,7 @@ class Node:
             self._port.calls.start()
             self._port.check_certificate(self._clock.unix_ms())
         self._groups = GroupFactory(log, self._stores.state, self._me, config.raft)
-        first = self._groups.recover_all(can_repair=True)
+        first = self._groups.recover_all(can_repair=True, is_state_lost=self._stores.state.is_lost)
         self._is_new = not first and self._fence.seen is None
         local = self._stores.local
         self._external: MetadataStore | None = open_external_store(config, local)

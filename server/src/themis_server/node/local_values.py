@@ -20,8 +20,7 @@ class DiskMetadataCache:
     def __init__(self, state: Engine, log: Engine | None = None) -> None:
         self._state = state
         self._log = log
-        stored = None if log is None else log.get(keys.LOCAL_COPY_KEY)
-        self._stored = {} if stored is None else msgspec.msgpack.decode(stored, type=dict[str, bytes | None])
+        self._stored = {} if log is None else _spare_copy(log)
         self._values = dict(self._stored)
         for name in self._stored:  # offline commands change only the originals
             self.load(name)
@@ -62,6 +61,19 @@ class DiskMetadataCache:
                 self._log.write(overlay)
                 self._log.sync()
                 self._stored = values
+
+
+def restore_spare_copy(state: Engine, log: Engine) -> DiskMetadataCache:
+    """Put the spare copy into an empty state database, and return its values."""
+    overlay = Overlay(state)
+    overlay.pending.update({_key(name): value for name, value in _spare_copy(log).items()})
+    state.write(overlay)
+    return DiskMetadataCache(state, log)
+
+
+def _spare_copy(log: Engine) -> dict[str, bytes | None]:
+    stored = log.get(keys.LOCAL_COPY_KEY)
+    return {} if stored is None else msgspec.msgpack.decode(stored, type=dict[str, bytes | None])
 
 
 def _key(name: str) -> bytes:

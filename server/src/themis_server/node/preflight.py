@@ -26,7 +26,7 @@ from themis_server.storage.directory import DamagedDirectoryError, Identity
 
 def check_start(config: Config, identity: Identity, databases: Databases, keys: DataKeys | None) -> None:
     """Raise what the start of an existing node would, as far as that is known without the cluster."""
-    recover(*databases, can_repair=True)
+    recover(*databases, can_repair=True, is_state_lost=databases.state.is_lost)
     log, local, me = Log(databases.log), DiskMetadataCache(databases.state, databases.log), raft_id(config.node.id)
     seen, groups = Fence(local).seen, log.groups()
     check_store_kind(config, seen, groups)
@@ -39,7 +39,7 @@ def check_start(config: Config, identity: Identity, databases: Databases, keys: 
         _check_membership(config, identity, seen)
     factory = GroupFactory(log, databases.state, me, config.raft)
     if seen is None or len(seen.nodes) > 1 or file_swap.is_marked_damaged(databases.state.path):
-        factory.recover_all(can_repair=seen is not None)
+        factory.recover_all(can_repair=seen is not None, is_state_lost=databases.state.is_lost)
     else:  # a single node applies its whole log before it serves
         for group in groups:
             _, at_end = offline.read(databases.log, databases.state, group, me)

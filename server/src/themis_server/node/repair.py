@@ -16,8 +16,9 @@ from themis_server.node.stores import Stores
 from themis_server.observability.instruments import Instruments
 from themis_server.repair.donor import Donor
 from themis_server.repair.download import Downloader
-from themis_server.repair.scrub import Scrubber
+from themis_server.repair.scrub import Scrubber, state_ranges
 from themis_server.repair.service import RepairContext, RepairService
+from themis_server.replication.log import Log
 from themis_server.replication.snapshot.throttle import Throttle
 from themis_server.statemachine import meta
 from themis_server.storage.engine import CorruptionError, EngineError
@@ -71,7 +72,10 @@ class RepairComponents:
             "spare-copy": self._keep_spare_copy,
         }
         if config.storage.scrub_interval_s:
-            self.tasks["scrub"] = Scrubber(state, lambda: thread.views, config.storage, clock, instruments).run
+            self.tasks["scrub"] = Scrubber(
+                state, lambda: state_ranges(thread.views), config.storage, clock, instruments.scrub_passes.inc
+            ).run
+            self.tasks["log-scrub"] = Scrubber(stores.log, Log(stores.log).live_ranges, config.storage, clock).run
 
     def why_not_ready(self) -> str | None:
         """Return the damage, while it has stopped the node's replica of the metadata."""
@@ -79,7 +83,7 @@ class RepairComponents:
 
     async def await_metadata(self) -> None:
         """Wait for the repair if the metadata, which a start needs, is damaged; raises `StartRefusedError`."""
-        if self._is_metadata_intact():
+        if not self._stores.state.is_lost and self._is_metadata_intact():
             return
         patience_s = _BLOCKED_MAX_S if len(self._view.current.nodes) > 1 else 0.0
         unblocked_s = self._clock.monotonic_s()

@@ -69,12 +69,12 @@ class GroupFactory:
         replaced, self._replaced = self._replaced, False
         return self._metadata.collect_changes(), replaced
 
-    def recover_all(self, *, can_repair: bool = False) -> list[Group]:
+    def recover_all(self, *, can_repair: bool = False, is_state_lost: bool = False) -> list[Group]:
         """Return the groups that this node has a log of; raises `CorruptionError`.
 
         With `can_repair`, those whose state is unreadable or partly installed go to `damaged` instead.
         """
-        self.damaged = set(self._log.installing())
+        self.damaged = {*self._log.installing(), *(self._log.groups() if is_state_lost else ())}
         groups = []
         for number in sorted(set(self._log.groups()) - self.damaged):
             recovered = self._log.recover(number)

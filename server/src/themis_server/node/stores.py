@@ -13,7 +13,8 @@ from themis_server.cache.entities import CoherentEngine, EntityCache
 from themis_server.clock import Clock
 from themis_server.config import Config
 from themis_server.node.encryption import unlock, update_recovery_key
-from themis_server.node.local_values import DiskMetadataCache
+from themis_server.node.local_values import DiskMetadataCache, restore_spare_copy
+from themis_server.node.lost_state import can_rebuild_state
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
 from themis_server.replication.snapshot.recover import recover
@@ -62,7 +63,7 @@ class Stores:
 
     def recover_snapshots(self) -> None:
         """Complete the installations and removals of replicas that a crash interrupted."""
-        recovered = recover(self.log, self.state, can_repair=True)
+        recovered = recover(self.log, self.state, can_repair=True, is_state_lost=self.state.is_lost)
         if recovered.installed or recovered.removed or recovered.discarded:
             _log.info(
                 "snapshots.recovered",
@@ -93,6 +94,7 @@ def open_stores(
     *,
     max_open_files: int | None = None,
     check: StartCheck | None = None,
+    can_repair: bool = False,
 ) -> Stores:
     """Open a node's directory and databases; raises `DataDirectoryError` or `EngineError`.
 
@@ -102,11 +104,14 @@ def open_stores(
         instruments: Exports the databases' statistics.
         max_open_files: The open file limit of each database; None for the configured one.
         check: Gets a dry run of existing databases. If it raises, no data file has changed.
+        can_repair: Whether the caller rebuilds a state that `is_lost` from the peers.
     """
     try:
         with ExitStack() as on_failure:
             directory = on_failure.enter_context(closing(DataDirectory(config.node.data_path)))
-            stores = _open(directory, config, clock, max_open_files or config.storage.max_open_files, check)
+            stores = _open(
+                directory, config, clock, max_open_files or config.storage.max_open_files, check, can_repair=can_repair
+            )
             on_failure.pop_all()
     except (CorruptionError, DamagedDirectoryError) as error:
         raise DamagedDirectoryError(f"{error}\n{_remedy(config)}") from error
@@ -121,14 +126,20 @@ def _remedy(config: Config) -> str:
     if not config.peer.enabled:
         return f"{put_back} Otherwise {restore}"
     return (
-        f"{put_back} Otherwise rebuild the node from its peers: run `themis-admin remove-node {config.node.id} "
-        "--force` and `themis-admin add-node NEW_NAME`, and start it on an empty directory as that command says. "
+        f"{put_back} Otherwise rebuild the node from its peers: run `themis-admin replace-node {config.node.id} "
+        "NEW_NAME`, and start it on an empty directory as that command says. "
         f"If it is the only node, {restore}"
     )
 
 
 def _open(
-    directory: DataDirectory, config: Config, clock: Clock, max_open_files: int, check: StartCheck | None
+    directory: DataDirectory,
+    config: Config,
+    clock: Clock,
+    max_open_files: int,
+    check: StartCheck | None,
+    *,
+    can_repair: bool,
 ) -> Stores:
     keyring, binding = unlock(directory, config.encryption, clock.unix_ms())
     if keyring is not None and keyring.is_recovering:
@@ -147,8 +158,17 @@ def _open(
                 fixed_at_first_start=getattr(identity, name),
             )
     storage = replace(config.storage, max_open_files=max_open_files)
+    state_damage = ""
     if not directory.is_new:
-        with dry_run(directory.path, binding, storage) as databases:
+        with ExitStack() as opened:
+            try:
+                databases = opened.enter_context(dry_run(directory.path, binding, storage))
+            except CorruptionError as error:
+                if not (can_repair and can_rebuild_state(config, directory.path, binding, storage)):
+                    raise
+                state_damage = str(error)
+                databases = opened.enter_context(dry_run(directory.path, binding, storage, is_state_lost=True))
+                restore_spare_copy(databases.state, databases.log)
             if databases.log.get(keys.RECOVERY_KEY) is not None:
                 raise DataDirectoryError(
                     f"a recovery plan is only partly applied to {directory.path}: run `themis-server recover apply` "
@@ -165,7 +185,10 @@ def _open(
                 )
     if keyring is not None:
         update_recovery_key(keyring, config.encryption)
-    log, state = open_databases(directory.path, binding, storage)
+    log, state = open_databases(directory.path, binding, storage, is_state_lost=bool(state_damage))
+    if state_damage:
+        restore_spare_copy(state, log)
+        state.damage.report(state_damage)
     if log.truncated_bytes:
         _log.warning(
             "log.tail.cut", bytes=log.truncated_bytes, why="torn by a power failure; no write in it was acknowledged"

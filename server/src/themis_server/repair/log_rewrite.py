@@ -1,4 +1,4 @@
-"""Rids the log database of damage that a compaction has met, by copying what is still needed.
+"""Rids the log database of damage that a compaction or the scrub has met, by copying what is still needed.
 
 Nearly all of its bytes are discarded entries, and the others will be discarded soon. A damaged term or vote cannot be
 repaired: no peer knows it.

@@ -1,4 +1,4 @@
-"""The background scrub of the state database. What it finds sets off the engine's `DamageAlarm`.
+"""The background scrub of a database. What it finds sets off the engine's `DamageAlarm`.
 
 A pass reads every row, for which RocksDB verifies the checksums of the blocks. That misses cached blocks, filters and
 the footers of open files, so it also compares each SST file with the checksum that it had in the pass before.
@@ -19,8 +19,7 @@ from typing import Final
 
 from themis_server.clock import Clock
 from themis_server.config import Storage
-from themis_server.observability.instruments import Instruments
-from themis_server.repair.ranges import read_through
+from themis_server.repair.ranges import Ranges, read_through
 from themis_server.replication.snapshot.throttle import Throttle
 from themis_server.storage import keys
 from themis_server.storage.engine import CorruptionError
@@ -32,23 +31,30 @@ _PIECE_BYTES: Final = 1 << 20
 _LIVE_BYTES: Final = "rocksdb.live-sst-files-size"
 
 
+def state_ranges(groups: Iterable[int]) -> Ranges:
+    """Return the ranges of the state database; shuffled, so that a node that restarts often still covers all."""
+    order = list(groups)
+    random.shuffle(order)
+    return [*[bounds for group in order for bounds in keys.group_ranges(group)], keys.LOCAL_RANGE]
+
+
 class Scrubber:
     """Verifies a database at a limited rate. Event loop only."""
 
     def __init__(
         self,
-        state: RocksEngine,
-        groups: Callable[[], Iterable[int]],
+        database: RocksEngine,
+        ranges: Callable[[], Ranges],
         settings: Storage,
         clock: Clock,
-        instruments: Instruments,
+        on_pass: Callable[[], object] = lambda: None,
     ) -> None:
-        self._state = state
-        self._groups = groups
+        self._database = database
+        self._ranges = ranges
         self._interval_s = settings.scrub_interval_s
         self._throttle = Throttle(settings.scrub_bytes_per_s, clock)
         self._clock = clock
-        self._instruments = instruments
+        self._on_pass = on_pass
         self._checksums: dict[tuple[int, str, int], int] = {}
         """By the engine's swaps, file name and size: a file that is still being written only grows."""
 
@@ -58,36 +64,35 @@ class Scrubber:
         while True:
             await asyncio.sleep(min(_CHECK_S, self._interval_s))
             await finish_in_thread(self.check_sizes)
-            if self._state.damage.cause is None and self._clock.monotonic_s() >= due_s:
+            if self._database.damage.cause is None and self._clock.monotonic_s() >= due_s:
                 due_s = self._clock.monotonic_s() + self._interval_s
                 await self.scrub()
 
     def check_sizes(self) -> None:
         """Look for missing or truncated SST files. A deleted one can be read until it is closed, and then never."""
-        state = self._state
-        expected, found = state.property(_LIVE_BYTES) or 0, 0
-        for file in state.path.glob("*.sst"):
+        database = self._database
+        expected, found = database.property(_LIVE_BYTES) or 0, 0
+        for file in database.path.glob("*.sst"):
             with suppress(FileNotFoundError):
-                found += state.binding.size(file)
-        if found < expected == state.property(_LIVE_BYTES):
-            state.damage.report(f"an SST file in {state.path} is missing or truncated: {found} of {expected} bytes")
+                found += database.binding.size(file)
+        if found < expected == database.property(_LIVE_BYTES):
+            database.damage.report(
+                f"an SST file in {database.path} is missing or truncated: {found} of {expected} bytes"
+            )
 
     async def scrub(self) -> None:
         """Run one pass; it ends at the first damage."""
-        groups = list(self._groups())
-        random.shuffle(groups)  # so that a node that restarts often still covers all
-        ranges = [bounds for group in groups for bounds in keys.group_ranges(group)]
         try:
-            await read_through([*ranges, keys.LOCAL_RANGE], self._state.read_slice, self._throttle)
+            await read_through(self._ranges(), self._database.read_slice, self._throttle)
         except CorruptionError:
             return  # the engine has set off its alarm
         await self._compare_files()
-        self._instruments.scrub_passes.inc()
+        self._on_pass()
 
     async def _compare_files(self) -> None:
-        state, swaps, before = self._state, self._state.swaps, self._checksums
+        database, swaps, before = self._database, self._database.swaps, self._checksums
         self._checksums = {}
-        for file in await finish_in_thread(lambda: list(state.path.glob("*.sst"))):
+        for file in await finish_in_thread(lambda: list(database.path.glob("*.sst"))):
             try:
                 size, checksum = await self._checksum(file)
             except FileNotFoundError:
@@ -95,11 +100,11 @@ class Scrubber:
             except OSError as error:
                 if error.errno != errno.EIO:
                     raise
-                state.damage.report(f"{file} cannot be read: {error.strerror}")
+                database.damage.report(f"{file} cannot be read: {error.strerror}")
                 return
             self._checksums[swaps, file.name, size] = checksum
-            if before.get((state.swaps, file.name, size), checksum) != checksum:
-                state.damage.report(f"{file} has changed since the last scrub")
+            if before.get((database.swaps, file.name, size), checksum) != checksum:
+                database.damage.report(f"{file} has changed since the last scrub")
                 return
 
     async def _checksum(self, file: Path) -> tuple[int, int]:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import os
 import shutil
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import ExitStack, closing, contextmanager, suppress
 from pathlib import Path
 from typing import Final, NamedTuple
@@ -40,7 +40,9 @@ class Databases(NamedTuple):
             self.state.close()
 
 
-def open_databases(path: Path, binding: Binding, settings: Storage = _DEFAULTS) -> Databases:
+def open_databases(
+    path: Path, binding: Binding, settings: Storage = _DEFAULTS, *, is_state_lost: bool = False
+) -> Databases:
     """Open or create the databases of a locked data directory; raises `EngineError`."""
     engines = []
     with ExitStack() as on_failure:
@@ -53,6 +55,7 @@ def open_databases(path: Path, binding: Binding, settings: Storage = _DEFAULTS) 
                 max_open_files=settings.max_open_files,
                 binding=binding,
                 has_watermark=True,
+                is_lost=is_state_lost and role is Role.STATE,
             )
             engines.append(on_failure.enter_context(closing(engine)))
         on_failure.pop_all()
@@ -60,7 +63,9 @@ def open_databases(path: Path, binding: Binding, settings: Storage = _DEFAULTS) 
 
 
 @contextmanager
-def dry_run(path: Path, binding: Binding, settings: Storage = _DEFAULTS) -> Iterator[Databases]:
+def dry_run(
+    path: Path, binding: Binding, settings: Storage = _DEFAULTS, *, is_state_lost: bool = False
+) -> Iterator[Databases]:
     """Open a copy of the existing databases of a locked data directory; what is written to it is discarded.
 
     An `EngineError`, also one of the `with` block, names the original files.
@@ -70,11 +75,11 @@ def dry_run(path: Path, binding: Binding, settings: Storage = _DEFAULTS) -> Iter
     copy = path / _DRY_RUN
     try:
         try:
-            _require_files(path, binding)
+            _require_files(path, binding, [Role.LOG] if is_state_lost else Role)
             _copy_databases(path, copy)
         except OSError as error:
             raise translate_error(error, f"cannot open {path}") from error
-        databases = open_databases(copy, binding, settings)
+        databases = open_databases(copy, binding, settings, is_state_lost=is_state_lost)
         try:
             yield databases
         finally:
@@ -95,8 +100,8 @@ def _remove(copy: Path) -> None:
         raise translate_error(error, f"cannot remove {copy}") from error
 
 
-def _require_files(path: Path, binding: Binding) -> None:
-    for role in Role:
+def _require_files(path: Path, binding: Binding, roles: Iterable[Role]) -> None:
+    for role in roles:
         require_current(path / role.value)
     log = path / Role.LOG.value
     # Releases before 0.5 left no watermark. Their log is known to be empty only after a clean shutdown, and in a

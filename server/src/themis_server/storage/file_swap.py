@@ -4,11 +4,12 @@ Everything happens inside the database's directory, which may be a mount point o
 
     repair/             exists from when damage is found, so that a restart resumes the repair
     repair/building/    the replacement while it is written; useless after a crash
+    repair/stand-in/    an empty database that is open meanwhile, if the damaged one cannot be
     repair/complete/    renamed from building/, which commits the swap; the old files then move to repair/old/
     repair/incoming/    renamed from complete/; its files then move into place
     repaired/           renamed from repair/; only waits to be deleted
 
-`recover` raises `EngineError`, the other functions `OSError`.
+`recover` and `new_stand_in` raise `EngineError`, the other functions `OSError`.
 """
 
 from __future__ import annotations
@@ -38,6 +39,18 @@ def is_marked_damaged(database: Path) -> bool:
 def building_path(database: Path) -> Path:
     """Return where the replacement of a database is written."""
     return database / _REPAIR / "building"
+
+
+def new_stand_in(database: Path) -> Path:
+    """Return an empty directory for the stand-in of a database that cannot be opened."""
+    path = database / _REPAIR / "stand-in"
+    try:
+        if path.exists():
+            shutil.rmtree(path)
+        path.mkdir(parents=True)
+    except OSError as error:
+        raise translate_error(error, f"cannot create {path}") from error
+    return path
 
 
 def commit(database: Path) -> None:

@@ -74,6 +74,7 @@ class RocksEngine:
         loads_path: Path | None = None,
         binding: Binding = PLAINTEXT,
         has_watermark: bool = False,
+        is_lost: bool = False,
     ) -> None:
         """Open or create a database.
 
@@ -86,6 +87,7 @@ class RocksEngine:
             loads_path: where bulk loads are staged, on the same file system; defaults to `snapshots` beside `path`.
             binding: whether and how its files are encrypted.
             has_watermark: whether a file beside `path` records how far it is durable; it then opens with no less.
+            is_lost: leave its files alone, and use an empty stand-in until `swap_files` replaces them.
         """
         path.mkdir(parents=True, exist_ok=True)
         file_swap.recover(path)
@@ -111,16 +113,18 @@ class RocksEngine:
         self._short_reads = cursor_options(binding)
         self.truncated_bytes = 0
         """Bytes of torn write-ahead log that were truncated on open, after a power failure."""
-        self._watermark = Watermark(path) if has_watermark else None
+        self.is_lost, self._has_watermark = is_lost, has_watermark
+        self._files = file_swap.new_stand_in(path) if is_lost else path
+        self._watermark = Watermark(path) if has_watermark and not is_lost else None
         try:
-            self._open(opening.prepare(path, role, binding, self._watermark, self._loads_path))
+            self._open(opening.prepare(self._files, role, binding, self._watermark, self._loads_path))
         except BaseException:
             self._close_watermark()
             raise
 
     def _open(self, gap: Gap | None = None) -> None:
         options = self._options()
-        database, truncated_bytes = opening.open_database(self.path, self._settings[0], self.binding, options)
+        database, truncated_bytes = opening.open_database(self._files, self._settings[0], self.binding, options)
         opening.verify(database, gap, self._watermark)
         self.truncated_bytes += truncated_bytes
         self._db = database
@@ -509,7 +513,8 @@ class RocksEngine:
             self._compacts = False
             self._open_when_released(self._check_released)
             file_swap.recover(self.path)
-            if self._watermark is not None:
+            self.is_lost, self._files = False, self.path
+            if self._has_watermark:
                 self._close_watermark()
                 self._watermark = Watermark(self.path)
             for watch in self._watches:
@@ -523,7 +528,7 @@ class RocksEngine:
     def _check_released(self) -> None:
         """Raise `DirectoryLocked` while an iterator keeps the closed database alive; it would delete the new files."""
         try:
-            self.binding.open(self.path, self._options()).close()
+            self.binding.open(self._files, self._options()).close()
         except Exception as error:  # any other error is due to the damage
             if isinstance(failure := translate_error(error, f"cannot replace {self.path}"), DirectoryLocked):
                 raise failure from error

@@ -95,7 +95,7 @@ def test_complete_data_or_a_refusal(deployment: Deployment, size: int, image: st
     assert changes(intact, victim.data), "the damage had no effect"
     damaged = contents(victim.data)
     # The node that could hide a lost log stays down, unless a repair needs it.
-    peers = deployment.nodes[1 if kind == "data-table" else 2 :]
+    peers = deployment.nodes[1 if kind.startswith("data-") else 2 :]
     for peer in peers:
         peer.spawn()
 
@@ -105,7 +105,7 @@ def test_complete_data_or_a_refusal(deployment: Deployment, size: int, image: st
         assert (refusal.code, "Traceback" in refusal.output) == (1, False), refusal.output
         assert any(name in reason for name in KINDS[kind].named), reason
         if kind in DATABASE_KINDS:
-            assert ("backup restore" if size == 1 else "remove-node node-1 --force") in reason
+            assert ("backup restore" if size == 1 else "replace-node node-1") in reason
         return
 
     for peer in peers:
@@ -140,12 +140,11 @@ def test_the_remedy_in_a_refusal_works_on_three_nodes(deployment: Deployment) ->
     damage("both-logs", "deleted", victim.data, deployment.older)
     for peer in peers:
         peer.spawn()
-    remove, add = re.findall(r"`themis-admin ([^`]+)`", victim.start_or_refusal().output)[:2]
+    remedy = re.findall(r"`themis-admin ([^`]+)`", victim.start_or_refusal().output)[0]
     for peer in peers:
         peer.wait_ready()
 
-    deployment.admin(*remove.split(), node=peers[0])
-    added = deployment.admin(*add.replace("NEW_NAME", "node-4").split(), "-o", "json", node=peers[0])
+    added = deployment.admin(*remedy.replace("NEW_NAME", "node-4").split(), "-o", "json", node=peers[0])
     state = newcomer(deployment.cluster, "node-4", json.loads(added)["token"])
     state.settings |= {name: victim.settings[name] for name in ("http.port", "peer.port")}  # on the same machine
     state.settings["cluster.join"] = deployment.cluster.nodes[1].peer

@@ -32,6 +32,7 @@ from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import IndexRecord, Uniqueness
 from themis_server.observability.instruments import Instruments
+from themis_server.storage.damage import DamageAlarm
 from themis_server.storage.memory import MemoryEngine
 from themis_server.storage.watch import WriteWatch
 from themis_server.worker.channel import RequestError
@@ -47,6 +48,7 @@ class ServedState(MemoryEngine):
     """A database that has just been written to."""
 
     unflushed_bytes = 0
+    damage = DamageAlarm()
 
     def sequence_number(self) -> int:
         return 17

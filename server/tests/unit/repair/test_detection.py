@@ -10,8 +10,7 @@ import pytest
 from server.tests.unit.repair.tables import EVERYTHING, ROWS, damage, key, largest_table, write
 from themis_server.clock import SystemClock
 from themis_server.config import Storage
-from themis_server.observability.instruments import Instruments
-from themis_server.repair.scrub import Scrubber
+from themis_server.repair.scrub import Scrubber, state_ranges
 from themis_server.storage.engine import CorruptionError
 from themis_server.storage.read_only_instance import ReadOnlyInstance
 from themis_server.storage.rocks_errors import translate_error
@@ -27,7 +26,7 @@ READS = {
 
 
 def scrubber(state) -> Scrubber:
-    return Scrubber(state, lambda: [1, 2], Storage(scrub_bytes_per_s=1 << 33), SystemClock(), Instruments("0"))
+    return Scrubber(state, lambda: state_ranges([1, 2]), Storage(scrub_bytes_per_s=1 << 33), SystemClock())
 
 
 @pytest.mark.parametrize("read", READS)

@@ -203,6 +203,18 @@ def remove_node(client: Client, options: argparse.Namespace) -> int:
     return _print_result(response, options, f"{response['removed']} is removed (epoch {response['epoch']})")
 
 
+def replace_node(client: Client, options: argparse.Namespace) -> int:
+    """Abandon a stopped node's replicas, and prepare the join of its successor."""
+    members = {node["node_id"] for node in client.get("/api/admin/nodes")["items"]}
+    if options.node in members:
+        raise AdminError(f"{options.node} is taken: the successor of {options.lost} needs a new name")
+    if options.lost not in members:
+        raise AdminError(f"{options.lost} is no member; if it was removed, run: themis-admin add-node {options.node}")
+    confirm(options, f"Remove {options.lost} and its replicas permanently?", scripts_need_yes=False)
+    client.request("DELETE", f"/api/admin/nodes/{quote(options.lost)}?force=true")
+    return add_node(client, options)
+
+
 def add_node(client: Client, options: argparse.Namespace) -> int:
     """Create a join token and print the start command; with --wait, wait until the node is up."""
     members = client.get("/api/admin/nodes")["items"]

@@ -99,6 +99,12 @@ def _parser() -> argparse.ArgumentParser:
         "--ttl", metavar="SECONDS", type=_ttl, default=_DAY_S, help="token lifetime in seconds (default: 86400)"
     )
 
+    summary = "abandon a lost node, and create a join token for its successor"
+    command = add_yes_flag(_add_wait_flags(_add_api_command(commands, "replace-node", summary, cluster.replace_node)))
+    command.add_argument("lost", metavar="NODE", help="id of the lost node")
+    command.add_argument("node", metavar="NEW", help="id of its successor")
+    command.set_defaults(ttl=_DAY_S)
+
     _add_wait_flags(_add_node_command(commands, "drain", "move all replicas off a node", cluster.drain))
     _add_node_command(commands, "undrain", "cancel the drain of a node", cluster.undrain)
     command = _add_wait_flags(

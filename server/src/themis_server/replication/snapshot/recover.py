@@ -17,17 +17,20 @@ class Recovery:
     discarded: tuple[str, ...] = ()
 
 
-def recover(log: Engine, state: Engine, *, can_repair: bool = False) -> Recovery:
+def recover(log: Engine, state: Engine, *, can_repair: bool = False, is_state_lost: bool = False) -> Recovery:
     """Complete installations and removals, and discard other received content, whose senders will start over.
 
     Args:
         log: the raft/ database, before anything has been read from it.
         state: the data/ database, likewise.
         can_repair: whether the caller quarantines the groups whose installation stays pending.
+        is_state_lost: whether `state` is only a stand-in. The repair then supersedes the installations.
 
     Raises:
         CorruptionError: the content of an interrupted installation is missing or damaged.
     """
+    if is_state_lost:
+        return Recovery(removed=tuple(destroy.redo(log, state)))
     adoption.redo(log, state)
     removed = destroy.redo(log, state)
     installed = install.redo(log, state, can_repair=can_repair)
