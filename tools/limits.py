@@ -126,6 +126,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
             "undeclared vector indexes of a node, and full-text ones; one more evicts another",
             "derived.search_indexes:IMPLICIT_MAX",
         ),
+        Limit("the same in colocated namespaces, counted separately", "derived.search_indexes:IMPLICIT_COLOCATED_MAX"),
         Limit(
             "writes that a vector or full-text index may lag before it is rebuilt", "derived.search_index:LOG_KEYS_MAX"
         ),

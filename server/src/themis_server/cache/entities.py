@@ -30,6 +30,7 @@ _KEY_BYTES = layout.ENTITY_KEY_BYTES
 _CACHED_PREFIXES = (_ENTITY, b"O")
 """Entities, and index layouts, which every index lookup reads. Layouts are never range-deleted on their own."""
 _VALUE_BYTES_MAX = 16 << 10
+_COLLECTIONS_MAX = 1 << 17
 
 
 class EntityCache:
@@ -41,8 +42,8 @@ class EntityCache:
         self.filters = IndexFilters(engine, filter_bytes_max)
         self._protected = self.segments.protected
         self._probation = self.segments.probation
-        self._shards: Sequence[int] = ()
-        """The shards that the cached index entries and the filters cover."""
+        self._shards: dict[int, Sequence[int]] = {}
+        """By collection, the shards that its cached index entries and filters cover."""
         self._lock = threading.Lock()
         self._writes = 0
         self._writing = 0
@@ -113,11 +114,12 @@ class EntityCache:
         self, shards: Sequence[int], collection: int, index: int, entry: bytes, count_max: int
     ) -> list[bytes] | None:
         """Like `indexes.secondary.lookup.lookup_keys`, for exactly one index entry, and cached."""
-        if shards != self._shards:
+        if shards != self._shards.get(collection):
             with self._lock:
-                if self._shards:
+                if collection in self._shards or len(self._shards) >= _COLLECTIONS_MAX:
                     self._clear()
-                self._shards = shards
+                    self._shards.clear()
+                self._shards[collection] = shards
         cache_key = layout.shardless_entry(collection, index, entry)
         cached = self._protected.get(cache_key)
         if cached is None and (cached := self._probation.get(cache_key)):
@@ -133,12 +135,12 @@ class EntityCache:
         if read is not None:
             self._insert([(cache_key, b"".join(read))], writes_before)
             if not read:
-                self._build_filter(collection, index)
+                self._build_filter(shards, collection, index)
         return read
 
-    def _build_filter(self, collection: int, index: int) -> None:
+    def _build_filter(self, shards: Sequence[int], collection: int, index: int) -> None:
         with self._lock:
-            building = None if self._writing else self.filters.record_empty_lookup(self._shards, collection, index)
+            building = None if self._writing else self.filters.record_empty_lookup(shards, collection, index)
         if building is not None:
             found = building.read_slice(self._engine)
             with self._lock:

@@ -309,7 +309,7 @@ class SearchIndex:
             found = [current_position(services.state, shard, collection) for shard in self.shards]
             current = self._version, tuple([position for position in found if position is not None])
             changed = self.watch.between(self._flushed, None)
-            if current == self._checkpointed or changed is None or not self.is_intact(services.local.generations()):
+            if current == self._checkpointed or changed is None or not self.is_intact():
                 return
             if len(current[1]) == len(found):  # otherwise writes may leave no events, and a restart rebuilds it
                 saved = IndexManifest(services.form, collection, names, current[1], list(self.segments), changed)
@@ -347,9 +347,9 @@ class SearchIndex:
             return
         await asyncio.to_thread(manifest.remove_index, self._path)
 
-    def is_intact(self, generations: Mapping[int, int]) -> bool:
-        """Whether its log is complete, and it covers exactly these shards as they are now."""
-        return not self.watch.is_lost and generations == self.shards
+    def is_intact(self) -> bool:
+        """Whether its log is complete, and it covers exactly the local shards of its collection as they are now."""
+        return not self.watch.is_lost and self._services.local.generations(self.key.collection) == self.shards
 
     async def close(self, *, keep_files: bool) -> None:
         """Stop maintaining it; then write a last checkpoint, or delete its files."""

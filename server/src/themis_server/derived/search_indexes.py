@@ -1,12 +1,13 @@
 """The vector and full-text indexes of a node: which ones exist, and which one serves a search.
 
 An index is *declared* by `create_index`, or *implicit*: created by the first search that needs it. Either covers all
-shards of which the node has a replica, so it does not depend on who leads them.
+shards of its collection of which the node has a replica, so it does not depend on who leads them.
 """
 
 from __future__ import annotations
 
 import asyncio
+from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from pathlib import Path
 from typing import Any, Final, NamedTuple
@@ -21,10 +22,13 @@ from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.indexes.formats import IndexKind
 from themis_server.indexes.segments import Part
 from themis_server.storage.pages import KeyReader
+from themis_server.storage.placement import slot_of
 from themis_server.worker.messages import FindSearchIndex, IndexState
 
 IMPLICIT_MAX: Final = 64
 """For each kind; one more deletes the least recently used."""
+IMPLICIT_COLOCATED_MAX: Final = 1024
+"""A separate limit for colocated collections, because a node serves many tenants."""
 _NAMES_MAX: Final = 32
 """An implicit index grows to at most this many fields."""
 _IDLE_S: Final = 3600.0
@@ -89,15 +93,15 @@ class SearchIndexes:
             for kind, one in kinds.items()
         }
         self._indexes: dict[IndexKey, SearchIndex] = {}
+        self._by_collection: dict[int, list[SearchIndex]] = {}
         self._removals: set[asyncio.Task[None]] = set()
         self._is_closing = False
-        shards = local.generations()
         for kind, services in self._services.items():
             for path, saved in manifest.scan_indexes(files, services.folder, services.form).items():
-                key = IndexKey(kind, saved.collection, saved.names)
+                key, shards = IndexKey(kind, saved.collection, saved.names), local.generations(saved.collection)
                 has_same_shards = {position.shard for position in saved.positions} == shards.keys()
                 if has_same_shards and kinds[kind].bytes_max and key not in self._indexes:
-                    self._indexes[key] = SearchIndex(key, shards, services, (path, saved))
+                    self._add(SearchIndex(key, shards, services, (path, saved)))
                 else:
                     manifest.remove_index(path)
         self._task = asyncio.create_task(self._run(), name="search-indexes")
@@ -107,6 +111,7 @@ class SearchIndexes:
         self._is_closing = True
         self._task.cancel()
         indexes, self._indexes = self._indexes.values(), {}
+        self._by_collection.clear()
         await asyncio.gather(*[index.close(keep_files=True) for index in indexes], *self._removals)
 
     # Searches
@@ -142,7 +147,7 @@ class SearchIndexes:
         return max(found, key=lambda index: (bool(index.segments), index.is_declared), default=None)
 
     def _of(self, kind: IndexKind, collection: int) -> list[SearchIndex]:
-        return [index for key, index in self._indexes.items() if key.collection == collection and key.kind == kind]
+        return [index for index in self._by_collection.get(collection, ()) if index.key.kind == kind]
 
     def _find_or_create(self, kind: IndexKind, collection: int, names: Sequence[str]) -> SearchIndex | None:
         self._remove_broken(self._of(kind, collection))
@@ -168,7 +173,7 @@ class SearchIndexes:
         self._reconcile()
         index = self._indexes.get(key)
         if index is None:
-            return BuildStatus(0.0 if self._local.generations() else 1.0)
+            return BuildStatus(0.0 if self._local.generations(key.collection) else 1.0)
         has_failed = not (index.segments or index.error is None or isinstance(index.error, ShardsUnreadableError))
         return BuildStatus(index.progress(), str(index.error) if has_failed else "")
 
@@ -194,9 +199,8 @@ class SearchIndexes:
             self._evict(kind)
 
     def _remove_broken(self, indexes: Iterable[SearchIndex]) -> None:
-        generations = self._local.generations()
         for index in indexes:
-            if not index.is_intact(generations):
+            if not index.is_intact():
                 self._remove(index.key)
 
     def _evict(self, kind: IndexKind) -> None:
@@ -204,24 +208,36 @@ class SearchIndexes:
         indexes = sorted([one for key, one in self._indexes.items() if key.kind == kind], key=lambda one: one.used_s)
         size = sum([file.size for index in indexes for file in index.segments])
         implicit = [index for index in indexes if not index.is_declared]
-        count, idle_since_s = len(implicit), asyncio.get_running_loop().time() - _IDLE_S
+        counts = Counter([slot_of(index.key.collection) is None for index in implicit])
+        idle_since_s = asyncio.get_running_loop().time() - _IDLE_S
         for index in implicit:
+            is_hashed = slot_of(index.key.collection) is None
+            is_surplus = counts[is_hashed] > (IMPLICIT_MAX if is_hashed else IMPLICIT_COLOCATED_MAX)
             is_idle = index.used_s < idle_since_s and index is not indexes[-1]
             is_replaced = self._kinds[kind].combines_fields and any(
                 other.segments and set(other.key.names) > set(index.key.names)
                 for other in self._of(kind, index.key.collection)
             )
-            if is_replaced or count > IMPLICIT_MAX or (is_idle and size > self._kinds[kind].bytes_max):
-                size, count = size - sum([file.size for file in index.segments]), count - 1
+            if is_replaced or is_surplus or (is_idle and size > self._kinds[kind].bytes_max):
+                size -= sum([file.size for file in index.segments])
+                counts[is_hashed] -= 1
                 self._remove(index.key)
 
     def _create(self, key: IndexKey) -> SearchIndex | None:
-        if self._is_closing or not self._kinds[key.kind].bytes_max or not (shards := self._local.generations()):
+        shards = self._local.generations(key.collection)
+        if self._is_closing or not self._kinds[key.kind].bytes_max or not shards:
             return None
-        index = self._indexes[key] = SearchIndex(key, shards, self._services[key.kind])
+        return self._add(SearchIndex(key, shards, self._services[key.kind]))
+
+    def _add(self, index: SearchIndex) -> SearchIndex:
+        self._indexes[index.key] = index
+        self._by_collection.setdefault(index.key.collection, []).append(index)
         return index
 
     def _remove(self, key: IndexKey) -> None:
-        task = asyncio.create_task(self._indexes.pop(key).close(keep_files=False), name="search-index-removal")
+        index = self._indexes.pop(key)
+        if others := [one for one in self._by_collection.pop(key.collection) if one is not index]:
+            self._by_collection[key.collection] = others
+        task = asyncio.create_task(index.close(keep_files=False), name="search-index-removal")
         self._removals.add(task)
         task.add_done_callback(self._removals.discard)

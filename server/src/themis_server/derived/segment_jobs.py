@@ -40,8 +40,11 @@ class ShardsUnreadableError(JobError):
 class LocalShards(Protocol):
     """The node's replicas (`gateway.local_state.LocalShards`)."""
 
-    def generations(self) -> Mapping[int, int]:
-        """Return the intact shards, each with a number that changes when its rows change without being written."""
+    def generations(self, collection: int | None = None) -> Mapping[int, int]:
+        """Return the intact shards, each with a number that changes when its rows change without being written.
+
+        With `collection`, only those that can have its entities.
+        """
         ...
 
     def snapshot_info(self, generations: Mapping[int, int]) -> SnapshotInfo:

@@ -9,6 +9,7 @@ from typing import Final, NamedTuple, Protocol
 from themis_server.derived.registry import WatchableEngine
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.provenance import ServedBy
+from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.observability.log import get_logger
 from themis_server.shard.barriers import wait_for_barriers
 from themis_server.shard.read_guard import ReadGrant, ReadRequirement, is_state_intact
@@ -16,6 +17,7 @@ from themis_server.shard.replica import BARRIER_WAIT_S, Replica, barrier_timeout
 from themis_server.storage.damage import DamageAlarm
 from themis_server.storage.engine import BatchReader, EngineError, Reader
 from themis_server.storage.ownership import FIRST_EPOCH
+from themis_server.storage.placement import slot_of
 from themis_server.worker.messages import SnapshotInfo
 
 _FLUSHED_BYTES_MIN: Final = 16 << 20
@@ -133,13 +135,17 @@ class LocalState:
 class LocalShards:
     """This node's replicas as they are, however far they lag: what its search indexes cover."""
 
-    def __init__(self, state: LocalState, replicas: Callable[[], Iterable[Replica]]) -> None:
+    def __init__(self, state: LocalState, routing: Routing) -> None:
         self._state = state
-        self._replicas = replicas
+        self._routing = routing
 
-    def generations(self) -> dict[int, int]:
-        """Return the `generation` of each intact shard."""
-        return intact_shards(self._replicas())
+    def generations(self, collection: int | None = None) -> dict[int, int]:
+        """Return the `generation` of each intact shard, or of those that can have the entities of a collection."""
+        replicas = self._routing.replicas.by_shard
+        if collection is None or slot_of(collection) is None:
+            return intact_shards(replicas.values())
+        owners = self._routing.topology.shard_map.shards_of([collection])
+        return intact_shards([replicas[owner] for owner in owners if owner in replicas])
 
     def snapshot_info(self, generations: Mapping[int, int]) -> SnapshotInfo:
         """Describe a snapshot of those shards that still have their generation."""

@@ -452,7 +452,7 @@ def _build_query_data(
 
 
 def _local_shards(components: Components, state: LocalState) -> LocalShards:
-    return LocalShards(state, lambda: components.shards.routing.replicas.by_shard.values())
+    return LocalShards(state, components.shards.routing)
 
 
 def _query_limits(config: Config) -> QueryLimits:

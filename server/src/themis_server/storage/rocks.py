@@ -32,7 +32,7 @@ from themis_server.storage.rocks_errors import translate_error
 from themis_server.storage.rocks_load import RocksLoad
 from themis_server.storage.rocks_view import RocksView
 from themis_server.storage.tuning import Role, options_for
-from themis_server.storage.watch import WriteWatch
+from themis_server.storage.watch import WriteWatch, WriteWatches
 from themis_server.storage.watermark import Watermark
 
 _SCAN_READAHEAD_BYTES = 256 << 10
@@ -104,9 +104,7 @@ class RocksEngine:
         self._views: set[RocksView] = set()
         self._settings = (role, block_cache_bytes, write_buffer_bytes, max_open_files)
         self._reopening = threading.Lock()
-        self._watching = threading.Lock()
-        self._watches: tuple[WriteWatch, ...] = ()
-        self._writing = 0
+        self._watches = WriteWatches()
         self._closed = False
         self._in_total_order = self._api.ReadOptions()
         self._in_total_order.set_total_order_seek(True)
@@ -284,30 +282,21 @@ class RocksEngine:
                 delete(key)
             else:
                 put(key, value)
-        with self._watching:
-            self._writing += 1
-            for watch in self._watches:
-                watch.begin(overlay)
+        self._watches.begin(overlay)
         try:
             self._db.write(batch)
             if (journal := self.journal) is not None:
                 journal.writes.append(overlay)
         finally:
-            with self._watching:
-                self._writing -= 1
-                for watch in self._watches:
-                    watch.end()
+            self._watches.end(overlay)
 
     def watch(self, watch: WriteWatch) -> None:
         """Report all subsequent writes to `watch`."""
-        with self._watching:
-            watch.join(self._writing)
-            self._watches = (*self._watches, watch)
+        self._watches.add(watch)
 
     def unwatch(self, watch: WriteWatch) -> None:
         """Stop reporting writes to `watch`."""
-        with self._watching:
-            self._watches = tuple([other for other in self._watches if other is not watch])
+        self._watches.remove(watch)
 
     def sync(self) -> None:
         """Sync the write-ahead log. Releases the GIL."""
@@ -370,8 +359,7 @@ class RocksEngine:
     def _replace(
         self, ranges: Sequence[tuple[bytes, bytes]], directory: LoadDirectory, files: list[Path]
     ) -> Iterator[None]:
-        for watch in self._watches:
-            watch.invalidate()
+        self._watches.invalidate()
         yield from self._delete_ranges(ranges, compact=len(files) > _LEVEL0_FILES_MAX)
         try:
             linked = directory.link(files)
@@ -517,9 +505,8 @@ class RocksEngine:
             if self._has_watermark:
                 self._close_watermark()
                 self._watermark = Watermark(self.path)
-            for watch in self._watches:
-                watch.begin(changed)
-                watch.end()
+            self._watches.begin(changed)
+            self._watches.end(changed)
             self._compacts, self.journal, self.damage.cause = True, None, None
             self.swaps += 1
             self._open()

@@ -99,3 +99,56 @@ class WriteWatch:
             if mark > self._before:
                 del self._keys[: mark - self._before]
                 self._before = mark
+
+
+class WriteWatches:
+    """The watches of an engine. A write costs only those whose keys it has, because each tenant may have some."""
+
+    def __init__(self) -> None:
+        self._lock = threading.Lock()
+        self._all: set[WriteWatch] = set()
+        self._by_prefix: dict[int, dict[bytes, set[WriteWatch]]] = {}
+        """By the length of the prefix."""
+        self._writes: dict[int, set[WriteWatch]] = {}
+        """The watches that await the end of each write in flight, by the `id()` of its overlay."""
+
+    def add(self, watch: WriteWatch) -> None:
+        """Report all subsequent writes to a watch."""
+        with self._lock:
+            watch.join(len(self._writes))
+            for watches in (self._all, *self._writes.values()):
+                watches.add(watch)
+            for prefix in watch.prefixes:
+                self._by_prefix.setdefault(len(prefix), {}).setdefault(prefix, set()).add(watch)
+
+    def remove(self, watch: WriteWatch) -> None:
+        """Stop reporting to a watch."""
+        with self._lock:
+            for prefix in watch.prefixes if watch in self._all else ():
+                by_prefix = self._by_prefix[len(prefix)]
+                by_prefix[prefix].remove(watch)
+                if not by_prefix[prefix]:
+                    del by_prefix[prefix]
+            self._all.discard(watch)
+
+    def begin(self, overlay: Overlay) -> None:
+        """Report a write that is about to be applied."""
+        with self._lock:
+            affected = self._writes[id(overlay)] = set(self._all if overlay.ranges else ())
+            for size, by_prefix in self._by_prefix.items() if self._all else ():
+                for prefix in {key[:size] for key in overlay.pending}:
+                    affected.update(by_prefix.get(prefix, ()))
+            for watch in affected:
+                watch.begin(overlay)
+
+    def end(self, overlay: Overlay) -> None:
+        """Report that a write has finished or failed."""
+        with self._lock:
+            for watch in self._writes.pop(id(overlay)):
+                watch.end()
+
+    def invalidate(self) -> None:
+        """Report that anything may have changed."""
+        with self._lock:
+            for watch in self._all:
+                watch.invalidate()

@@ -113,3 +113,11 @@ def test_it_is_what_storage_says_after_every_step(seed: int) -> None:
             shard.having(value, number - 1)
     shard.fed.entry(DropCollection(1))
     assert [shard.having(value, number) for value in values] == [None] * len(values)
+
+
+def test_a_collection_in_other_shards_evicts_nothing(shard: _Shard, monkeypatch: pytest.MonkeyPatch) -> None:
+    found = shard.cache.lookup_entry((SHARD,), 1, 1, encode_sortable(1), _MANY)
+    shard.cache.lookup_entry((SHARD + 1,), 2, 1, encode_sortable(1), _MANY)
+    monkeypatch.delattr(MemoryEngine, "keys_within")
+
+    assert shard.cache.lookup_entry((SHARD,), 1, 1, encode_sortable(1), _MANY) == found

@@ -108,7 +108,7 @@ class _Node:
     def files(self) -> list[Path]:
         return sorted(self.data.glob("words/*"))
 
-    def generations(self) -> Mapping[int, int]:
+    def generations(self, collection: int | None = None) -> Mapping[int, int]:
         return dict(self.shards)
 
     def snapshot_info(self, generations: Mapping[int, int]) -> SnapshotInfo:

@@ -11,7 +11,7 @@ from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
-from themis_server.storage.watch import WriteWatch
+from themis_server.storage.watch import WriteWatch, WriteWatches
 
 pytestmark = pytest.mark.usefixtures("binding")
 
@@ -86,3 +86,18 @@ class Nothing:
 
     def scan(self, start: bytes, end: bytes, limit: int | None = None) -> Iterator[tuple[bytes, bytes]]:
         return iter(())
+
+
+def test_a_write_concerns_only_its_own_watches_and_those_that_join_meanwhile(engine: RocksEngine) -> None:
+    watches, mine, other, late = WriteWatches(), WriteWatch([MINE]), WriteWatch([OTHER]), WriteWatch([MINE])
+    other.begin = other.end = lambda *_: pytest.fail("the write has none of its keys")
+    watches.add(mine)
+    watches.add(other)
+    overlay = Overlay(engine)
+    overlay.put(MINE + b"a", b"x")
+
+    watches.begin(overlay)
+    watches.add(late)
+    assert (mine.mark(), late.mark()) == (0, None)
+    watches.end(overlay)
+    assert (mine.mark(), late.mark()) == (1, 0)
