@@ -1,6 +1,6 @@
 """Parses the body of a query request into a `QueryRequest`, applying the configured defaults.
 
-Applications repeat the same query with different bind parameters. Everything except the parameters is cached as a
+Applications repeat the same query with different bind parameters and namespaces. Everything else is cached as a
 template, so that a repeated request only needs a shallow parse.
 """
 
@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import partial
-from typing import Any, Final, TypeVar
+from typing import Annotated, Any, Final, TypeVar
 
 import msgspec
 
@@ -41,6 +41,7 @@ _INLINE_BYTES_MAX: Final = 256 << 10
 _DEPTH_MAX: Final = 64
 _CACHEABLE_BYTES_MAX: Final = 4096
 """Longer requests are usually generated with inline values and rarely repeat."""
+_Name = Annotated[str, msgspec.Meta(pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]
 
 
 class _ShallowRequest(msgspec.Struct, forbid_unknown_fields=True, gc=False):
@@ -48,7 +49,7 @@ class _ShallowRequest(msgspec.Struct, forbid_unknown_fields=True, gc=False):
 
     query: str
     params: msgspec.Raw = _NO_PARAMS
-    namespace: str = _NAMESPACE
+    namespace: _Name = _NAMESPACE
     batch_size: int = _ROWS
     options: msgspec.Raw = msgspec.Raw()
 
@@ -97,7 +98,7 @@ class QueryRequestParser:
             parts = _decode_shallow(raw)
         except _DECODE_ERRORS:
             return self.parse_uncached(raw, token)  # reports the precise error, if there is one
-        key = (parts.namespace, parts.batch_size, bytes(parts.options))
+        key = (parts.batch_size, bytes(parts.options))
         statement = self._statements.get(parts.query)
         template = None if statement is None or statement.template_key != key else statement.template
         if template is None:
@@ -107,11 +108,8 @@ class QueryRequestParser:
             statement.template_key = key
             return request
         params = _params(parts.params, raw)
-        return (
-            _replace(template, params=params)
-            if token is None
-            else _replace(template, params=params, consistency=_with_session(template, token))
-        )
+        consistency = template.consistency if token is None else _with_session(template, token)
+        return _replace(template, params=params, namespace=parts.namespace, consistency=consistency)
 
     def parse_uncached(self, raw: bytes, token: str | None, *, explain: bool = False) -> QueryRequest:
         """Like `parse`, without the cache."""

@@ -90,14 +90,14 @@ class InlineExecutor:
     def register(self, request: QueryRequest, rows: Rows | None) -> None:
         """Record that a worker has run a query; `rows` is None unless they fitted one batch."""
         if rows is not None and rows.can_run_inline and self._may_run(request):
-            self._history(request).is_known = True
+            self._statements.get_or_add(request.text).can_inline.add(bool(request.fragment_shards))
 
     def history(self, request: QueryRequest) -> InlineHistory | None:
         """Return how earlier attempts have ended; None if the query must not be attempted."""
         if not self._may_run(request):
             return None
-        history = self._history(request)
-        return history if history.is_known or request.prefer_inline else None
+        is_known = bool(request.fragment_shards) in self._statements.get_or_add(request.text).can_inline
+        return self._statements.history(request) if is_known or request.prefer_inline else None
 
     def _may_run(self, request: QueryRequest) -> bool:
         return (
@@ -107,10 +107,6 @@ class InlineExecutor:
             and not (request.explain or request.profile or request.is_snapshot)
             and self._sources.limits.inline_s > 0
         )
-
-    def _history(self, request: QueryRequest) -> InlineHistory:
-        statement = self._statements.get_or_add(request.text)
-        return statement.fragment if request.fragment_shards else statement.query
 
     async def execute(self, request: QueryRequest, reads: ReadSession, history: InlineHistory) -> Rows | None:
         """Return the complete result; None if nothing was written and the query needs a worker.

@@ -15,15 +15,14 @@ from themis_server.coordinator.request import QueryRequest
 from themis_server.lru import LruCache
 
 _STATEMENTS_MAX: Final = 512
+_HISTORIES_MAX: Final = 1 << 15
 _SKIPS_MAX: Final = 1023
 
 
 @dataclass(slots=True)
 class InlineHistory:
-    """How the inline attempts of a text have ended. Its cost varies with the bind parameters and the data."""
+    """How the inline attempts of a text have ended in one namespace. Its cost varies with parameters and data."""
 
-    is_known: bool = False
-    """Whether a worker has run it, and reported that it can be interrupted."""
     execution_s: float = 0.0
     """How long the last successful attempt took."""
     needs_barrier: bool = False
@@ -53,9 +52,8 @@ class CachedStatement:
     """The latest request with this text, without bind parameters and session."""
     template_key: Hashable = None
     """The unparsed options that `template` was built from."""
-    query: InlineHistory = field(default_factory=InlineHistory)
-    fragment: InlineHistory = field(default_factory=InlineHistory)
-    """The same for its fragments on this node."""
+    can_inline: set[bool] = field(default_factory=set)
+    """Whether a worker has reported that it can be interrupted: as a fragment (True), and as a whole (False)."""
 
 
 class StatementCache(LruCache[str, CachedStatement]):
@@ -63,6 +61,15 @@ class StatementCache(LruCache[str, CachedStatement]):
 
     def __init__(self) -> None:
         super().__init__(_STATEMENTS_MAX)
+        self._histories = LruCache[int, InlineHistory](_HISTORIES_MAX)
+
+    def history(self, request: QueryRequest) -> InlineHistory:
+        """Return the history of a text in a namespace, so that a large tenant sends no other to a worker."""
+        key = hash((request.text, request.namespace, not request.fragment_shards))  # a collision only costs time
+        history = self._histories.get(key)
+        if history is None:
+            self._histories.put(key, history := InlineHistory())
+        return history
 
     def get_or_add(self, text: str) -> CachedStatement:
         """Return the entry of a text, creating it if necessary."""

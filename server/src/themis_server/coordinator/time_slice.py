@@ -15,10 +15,11 @@ from typing import Final
 
 from themis_server import query
 from themis_server.indexes.fulltext import analyzers
+from themis_server.query.codegen.compiler import SOURCE_NAME
 from themis_server.worker import fulltext
 
 _INTERRUPTIBLE: Final = (
-    "<query>",
+    SOURCE_NAME,
     query.__path__[0] + os.sep,
     re.__file__.removesuffix("__init__.py"),
     analyzers.__file__,

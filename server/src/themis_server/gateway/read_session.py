@@ -53,7 +53,7 @@ UUID_BYTES: Final = 16
 _FETCHED_BYTES_MAX: Final = 8 << 20
 _STRONG_READ: Final = ReadRequirement(collections=())
 _group: Final = attrgetter("group")
-_collection: Final = lru_cache(1024)(Collection)
+_collection: Final = lru_cache(1 << 14)(Collection)
 """Interned, so that comparing two collections is an identity check."""
 
 

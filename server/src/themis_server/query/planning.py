@@ -2,7 +2,7 @@
 
 A cached plan is reused while its inputs are unchanged: the collections and graphs it resolved, the types of its bind
 parameters, and the values of the parameters embedded in it (a LIMIT, a collection name). A text has a
-plan for each combination of those values.
+plan for each combination of those values. An inline plan also serves as a template for other namespaces.
 """
 
 from __future__ import annotations
@@ -27,6 +27,7 @@ from themis_server.query.optimizer import (
 from themis_server.query.optimizer.fragmentation import fragment_of, is_ranked, split_plan
 from themis_server.query.optimizer.join_ordering import LARGEST_FIRST, order_joins
 from themis_server.query.parser import parse
+from themis_server.query.plan_templates import PlanTemplate
 from themis_server.query.planner.analysis import is_pure
 from themis_server.query.planner.builder import PlanBuilder, with_full_count
 from themis_server.query.planner.data_access import AccessPattern, access_pattern, data_accesses
@@ -40,6 +41,8 @@ from themis_server.query.store import Collection, Graph
 from themis_server.query.walk import nodes
 
 PLAN_CACHE_SIZE: Final = 512
+_TEMPLATES_MAX: Final = 8
+"""For one statement: tenants may have different indexes."""
 CACHED_CHARACTERS_MAX: Final = 4096
 """Longer queries are not cached: most are generated, with values inlined."""
 
@@ -107,6 +110,7 @@ class Plan(NamedTuple):
 _embedded_names: Final[LruCache[tuple[Any, ...], tuple[str, ...]]] = LruCache(PLAN_CACHE_SIZE)
 """The parameters whose values a statement's plans depend on."""
 _plan_cache: Final[LruCache[tuple[Any, ...], Plan]] = LruCache(PLAN_CACHE_SIZE)
+_templates: Final[LruCache[tuple[Any, ...], tuple[PlanTemplate[Plan], ...]]] = LruCache(PLAN_CACHE_SIZE, weigh=len)
 
 
 def plan_query(statement: Statement, run: Run) -> Plan:
@@ -125,20 +129,38 @@ def plan_query(statement: Statement, run: Run) -> Plan:
         statement.is_inline,
         store.fragment_count > 1,
         store.has_all_data,
-        store.namespace,
         *params,
         *map(type, params.values()),
     )
-    plan = _plan_cache.get(_with_values(key, _embedded_names.get(key), params))
-    if plan is not None and _is_valid(plan, run):
+    variant = _with_values(key, _embedded_names.get(key), params)
+    plan = _plan_cache.get((variant, store.namespace))
+    if (plan is None or not _is_valid(plan, run)) and (plan := _from_template(variant, run)) is not None:
+        _plan_cache.put((variant, store.namespace), plan)
+    if plan is not None:
         for number, detail in plan.warnings:
             run.warn(number, detail)
         return plan
     plan, fixed = _build_plan(statement, run)
     if len(statement.text) <= CACHED_CHARACTERS_MAX:
         _embedded_names.put(key, names := tuple(sorted(fixed)))
-        _plan_cache.put(_with_values(key, names, params), plan)
+        variant = _with_values(key, names, params)
+        if statement.is_inline:  # a worker's plan should suit the sizes of its own collections
+            template = PlanTemplate(plan, plan.collections)
+            _templates.put(variant, (template, *(_templates.get(variant) or ()))[:_TEMPLATES_MAX])
+        _plan_cache.put((variant, store.namespace), plan)
     return plan
+
+
+def _from_template(variant: tuple[Any, ...], run: Run) -> Plan | None:
+    store = run.store
+    for template in _templates.get(variant) or ():
+        has_graphs = all([store.graph(name) == graph for name, graph in template.plan.graphs.items()])
+        if has_graphs and (plan := template.instantiate(store.collection)) is not None:
+            if plan.depends_on is None:
+                return plan
+            read = [one.id for name in plan.read if (one := plan.collections[name]) is not None]
+            return plan._replace(depends_on=tuple(sorted(read)))
+    return None
 
 
 def _with_values(key: tuple[Any, ...], names: tuple[str, ...] | None, params: Mapping[str, Any]) -> tuple[Any, ...]:

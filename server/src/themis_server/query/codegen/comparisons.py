@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, Final
 
+from themis_server.query.execution.operators import ValueSet
 from themis_server.query.planner.steps import Parameter
 from themis_server.query.tree import Array, Binary, Literal, Node, Quantified
 from themis_server.query.values.arrays import PLAIN
@@ -74,7 +75,7 @@ def _call(operator: str, left: str, right: str) -> str:
 def _in_literals(write: ExpressionWriter, operator: str, node: Node, literals: list[Any]) -> str:
     """Generate a membership test against a list of literals."""
     if not PLAIN.issuperset(map(type, literals)):
-        members = write.constant(write.constants["ValueSet"](literals))
+        members = write.constant(ValueSet(literals))
         return f"({write.value(node)} {operator.lower()} {members})"
     value, again = _named(write, write.value(node))
     members = write.constant(frozenset(literals))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import builtins
 from collections.abc import Callable, Iterator, Mapping
 from functools import partial
 from types import NoneType
@@ -48,6 +49,7 @@ from themis_server.query.values import arrays, casts, order
 Program = Callable[[Run, Mapping[str, Any]], Iterator[Any]]
 """A compiled plan: takes the run and the bind parameters, and returns the rows."""
 
+SOURCE_NAME: Final = "<query>"
 _TOO_MANY_NESTED: Final = "too many nested parentheses"
 """Python's error for more than 200 levels."""
 
@@ -78,7 +80,8 @@ _MODULES: Final = (
     casts,
     order,
 )
-_GLOBALS: Final[dict[str, Any]] = {
+_BUILTINS: Final[dict[str, Any]] = {
+    **vars(builtins),
     **{
         name: value
         for module in _MODULES
@@ -95,6 +98,7 @@ _GLOBALS: Final[dict[str, Any]] = {
     "BELOW_NUMBERS": frozenset({NoneType, bool}),
     "ABOVE_STRINGS": frozenset({list, dict}),
 }
+"""The names that all programs share. As globals they would be copied into every cached plan."""
 
 
 def generate_source(
@@ -106,7 +110,7 @@ def generate_source(
     count: Callable[[Collection], int] | None = None,
 ) -> tuple[str, dict[str, Any]]:
     """Return the Python source of a plan, and its globals."""
-    constants: dict[str, Any] = {**_GLOBALS, "profiler": profiler}
+    constants: dict[str, Any] = {"__builtins__": _BUILTINS, "profiler": profiler}
     if is_inline:
         constants |= {"span_array": short_span_array, "check_value_size": check_value_size}
     checks = SizeChecks(block) if is_inline else None
@@ -145,12 +149,12 @@ def compile_plan(
         block, reads_used_attributes=reads_used_attributes, profiler=profiler, is_inline=is_inline, count=count
     )
     try:
-        code = compile(text, "<query>", "exec")
+        code = compile(text, SOURCE_NAME, "exec")
     except SyntaxError as error:
         if not str(error.msg).startswith(_TOO_MANY_NESTED):
             raise
         detail = "the query is nested too deeply; assign inner expressions to variables with LET"
         raise QueryError(Number.TOO_MUCH_NESTING, detail) from error
     exec(code, names)
-    program: Program = names["program"]
+    program: Program = names.pop("program")
     return program
