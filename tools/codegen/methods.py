@@ -153,7 +153,7 @@ def _method(operation: Operation, structs: dict[str, Struct]) -> Method:
 
 def _in_namespace(operation: Operation) -> bool:
     """Whether it is about something in a namespace, and not about the namespace itself."""
-    return "{namespace}/" in operation.path
+    return "{namespace}/" in operation.path and "{namespace}/placement" not in operation.path
 
 
 def _says_namespace(operation: Operation, structs: dict[str, Struct]) -> bool:
