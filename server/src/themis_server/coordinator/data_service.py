@@ -11,6 +11,7 @@ from typing import Any, Final
 import msgspec
 
 from themis_server.cache.entities import EntityCache
+from themis_server.coordinator import failures
 from themis_server.coordinator.fragments import FragmentRunner, Fragments, shards_by_node
 from themis_server.coordinator.locks import HeldLocks, LockManager
 from themis_server.coordinator.query_routing import MeasuredRouting, measure, predict
@@ -20,7 +21,7 @@ from themis_server.coordinator.request import QueryRequest
 from themis_server.coordinator.spill_quota import SpillQuota
 from themis_server.derived.registry import DerivedFileRegistry, WatchMarks
 from themis_server.derived.search_indexes import IndexMarks, SearchIndexes
-from themis_server.errors import ErrorCode, ThemisServerError, data_damaged
+from themis_server.errors import ErrorCode, ThemisServerError, data_damaged, not_ready
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.graphs import find_graph
 from themis_server.gateway.local_state import LocalState
@@ -64,6 +65,7 @@ from themis_server.worker.messages import (
     ReserveSpill,
     Ring,
     RoutingRequest,
+    ShardsRequest,
     SnapshotInfo,
     ValidateSnapshot,
     WatchSearchIndex,
@@ -147,7 +149,8 @@ class QueryDataService:
         self.wants_build = False
         """Whether a column file that does not exist yet would have helped it."""
         self.shards = request.fragment_shards or tuple([place.group for place in placements])
-        """The Raft groups of the shards that it reads: all, or those of a fragment."""
+        """The Raft groups of the shards that it reads: all, that of its `slot`, or those of a fragment."""
+        self.slot = reads.slot
         self.fragment_count = 1
         """On how many nodes its fragments would run."""
         replicas = routing.replicas.by_shard
@@ -186,6 +189,7 @@ class QueryDataService:
             FindCollection: self._find,
             ListCollections: self._list,
             FindGraph: self._find_graph,
+            ShardsRequest: self._shards_of,
             ReadPage: self._page,
             EndScan: self._end_scan,
             OpenSnapshot: self._open_snapshot,
@@ -278,6 +282,7 @@ class QueryDataService:
             name = QualifiedName(request.namespace, request.name)
             found = (await self._services.gateway.resolver.resolve(self.reads.context, name, Action.READ)).collection
             self._note_read(found.namespace)
+            self.reads.note_resolved(found.id)
             if self._is_fragment:  # it must get the coordinator's plan, which had no primary key lookups
                 return query_collection(found, finds_rows=False)
             await self._services.gateway.schemas.check_primary_key(found, asyncio.get_running_loop().time())
@@ -315,6 +320,11 @@ class QueryDataService:
         return Graph(found.name, found.record.edge_collections, found.record.vertex_collections)
 
     # Reading
+
+    async def _shards_of(self, request: ShardsRequest) -> list[int]:
+        if self._is_fragment:  # other fragments may still read the hashed collection, and would repeat or miss rows
+            raise not_ready(failures.CONVERTED)
+        return self.reads.groups_of(request.collection)
 
     async def _page(self, request: ReadPage) -> Page:
         page = await self.reads.scan_page(request.collection, request.shard, request.after, _PAGE_ITEMS, _PAGE_BYTES)
@@ -402,7 +412,9 @@ class QueryDataService:
         if not request.is_estimate:
             return await self.reads.count(request.collection, self.shards)
         context = self.reads.context
-        reads = self._services.gateway.read_session(context.consistency, self.reads.shard_map.epoch, context.principal)
+        reads = self._services.gateway.read_session(
+            context.consistency, self.reads.shard_map.epoch, context.principal, self.slot
+        )
         with untraced():
             return await reads.count(request.collection, self.shards)
 
@@ -411,7 +423,7 @@ class QueryDataService:
 
     async def _points(self, request: ReadPoints) -> bytes:
         collection, wanted = request.collection, request.wanted
-        context = msgspec.structs.replace(self.reads.context, consistency=self.reads.consistency_of_all())
+        context = msgspec.structs.replace(self.reads.context, consistency=self.reads.consistency_of(collection.id))
         series_request = executor.SeriesRequest(
             namespace=collection.namespace,
             collection=collection.name,
@@ -427,6 +439,7 @@ class QueryDataService:
         )
         found, provenance = await self._services.series.run(context, series_request)
         self.reads.advance(provenance)
+        self.reads.provenance.merge(provenance)
         return await asyncio.to_thread(as_json, found, wanted.unit)
 
     # Writing

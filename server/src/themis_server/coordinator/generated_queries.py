@@ -9,7 +9,7 @@ import msgspec
 
 from themis_server.config import Query as Settings
 from themis_server.coordinator.cluster_queries import ClusterQueries
-from themis_server.coordinator.query_manager import QueryManager
+from themis_server.coordinator.forwarding import QueryForwarder
 from themis_server.coordinator.request import QueryRequest
 from themis_server.security.rights import Principal
 
@@ -30,8 +30,8 @@ _batch: Final = msgspec.json.Decoder(_Batch)
 class GeneratedQueries:
     """Runs a generated query and collects its complete result."""
 
-    def __init__(self, manager: QueryManager, cluster: ClusterQueries, settings: Settings) -> None:
-        self._manager = manager
+    def __init__(self, forwarder: QueryForwarder, cluster: ClusterQueries, settings: Settings) -> None:
+        self._forwarder = forwarder
         self._cluster = cluster
         self._settings = settings
 
@@ -52,7 +52,7 @@ class GeneratedQueries:
             prefer_inline=prefer_inline,
             principal=principal,
         )
-        batch = _batch.decode((await self._manager.run(request)).body)
+        batch = _batch.decode((await self._forwarder.run(request)).body)
         rows = batch.results
         while batch.cursor is not None:
             batch = _batch.decode(await self._cluster.next(batch.cursor, None, None, principal))

@@ -39,6 +39,7 @@ from themis_server.storage.ownership import OwnedPages, RowFilter
 from themis_server.storage.pages import PagedReader, Pair, values_at
 from themis_server.storage.placement import (
     placement_key,
+    slot_of,
 )
 from themis_server.worker.fulltext import MergedTextIndex, fields_of
 from themis_server.worker.neighbor_search import BudgetExceeded
@@ -154,8 +155,11 @@ class InlineStore:
         """Find a collection in the local catalog. Only a worker can tell that there is none."""
         is_fragment = bool(self._request.fragment_shards)
         found = self._reads.find_cached(namespace or self.namespace, name, finds_rows=not is_fragment)
-        if found is None:
+        if found is None or (is_fragment and slot_of(found.id) is not None):
             raise NeedsWorker
+        if found.has_schema and not found.row_key:  # no worker may ever run a query of this tenant
+            gateway = self._sources.gateway
+            gateway.schemas.check_primary_key_soon(gateway.catalog_sync.catalog.by_id[found.id])
         return found
 
     def graph(self, name: str) -> Graph | None:
@@ -173,6 +177,8 @@ class InlineStore:
         prefetched = self._prefetched
         if prefetched and all([(collection.id, uuid) in prefetched for uuid in uuids]):
             return self._budget.values([prefetched[collection.id, uuid] for uuid in uuids])
+        if not self._reads.covers(collection.id):
+            raise NeedsFetch(collection, uuids)
         if self._view is None:
             self._single_reads += len(uuids)
             found = self._reads.fetch_local(collection, uuids) if self._single_reads <= _SINGLE_READS_MAX else None
@@ -196,7 +202,12 @@ class InlineStore:
         try:
             self._open_view()
         except BarrierRequired:
-            if self._prefers_barrier or self._prefetched or len(uuids) > _SINGLE_READS_MAX:
+            if (
+                self._prefers_barrier
+                or self._reads.slot is not None
+                or self._prefetched
+                or len(uuids) > _SINGLE_READS_MAX
+            ):
                 raise
             raise NeedsFetch(collection, uuids) from None
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import asyncio
 import secrets
-from collections.abc import Awaitable, Callable, Coroutine, Set
+from collections.abc import Coroutine, Set
 from contextlib import nullcontext
-from typing import Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple, Protocol, TypeVar
 
 import msgspec
 
@@ -45,6 +45,8 @@ from themis_server.worker.connection import WorkerLost
 from themis_server.worker.messages import LanguageDescription, Rows
 from themis_server.worker.pool import WorkerPool
 
+T = TypeVar("T")
+
 _TOKEN_BYTES: Final = 8
 _WARM_AFTER_S: Final = 3.0
 _MEMORY_EVERY_S: Final = 0.25
@@ -80,7 +82,12 @@ class FirstResponse(msgspec.Struct, frozen=True, gc=False):
     """Where its rows come from, which grows as it runs; None if no worker ran it."""
 
 
-AwaitWorker = Callable[[Coroutine[Any, Any, FirstResponse]], Awaitable[FirstResponse]]
+class AwaitWorker(Protocol):
+    """Awaits the part of a query that may take long."""
+
+    async def __call__(self, work: Coroutine[Any, Any, T], /) -> T:
+        """Return the result of `work`, or cancel it."""
+        ...
 
 
 class QueryManager:
@@ -114,7 +121,7 @@ class QueryManager:
         self._language: bytes | None = None
         self._ids = RequestIds()
         """Ids for queries that have no cursor, and so need no secret token."""
-        self._closing = False
+        self.is_closing = False
         self._memory_monitor: asyncio.Task[None] | None = None
         self._warm_up_task: asyncio.Task[None] | None = None
         self._index_build: asyncio.Task[None] | None = None
@@ -137,14 +144,18 @@ class QueryManager:
 
     # Client operations
 
-    async def run(self, request: QueryRequest, await_worker: AwaitWorker | None = None) -> FirstResponse:
+    async def run(
+        self, request: QueryRequest, await_worker: AwaitWorker | None = None, rounds: int = 0
+    ) -> FirstResponse:
         """Run a query and return its first batch; raises `ThemisServerError`.
 
-        `await_worker` awaits the part that may take long, and may cancel it.
+        `rounds` are the round trips that brought it to this node.
         """
-        if self._closing:
+        if self.is_closing:
             raise shutting_down()
         reads, history, cached = self._reads(request), self._inline.history(request), None
+        if rounds:
+            reads.trace.complete(rounds)
         started_s = self._clock.monotonic_s()
         if history is not None:
             if history.execution_s >= RUNTIME_MIN_S:
@@ -174,16 +185,18 @@ class QueryManager:
             return await self._inline.execute(request, reads, history)
 
     def _reads(self, request: QueryRequest) -> ReadSession:
-        return self._data.gateway.read_session(request.consistency, request.table_epoch, request.principal)
+        gateway = self._data.gateway
+        slot = None if request.fragment_shards else gateway.slot_for(request.principal, request.namespace)
+        return gateway.read_session(request.consistency, request.table_epoch, request.principal, slot)
 
     async def _run_on_worker(
         self, request: QueryRequest, reads: ReadSession, cached: CacheLookup | None, spent_s: float
     ) -> FirstResponse:
-        if self._closing:
+        if self.is_closing:
             raise shutting_down()
         token = secrets.token_hex(_TOKEN_BYTES)
         if request.is_snapshot and not request.fragment_shards:
-            return await self._run_in_snapshot(request, token)
+            return await self._run_in_snapshot(request, token, reads.trace.completed)
         if request.idempotency_key is not None:  # only a worker checks the key's earlier use
             query, batch = await self._first_batch(request, token, reads)
             return FirstResponse(batch.body, await self._session_of(query), query.is_replay)
@@ -200,21 +213,23 @@ class QueryManager:
     async def _first_batch(
         self, request: QueryRequest, token: str, reads: ReadSession, spent_s: float = 0.0
     ) -> tuple[RunningQuery, ResultBatch]:
-        """Start a query. If it meets damaged files before it writes, run it again on pages from any intact replica."""
+        """Start a query. Unless it has written, it starts again after a conversion, or without damaged files."""
         query = self._start(request, token, reads)
         try:
             return query, await query.first(spent_s)
         except ThemisServerError as error:
-            if error.code != ErrorCode.DATA_DAMAGED or query.data.wrote or self._closing:
+            is_damaged = error.code == ErrorCode.DATA_DAMAGED
+            is_converted = error.detail == failures.CONVERTED and not request.fragment_shards
+            if not (is_damaged or is_converted) or query.data.wrote or self.is_closing:
                 raise
         again = self._start(request, secrets.token_hex(_TOKEN_BYTES), reads)
-        again.data.reads_files = False
+        again.data.reads_files = not is_damaged
         return again, await again.first(query.execution_s)
 
-    async def _run_in_snapshot(self, request: QueryRequest, token: str) -> FirstResponse:
+    async def _run_in_snapshot(self, request: QueryRequest, token: str, rounds: int) -> FirstResponse:
         """Run a query on a new snapshot. It cannot write, so an idempotency key has nothing to protect."""
         lease = await self._data.gateway.snapshots.acquire()
-        if self._closing:
+        if self.is_closing:
             lease.release()
             raise shutting_down()
         request = msgspec.structs.replace(
@@ -226,6 +241,7 @@ class QueryManager:
             lease.release()
             raise
         query.data.lease = lease
+        query.data.reads.trace.complete(rounds)
         return FirstResponse((await query.first()).body, await self._session_of(query))
 
     def _start(self, request: QueryRequest, token: str, reads: ReadSession) -> RunningQuery:
@@ -305,7 +321,7 @@ class QueryManager:
     async def language(self) -> bytes:
         """Return the description of AQL: a `QueryLanguage` as JSON."""
         if self._language is None:
-            if self._closing:
+            if self.is_closing:
                 raise shutting_down()
             self._language = await self._describe_language()
         return self._language
@@ -352,7 +368,7 @@ class QueryManager:
         self._finished.add(query)
         needs_build = query.timed_out_building or (query.state == "ended" and query.data.wants_build)
         has_failed = query.request.text in self._failed_builds
-        if needs_build and not has_failed and self._index_build is None and not self._closing:
+        if needs_build and not has_failed and self._index_build is None and not self.is_closing:
             self._index_build = asyncio.create_task(self._build_indexes(query.request), name="query-index-build")
 
     async def _build_indexes(self, request: QueryRequest) -> None:
@@ -373,7 +389,7 @@ class QueryManager:
             query.stop(failures.stopped(), "ended")
         except ThemisServerError as error:
             self._failed_builds.put(request.text, None)
-            if not self._closing:
+            if not self.is_closing:
                 _log.warning("query.preparing.failed", code=error.code, why=user_text(error.detail))
         finally:
             self._index_build = None
@@ -392,7 +408,7 @@ class QueryManager:
 
     async def close(self, grace_s: float) -> None:
         """Reject new queries, stop idle ones now and the others after `grace_s`, then stop the workers."""
-        self._closing = True
+        self.is_closing = True
         self._timer.cancel()
         error = failures.stopped("the node is shutting down")
         deadline_s = self._clock.monotonic_s() + grace_s

@@ -29,12 +29,12 @@ class MeasuredRouting(NamedTuple):
 
 def measure(pattern: AccessPattern, reads: ReadSession) -> MeasuredRouting:
     """Return the routing of a query so far."""
-    return _measured(pattern, *reads.trace.counts())
+    return _measured(pattern, reads.is_namespace_local, *reads.trace.counts())
 
 
 @lru_cache(1024)
-def _measured(pattern: AccessPattern, shards: int, nodes: int, rounds: int) -> MeasuredRouting:
-    strategy = _strategy(pattern, shards)
+def _measured(pattern: AccessPattern, is_local: bool, shards: int, nodes: int, rounds: int) -> MeasuredRouting:
+    strategy = "namespace_local" if is_local else _strategy(pattern, shards)
     json = f'{{"strategy":"{strategy}","shards":{shards},"nodes":{nodes},"rounds":{rounds}}}'
     return MeasuredRouting(strategy, json.encode())
 
@@ -51,6 +51,8 @@ def predict(
     pattern: AccessPattern, targets: Sequence[Target], reads: ReadSession, gateway: Gateway
 ) -> PredictedRouting:
     """Return the routing of a plan. Keys that are not known yet are assumed to be in different shards."""
+    if reads.is_namespace_local:
+        return PredictedRouting("namespace_local", min(len(targets), 1), min(len(targets), 1))
     routing, shard_map = gateway.routing, reads.shard_map
     known: set[str] = set()
     unknown = 0
@@ -58,7 +60,7 @@ def predict(
         if target.uuids is not None:
             known.update([shard_map.owner(placement_key(target.collection, uuid)) for uuid in target.uuids])
         elif target.shards_max is None or (more := _constraint_shards(target, gateway.catalog_sync.catalog)) is None:
-            known.update(shard_map.groups)
+            known.update(shard_map.shards_of([target.collection]))
         else:
             unknown += target.shards_max + more
     shards = min(len(known) + unknown, len(shard_map.groups))

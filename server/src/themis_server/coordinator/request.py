@@ -10,8 +10,8 @@ from themis_server.security.rights import NOBODY, Principal
 from themis_server.shard.read_guard import STRONG, Consistency, Level
 
 
-class QueryRequest(msgspec.Struct, frozen=True, kw_only=True):
-    """A query, with defaults applied to all options."""
+class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
+    """A query, with defaults applied to all options. It is sent between nodes, so its names and defaults are fixed."""
 
     text: str
     params: bytes

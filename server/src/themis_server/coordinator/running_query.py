@@ -221,6 +221,7 @@ class RunningQuery:
             runtime_per_write_s=request.runtime_per_write_s,
             idempotency_key=None if request.fragment_shards else request.idempotency_key,
             atomic=request.atomic,
+            slot=self.data.slot,
             transaction_limits=self.data.transaction.limits(limits.row_bytes_max),
         )
 

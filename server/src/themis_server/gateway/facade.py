@@ -103,8 +103,13 @@ class Gateway:
         """Resolve a collection for a request that begins now."""
         return await self.resolver.resolve(self.context(consistency, principal), name, action)
 
+    def slot_for(self, principal: Principal, namespace: str) -> int | None:
+        """Return the slot of a colocated namespace; None also if the caller may not learn that it exists."""
+        slot = self.placement.slots.get(namespace)
+        return slot if slot is not None and self.access.allows(principal, "reader", namespace) else None
+
     def read_session(
-        self, consistency: Consistency, table_epoch: int = 0, principal: Principal = NOBODY
+        self, consistency: Consistency, table_epoch: int = 0, principal: Principal = NOBODY, slot: int | None = None
     ) -> ReadSession:
         """Return a read session for one query. Queries have a time limit of their own, so it has no deadline.
 
@@ -119,7 +124,7 @@ class Gateway:
         if consistency.level_at_floor is not None:  # a strong query takes any response as proof that a shard is current
             consistency = STRONG
         context = RequestContext(consistency, principal=principal)
-        return ReadSession(context, self.resolver, self.router, self._shards, self.scanner, shard_map)
+        return ReadSession(context, self.resolver, self.router, self._shards, self.scanner, shard_map, slot)
 
     def require(self, feature: Feature) -> None:
         """Raise not_ready unless every node's release has a feature."""

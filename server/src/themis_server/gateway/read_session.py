@@ -4,6 +4,7 @@ A strong query passes one read barrier per shard. After that the session holds t
 has reached it can serve the query's further reads.
 
 Its scans keep the shard map that it began with, so each key is in exactly one of them however ranges move meanwhile.
+In a colocated namespace "all shards" are the one that owns its slot.
 """
 
 from __future__ import annotations
@@ -46,7 +47,10 @@ from themis_server.shard.wire import LookupPart
 from themis_server.storage.engine import BatchReader, CorruptionError
 from themis_server.storage.ownership import ShardOwnership
 from themis_server.storage.placement import (
+    colocated_id,
     placement_key,
+    slot_key,
+    slot_of,
 )
 
 UUID_BYTES: Final = 16
@@ -86,10 +90,15 @@ class ReadSession:
         shards: Shards,
         listing: Scanner,
         shard_map: ShardMap,
+        slot: int | None = None,
     ) -> None:
         requested = context.consistency
         self.context = context
         self.shard_map = shard_map
+        self.slot = slot
+        self._home = None if slot is None else shard_map.owner(slot_key(slot))
+        self.is_namespace_local = slot is not None
+        """Whether the query is in a colocated namespace, and has resolved no collection outside its slot."""
         self._resolver = resolver
         self._listing = listing
         self._snapshot: tuple[Replica, ...] = ()
@@ -108,7 +117,21 @@ class ReadSession:
 
     def placements(self) -> list[Placement]:
         """Return the shards that its scans read."""
+        if self._home is not None:
+            return [self._shards.routing.placement_in(self.shard_map, self._home)]
         return self._shards.routing.placements(self.shard_map)
+
+    def covers(self, collection: int) -> bool:
+        """Whether `placements` has all of a collection. A URN can name one in another namespace."""
+        return self.slot is None or slot_of(collection) == self.slot
+
+    def groups_of(self, collection: int) -> list[int]:
+        """Return the Raft groups of the shards that can have entities of a collection."""
+        return [self.shard_map.groups[shard_id] for shard_id in self.shard_map.shards_of([collection])]
+
+    def note_resolved(self, collection: int) -> None:
+        """Record that the query uses a collection."""
+        self.is_namespace_local &= self.covers(collection)
 
     def _placement(self, group: int) -> Placement:
         return self._shards.routing.placement_in(self.shard_map, shard_name(group))
@@ -163,6 +186,8 @@ class ReadSession:
     @property
     def has_local_replicas(self) -> bool:
         """Whether this node has a replica of every shard."""
+        if self._home is not None:
+            return self._home in self._shards.routing.replicas.by_shard
         return self._shards.routing.local_replicas() is not None
 
     def begin_local_read(self, groups: Sequence[int] = ()) -> LocalRead | None:
@@ -174,6 +199,8 @@ class ReadSession:
             BarrierRequired: it can after a read barrier.
         """
         routing, ranges_since = self._shards.routing, self.shard_map.ranges_since
+        if self._home is not None and not groups:
+            groups = [self.shard_map.groups[self._home]]
         if groups:
             replicas = [one for group in groups if (one := routing.replicas.by_group.get(group)) is not None]
         else:
@@ -223,6 +250,8 @@ class ReadSession:
 
     def may_read_local(self, read: LocalRead, collection: Collection) -> bool:
         """Whether a collection may be read in the view; raises `BarrierRequired` if it has write intents."""
+        if self.slot is not None and not self.covers(collection.id):
+            return False
         for replica, need, before in read.begun:
             if (
                 before.intents
@@ -267,6 +296,8 @@ class ReadSession:
     def find_cached(self, namespace: str, name: str, *, finds_rows: bool = True) -> Collection | None:
         """Resolve a collection without waiting; None if this node's catalog does not have it."""
         handle = self._resolver.resolve_cached(self.context, QualifiedName(namespace, name), Action.READ)
+        if self.is_namespace_local and handle is not None:
+            self.note_resolved(handle.collection.id)
         return None if handle is None else query_collection(handle.collection, finds_rows=finds_rows)
 
     async def scan_page(
@@ -286,7 +317,8 @@ class ReadSession:
             ThemisServerError: collection_not_found, if there is none, or the scan has already produced rows.
         """
         current = self._shards.routing.shard_map_for(self._requested)
-        shard_ids = [shard_name(group) for group in groups] if current is self.shard_map else list(current.groups)
+        is_as_scanned = current is self.shard_map and slot_of(collection.id) is None and self.slot is None
+        shard_ids = list(map(shard_name, groups)) if is_as_scanned else current.shards_of([collection.id])
         if not await self._listing.is_dropped(collection.id, self.consistency(*shard_ids), shard_ids):
             return None
         if found_any:
@@ -327,7 +359,7 @@ class ReadSession:
         """Return how many entities a collection has."""
         total = 0
         for job, counted in self._shards.responses(
-            await self._shards.count([collection.id], self.consistency_of_all())
+            await self._shards.count([collection.id], self.consistency_of(collection.id))
         ):
             total += counted.counts[0]
             self.observe(ServedBy(job.node_id, job.place.shard_id, counted.role, counted.lag_ms, counted.version))
@@ -335,9 +367,9 @@ class ReadSession:
             return await self.count(replacement, groups)
         return total
 
-    def consistency_of_all(self) -> Consistency:
-        """Return the consistency that the next read of every shard needs."""
-        return self.consistency(*[place.shard_id for place in self._shards.routing.placements()])
+    def consistency_of(self, collection: int) -> Consistency:
+        """Return the consistency that the next read of a whole collection needs."""
+        return self.consistency(*self._shards.routing.topology.shard_map.shards_of([collection]))
 
     def advance(self, provenance: Provenance) -> None:
         """Make later reads include the versions that another read or a write has seen."""
@@ -346,8 +378,8 @@ class ReadSession:
             self.session[shard_id] = max(version, self.session.get(shard_id, 0))
 
     async def include_latest(self) -> None:
-        """Advance the client's session to the current version of every reachable shard."""
-        for job in await self._shards.count((), STRONG):
+        """Advance the client's session to the current version of every reachable shard that the query can write."""
+        for job in await self._shards.count(() if self.slot is None else [colocated_id(self.slot, 0)], STRONG):
             if job.response is not None:
                 self.provenance.add_write(job.node_id, job.place.shard_id, job.response.version)
 

@@ -13,6 +13,7 @@ from themis_server.gateway.routing.trace import untraced
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.validation import revision_of
 from themis_server.metadata.catalog import Collection
+from themis_server.metadata.schemas import Schema
 from themis_server.shard.read_guard import STRONG
 from themis_server.shard.schema_validation import FIRST_MAX
 
@@ -38,6 +39,7 @@ class SchemaMonitor:
 
     def __init__(self, shards: Shards) -> None:
         self._shards = shards
+        self._checks: dict[int, asyncio.Task[None]] = {}
 
     async def status(self, collection: Collection) -> SchemaStatus:
         """Return the status.
@@ -62,17 +64,19 @@ class SchemaMonitor:
     async def check_primary_key(self, collection: Collection, now_s: float) -> None:
         """Find out whether every row is stored under its primary key, unless that is known or was just checked."""
         schema = collection.schema
-        if (
-            schema is None
-            or not schema.primary_key
-            or schema.all_conform
-            or now_s < schema.conformance_checked_s + _KEY_CHECK_INTERVAL_S
-        ):
+        if schema is None or not _is_check_due(schema, now_s):
             return
         schema.conformance_checked_s = now_s
         with untraced(), suppress(ThemisServerError):  # the read that follows reports the failure
             status = await self.status(collection)
             schema.all_conform = status.is_active and status.is_checked and not status.violations
+
+    def check_primary_key_soon(self, collection: Collection) -> None:
+        """Start `check_primary_key` in the background, for a caller that cannot wait."""
+        schema, now_s = collection.schema, asyncio.get_running_loop().time()
+        if schema is not None and _is_check_due(schema, now_s) and collection.id not in self._checks:
+            task = self._checks[collection.id] = asyncio.create_task(self.check_primary_key(collection, now_s))
+            task.add_done_callback(lambda _: self._checks.pop(collection.id))
 
     async def wait_until_active(self, collection: Collection) -> SchemaStatus:
         """Wait a limited time until every shard enforces the schema; return its status."""
@@ -83,3 +87,8 @@ class SchemaMonitor:
             waited_s += _POLL_INTERVAL_S
             status = await self.status(collection)
         return status
+
+
+def _is_check_due(schema: Schema, now_s: float) -> bool:
+    is_open = bool(schema.primary_key) and not schema.all_conform
+    return is_open and now_s >= schema.conformance_checked_s + _KEY_CHECK_INTERVAL_S

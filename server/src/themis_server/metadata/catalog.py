@@ -110,6 +110,8 @@ class Catalog:
         self.ids = IdAllocator(store)
         self.default_slot: Callable[[], int | None] = lambda: None
         """Chooses the slot of a namespace that its first collection creates; None for a hashed one."""
+        self.changed_at = 0
+        """The revision of its last change, which every node reaches. `revision` may be that of other metadata."""
         self.subscribers: list[set[int]] = []
         """Each gets the id of every collection that is created, changed or dropped."""
         self.namespaces: dict[str, Namespace] = {}
@@ -155,6 +157,7 @@ class Catalog:
         self.quotas.clear()  # others hold this object
         for key, value in listing.values.items():
             self._apply(key, value.data, value.revision)
+        self.changed_at = max([value.revision for value in listing.values.values()], default=0)
         self.barrier.advance(listing.revision)
 
     async def follow(self) -> None:
@@ -167,6 +170,7 @@ class Catalog:
                     stale = False
                 async for event in self._store.watch(ROOT, self.revision):
                     self._apply(event.key, event.data, event.revision)
+                    self.changed_at = event.revision
                     self.barrier.advance(event.revision)
             except Compacted:
                 stale = True

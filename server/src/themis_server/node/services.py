@@ -45,6 +45,7 @@ from themis_server.clock import Clock
 from themis_server.config import Config, Http
 from themis_server.coordinator.cluster_queries import ClusterQueries
 from themis_server.coordinator.data_service import DataServices
+from themis_server.coordinator.forwarding import ForwardedQueries, QueryForwarder
 from themis_server.coordinator.generated_queries import GeneratedQueries
 from themis_server.coordinator.graph_search import GraphSearch
 from themis_server.coordinator.index_verifier import IndexVerifier
@@ -243,7 +244,8 @@ def build_services(components: Components) -> Services:
         me, workers, data, components.standing, components.node_calls, memory_bytes_max=config.query.memory_bytes_max
     )
     queries.runner = cluster_queries
-    generated_queries = GeneratedQueries(queries, cluster_queries, config.query)
+    forwarder = QueryForwarder(queries, gateway, components.node_calls)
+    generated_queries = GeneratedQueries(forwarder, cluster_queries, config.query)
     admin = AdminHandlers(
         me,
         components.topology,
@@ -289,7 +291,7 @@ def build_services(components: Components) -> Services:
         SchemaHandlers(gateway, changes, clock, strict_json=limits.strict_json),
         SystemHandlers(components.topology, components.standing, components.why_not_ready, components.instruments),
         admin,
-        QueryHandlers(queries, cluster_queries, config.query, strict_json=limits.strict_json),
+        QueryHandlers(queries, forwarder, cluster_queries, config.query, strict_json=limits.strict_json),
         GraphHandlers(
             gateway,
             changes,
@@ -337,6 +339,7 @@ def build_services(components: Components) -> Services:
     methods = {
         **components.status.handlers(metrics=admin.local_metrics),
         **cluster_queries.handlers(),
+        **ForwardedQueries(queries, gateway).handlers(),
         **verifier.handlers(),
         **search_status.handlers(),
         **admin.methods(),

@@ -39,6 +39,7 @@ from themis_server.query.planner.write_analysis import WriteSummary, summarize_w
 from themis_server.query.run import WARNINGS_MAX, Run
 from themis_server.query.store import Collection, Graph
 from themis_server.query.walk import nodes
+from themis_server.storage.placement import slot_of
 
 PLAN_CACHE_SIZE: Final = 512
 _TEMPLATES_MAX: Final = 8
@@ -202,6 +203,7 @@ def _build_plan(statement: Statement, run: Run) -> tuple[Plan, set[str]]:
     block = optimizer.optimize(block)
     # A write query must track the version of everything it reads, so it is not split.
     splits = store.fragment_count > 1 and not writes.collections and not (store.has_all_data and is_ranked(block))
+    splits = splits and all([slot_of(one.id) is None for one in builder.collections.read.values()])
     if RUN_AT_THE_DATA in enabled and (statement.is_fragment or splits):
         fragmented = split_plan(block)
         if fragmented is not block:

@@ -64,6 +64,8 @@ class RunQuery(msgspec.Struct, array_like=True, frozen=True, tag=1):
     transaction_limits: TransactionLimits | None = None
     runtime_per_write_s: float = 0.0
     """What each document written in parts adds to `runtime_s`."""
+    slot: int | None = None
+    """`shards` are those of the collections in this slot; None: of hashed ones."""
 
 
 class NextBatch(msgspec.Struct, array_like=True, frozen=True, tag=2):
@@ -456,6 +458,13 @@ class RoutingRequest(msgspec.Struct, array_like=True, frozen=True, tag=90):
     targets: tuple[Target, ...]
 
 
+class ShardsRequest(msgspec.Struct, array_like=True, frozen=True, tag=91):
+    """Find the shards of a collection that is placed differently from the query's namespace: `list[int]`."""
+
+    number: int
+    collection: int
+
+
 class ReadPoints(msgspec.Struct, array_like=True, frozen=True, tag=23):
     """Read points of time series: the JSON of `queryPoints`, with a list of `query.store.SeriesPoints`."""
 
@@ -515,6 +524,7 @@ Request = (
     | Fetch
     | CountEntities
     | RoutingRequest
+    | ShardsRequest
     | ReadPoints
     | WriteRequest
     | ReserveSpill

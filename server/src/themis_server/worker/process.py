@@ -223,6 +223,7 @@ class _Execution:
             lambda: None if request.is_snapshot else self._snapshots.snapshot(channel, limit),
             ColumnProvider(self._local.columns, channel, limit) if request.use_cache else None,
             SearchIndexProvider(self._local.indexes, channel, limit),
+            slot=request.slot,
             fragment_count=request.fragment_count,
             has_all_data=request.has_all_shards,
             runtime_s=request.runtime_s,

@@ -46,6 +46,7 @@ from themis_server.query.store import (
     WriteStatus,
 )
 from themis_server.query.values.relevance import RelevanceFormula
+from themis_server.storage.placement import slot_of
 from themis_server.worker.backoff import Backoff
 from themis_server.worker.channel import Channel
 from themis_server.worker.columns import ColumnProvider
@@ -64,6 +65,7 @@ from themis_server.worker.messages import (
     ReadPoints,
     Request,
     RoutingRequest,
+    ShardsRequest,
 )
 from themis_server.worker.neighbor_search import NeighborSearch
 from themis_server.worker.search_indexes import SearchIndexProvider
@@ -103,6 +105,7 @@ _fetched = msgspec.msgpack.Decoder(list[bytes | None])
 _gathering = msgspec.msgpack.Decoder(FragmentRows | None)
 _entries = msgspec.msgpack.Decoder(bytes | None)
 _routing = msgspec.msgpack.Decoder(PredictedRouting)
+_numbers = msgspec.msgpack.Decoder(list[int])
 _number = msgspec.msgpack.Decoder(int)
 _json = msgspec.msgpack.Decoder(bytes)
 _documents = msgspec.msgpack.Decoder(list[bytes])
@@ -165,6 +168,7 @@ class NodeStore:
         columns: ColumnProvider | None = None,
         indexes: SearchIndexProvider | None = None,
         *,
+        slot: int | None = None,
         fragment_count: int = 1,
         has_all_data: bool = False,
         runtime_s: float = math.inf,
@@ -180,6 +184,7 @@ class NodeStore:
             open_snapshot: returns a snapshot of the local shards, or None if none is readable.
             columns: provides column files; None disables them.
             indexes: provides vector and full-text indexes; None disables them.
+            slot: that of the collections in `shards`; None if they are hashed.
             fragment_count: the number of nodes on which the query's fragments would run.
             has_all_data: whether this node has a replica of every shard.
             runtime_s: the remaining time limit of the query.
@@ -194,7 +199,7 @@ class NodeStore:
         self.fragment_count = fragment_count
         self.has_all_data = has_all_data
         self._channel = channel
-        self._shards = shards
+        self._shards = {slot: shards}
         self._open_snapshot = open_snapshot
         self._columns = columns
         self._indexes = indexes
@@ -245,6 +250,11 @@ class NodeStore:
         if names is not None and self._columns is not None:
             self._columns.report_scan(collection.id, names, rows)
 
+    def _shards_of(self, collection: Collection) -> Sequence[int]:
+        if (slot := slot_of(collection.id)) not in self._shards:
+            self._shards[slot] = _numbers.decode(self._call(ShardsRequest(self._channel.next_number(), collection.id)))
+        return self._shards[slot]
+
     def _get_snapshot(self) -> Snapshot | None:
         if not self._has_snapshot:
             self._snapshot, self._has_snapshot = self._open_snapshot(), True
@@ -255,8 +265,8 @@ class NodeStore:
 
         A dropped collection looks empty in the snapshot, and only a scan finds its successor.
         """
-        snapshot = self._get_snapshot()
-        if snapshot is None or not snapshot.shards.issuperset(self._shards) or snapshot.is_dropped(collection.id):
+        snapshot, shards = self._get_snapshot(), self._shards_of(collection)
+        if snapshot is None or not snapshot.shards.issuperset(shards) or snapshot.is_dropped(collection.id):
             return None
         return snapshot
 
@@ -269,8 +279,8 @@ class NodeStore:
         """Scan the snapshot's shards with `local`, and the others through the node, converting pages with `remote`."""
         snapshot, found = self._get_snapshot(), False
         shards = frozenset[int]() if snapshot is None else snapshot.shards
-        remote_shards = [shard for shard in self._shards if shard not in shards]
         while True:
+            remote_shards = [shard for shard in self._shards_of(collection) if shard not in shards]
             with closing(RemoteScan(self._channel, collection.id, remote_shards)) as pages:
                 files = (
                     []
@@ -306,7 +316,7 @@ class NodeStore:
         """Read the entities with index entries in `spans`; None: scan instead."""
         snapshot = self._get_snapshot()
         local_shards = frozenset[int]() if snapshot is None else snapshot.shards
-        remote_shards = tuple([shard for shard in self._shards if shard not in local_shards])
+        remote_shards = tuple([shard for shard in self._shards_of(collection) if shard not in local_shards])
         if snapshot is not None and not remote_shards:
             if covered:
                 return snapshot.indexes.lookup_covered(collection.id, index, spans, part_max)

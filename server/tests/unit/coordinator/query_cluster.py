@@ -17,6 +17,7 @@ from server.tests.unit.inprocess import SHARDS, InProcess
 from server.tests.unit.inprocess_cluster import InProcessCluster
 from themis_server.clock import SystemClock
 from themis_server.coordinator.cluster_queries import ClusterQueries
+from themis_server.coordinator.forwarding import ForwardedQueries, QueryForwarder
 from themis_server.coordinator.query_manager import QueryManager
 from themis_server.coordinator.request import QueryLimits, QueryRequest
 from themis_server.gateway.local_state import LocalState
@@ -54,14 +55,19 @@ class QueryNode:
         calls = NodeCalls(cluster.wires[self.id], SystemClock())
         self.queries = ClusterQueries(self.id, self.manager, SimpleNamespace(topology=cluster.topology), calls)
         self.manager.runner = self.queries
-        node.handlers = {**node.handlers, **self.queries.handlers()}
+        self.forwarder = QueryForwarder(self.manager, node.gateway, calls)
+        node.handlers = {
+            **node.handlers,
+            **self.queries.handlers(),
+            **ForwardedQueries(self.manager, node.gateway).handlers(),
+        }
         self.session = ""
 
     async def run(self, text: str, params: dict[str, Any] | None = None, **options: Any) -> dict[str, Any]:
         """Return the first response to a query."""
         options = {"namespace": "app", "rows_max": 1000, "runtime_s": 60, "idle_ttl_s": 60, **options}
         request = QueryRequest(text=text, params=msgspec.json.encode(params or {}), memory_bytes_max=1 << 29, **options)
-        first = await self.manager.run(request)
+        first = await self.forwarder.run(request)
         self.session = first.session
         return msgspec.json.decode(first.body)
 

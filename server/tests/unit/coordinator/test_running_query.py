@@ -99,7 +99,7 @@ class _Data:
         self.shards = (1,)
         self.written = 0
         self.wrote = False
-        self.serve = None
+        self.serve = self.slot = None
         self.routing = lambda pattern: ("single_shard", b'{"strategy":"single_shard","shards":1,"nodes":1}')
         self.transaction = SimpleNamespace(is_in_doubt=False, is_committed=False, limits=lambda row_bytes_max: None)
         self.is_in_doubt = False

@@ -18,8 +18,9 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.config import Query as Settings
 from themis_server.coordinator.cluster_queries import ClusterQueries, QueryListing
+from themis_server.coordinator.forwarding import QueryForwarder
 from themis_server.coordinator.query_info import QueryInfo
-from themis_server.coordinator.query_manager import FirstResponse, QueryManager
+from themis_server.coordinator.query_manager import QueryManager
 from themis_server.gateway import session
 
 T = TypeVar("T")
@@ -33,8 +34,17 @@ _next_request = msgspec.json.Decoder(models.QueryNext)
 class QueryHandlers:
     """Serves queries."""
 
-    def __init__(self, local: QueryManager, cluster: ClusterQueries, settings: Settings, *, strict_json: bool) -> None:
+    def __init__(
+        self,
+        local: QueryManager,
+        forwarder: QueryForwarder,
+        cluster: ClusterQueries,
+        settings: Settings,
+        *,
+        strict_json: bool,
+    ) -> None:
         self._local = local
+        self._forwarder = forwarder
         self._cluster = cluster
         self._parser = QueryRequestParser(settings, local.statements, strict_json=strict_json)
         self._strict_json = strict_json
@@ -61,7 +71,7 @@ class QueryHandlers:
         request = await self._parser.run(call, raw, parse)
         request = msgspec.structs.replace(request, principal=call.principal, idempotency_key=key)
         call.use_for_query(request.namespace)
-        first = await self._local.run(request, partial(_await_worker, call, raw))
+        first = await self._forwarder.run(request, partial(_await_worker, call, raw))
         head = f"{session.HEADER}: {first.session}\r\n" if first.session else ""
         if first.is_replay:
             head += "Idempotency-Replayed: true\r\n"
@@ -94,7 +104,7 @@ class QueryHandlers:
         request = msgspec.structs.replace(request, principal=call.principal)
         call.use_for_query(request.namespace)
         with call.reserve_body(raw):
-            return Response(200, (await call.cancel_on_disconnect(self._local.run(request))).body)
+            return Response(200, (await call.cancel_on_disconnect(self._forwarder.run(request))).body)
 
     # Monitoring
 
@@ -121,7 +131,7 @@ class QueryHandlers:
         return Response(200, await self._local.language())
 
 
-async def _await_worker(call: Call, body: bytes, work: Coroutine[Any, Any, FirstResponse]) -> FirstResponse:
+async def _await_worker(call: Call, body: bytes, work: Coroutine[Any, Any, T]) -> T:
     with closing(work), call.reserve_body(body):
         return await call.cancel_on_disconnect(work)
 
