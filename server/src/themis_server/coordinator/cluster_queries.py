@@ -307,7 +307,7 @@ class ClusterQueries:
 
 
 def _to_wire(request: QueryRequest) -> FragmentRequest:
-    level, max_lag_ms, versions, snapshot = request.consistency
+    level, max_lag_ms, versions, snapshot, *_ = request.consistency
     return FragmentRequest(
         request.text,
         request.params,
