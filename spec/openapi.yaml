@@ -5968,12 +5968,14 @@ components:
           $ref: '#/components/schemas/TransactionMode'
     TransactionMode:
       type: string
-      enum: [simultaneous, sequential, collapsed]
+      enum: [simultaneous, sequential, collapsed, preview]
       description: >-
         With `simultaneous` the order is irrelevant, and deletes cascade after all operations. With `sequential` each
         operation takes effect in turn, with its defaults and cascades, and a URN may recur; `if_match` refers to the
         version before the transaction, and the results to that after it. `collapsed` is `simultaneous` for the net
         writes of steps that are too many to send, and fails with transaction_too_large where their order may matter.
+        `preview` writes nothing: its items are the entities that `sequential` would leave removed by a cascade, with
+        their current versions.
     TransactionOperation:
       type: object
       description: What a transaction does with one entity. A member that the operation does not take is an error.

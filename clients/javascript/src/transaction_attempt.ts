@@ -6,7 +6,7 @@
  * so an abandoned attempt needs no rollback.
  */
 
-import type { CollectionSchema } from "./_generated/models.js";
+import type { CollectionSchema, TransactionResult } from "./_generated/models.js";
 import { OPERATIONS } from "./_generated/operations.js";
 import { isCollectionSchema, isTransactionResponse } from "./_generated/shapes.js";
 import { type Address, findModel, keysOf } from "./addresses.js";
@@ -23,7 +23,7 @@ import { asDuplicateKey, withName } from "./named_errors.js";
 import type { CallOptions } from "./options.js";
 import { keyHalves } from "./placement.js";
 import { CHECKS_MAX, type CommitOperation, labelOf, localError, TransactionBuffer } from "./transaction_buffer.js";
-import type { Urn } from "./urn.js";
+import { Urn } from "./urn.js";
 
 // Rejections of what a commit writes, which may have been computed from inconsistent reads.
 const DATA_STATUSES: ReadonlySet<number> = new Set([404, 409, 422]);
@@ -101,7 +101,7 @@ export class Attempt {
       const address = keys.locate(key);
       withoutNames(system, key, keys);
       await this.#requireVersion(address, ifMatch);
-      if (mustBeNew && (await this.#document(address)) !== null) {
+      if (mustBeNew && (await this.#isTaken(address))) {
         throw this.#preconditionFailed(address, "already exists");
       }
       await this.#validatePatch(address);
@@ -116,7 +116,7 @@ export class Attempt {
       const own = unnamed(system, keys).key ?? (await this.#primaryKey(collection, document));
       const address = keys.locate(own ?? newUuid());
       const key = address.name ?? address.urn.uuid;
-      if (own !== null && (await this.#document(address)) !== null) {
+      if (own !== null && (await this.#isTaken(address))) {
         throw asDuplicateKey(this.#preconditionFailed(address, "already exists"), collection.name, key);
       }
       this.#buffer.put(address, document);
@@ -202,7 +202,7 @@ export class Attempt {
     try {
       await this.#send(mode === "sequential" ? this.#buffer.steps() : operations, key, mode);
     } catch (error) {
-      if (!(error instanceof ApiError && error.code === "invalid_body" && error.detail.includes("member 'mode'"))) {
+      if (!refusesModes(error)) {
         throw error;
       }
       // A cluster with nodes of release 0.4 takes only the net writes.
@@ -214,10 +214,10 @@ export class Attempt {
     operations: readonly CommitOperation[],
     key: Readonly<Record<string, string>>,
     mode?: string,
-  ): Promise<void> {
+  ): Promise<readonly TransactionResult[]> {
     const [first] = operations;
     if (first === undefined) {
-      return;
+      return [];
     }
     const operation = OPERATIONS.commitTransaction;
     const head = mode === undefined ? "" : `"mode":"${mode}",`;
@@ -235,9 +235,10 @@ export class Attempt {
       throw address === undefined ? error : withName(error, address);
     });
     const { items } = decoded(this.core, answer, isTransactionResponse, "transaction response");
-    if (items.length !== operations.length) {
+    if (mode !== "preview" && items.length !== operations.length) {
       throw answer.malformed(`it has ${String(items.length)} items instead of ${String(operations.length)}`);
     }
+    return items;
   }
 
   #checkOpen(): void {
@@ -330,6 +331,26 @@ export class Attempt {
     return this.#buffer.document(address);
   }
 
+  /** Whether an entity exists. Only the server knows whether an earlier delete has cascaded to it. */
+  async #isTaken(address: Address): Promise<boolean> {
+    const buffer = this.#buffer;
+    if ((await this.#document(address)) !== null && buffer.mayHideCascades && buffer.mode() !== "collapsed") {
+      try {
+        for (const { urn, version } of await this.#send(buffer.steps(), keyHeader(this.core, undefined), "preview")) {
+          buffer.recordCascade(Urn.parse(urn), version);
+        }
+      } catch (error) {
+        if (!refusesModes(error)) {
+          // The commit would fail in the same way.
+          this.#commitError = error;
+          throw error;
+        }
+      }
+      buffer.mayHideCascades = false;
+    }
+    return buffer.document(address) !== null;
+  }
+
   /** A patch of a missing entity must fail the transaction even if a later write replaces it. */
   async #validatePatch(address: Address): Promise<void> {
     if (this.#buffer.isPatched(address.urn)) {
@@ -360,6 +381,10 @@ export class Attempt {
     const problem = { code: "precondition_failed", title: "Precondition failed", detail };
     return localError(412, { ...problem, version: version === 0 ? null : version });
   }
+}
+
+function refusesModes(error: unknown): boolean {
+  return error instanceof ApiError && error.code === "invalid_body" && error.detail.includes("member 'mode'");
 }
 
 function isLockTimeout(error: unknown): error is ApiError & { readonly code: "lock_timeout" } {

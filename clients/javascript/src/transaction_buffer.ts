@@ -44,6 +44,8 @@ export class TransactionBuffer {
   readonly #steps: Write[] = [];
   #stepBytes = 0;
   #hasDelete = false;
+  /** Whether there was a delete since the server was last asked for the cascades. */
+  mayHideCascades = false;
   /** Whether cascades or defaults could give the steps another effect than the net writes. */
   #dependsOnOrder = false;
 
@@ -80,6 +82,16 @@ export class TransactionBuffer {
     }
   }
 
+  /** Records that the steps so far remove an entity, provided that it keeps its version. */
+  recordCascade(urn: Urn, version: number): void {
+    this.#reads.set(String(urn), { urn, version: this.version(urn) ?? version, document: null });
+    const write = this.#writes.get(String(urn));
+    if (write !== undefined) {
+      this.#bytes -= write.bytes;
+      this.#writes.set(String(urn), { urn, name: null, op: "delete", body: "", bytes: 0 });
+    }
+  }
+
   /** A known entity as the transaction sees it. Throws EntityNotFoundError if it was patched but does not exist. */
   document(address: Address): string | null {
     this.#remember(address);
@@ -105,6 +117,7 @@ export class TransactionBuffer {
   /** Replaces any earlier write of the entity with a delete. */
   delete(address: Address): void {
     this.#store(address, "delete", "");
+    this.mayHideCascades = true;
   }
 
   /** Adds a patch. Returns false if the entity must be read first; throws EntityNotFoundError. */

@@ -62,6 +62,29 @@ cases:
     any: true
   - {query: "FOR c IN cards SORT c._key RETURN [c._key, c.limits]", rows: [[after, {day: 1}], [patched, {day: 1, week: 5}]]}
 
+- name: a-cascade-frees-its-keys
+  about: An insert after a delete asks the server once what has gone with it. Other keys stay taken.
+  collections: {cards: document}
+  requires: {features: [schemas]}
+  steps:
+  - call: set_schema
+    args: {collection: cards, schema: {}, foreign_keys: [{fields: [account], references: accounts, on_delete: cascade}]}
+    any: true
+  - {query: "FOR c IN [['x', 'a'], ['y', 'a'], ['z', 'b']] INSERT {_key: c[0], account: c[1], n: 0} INTO cards", rows: []}
+  - call: transaction
+    args: {steps: [{op: delete, collection: accounts, uuid: a}, {op: insert, collection: cards, data: {_key: z}}]}
+    error: {type: DuplicateKey}
+  - call: transaction
+    args:
+      steps:
+      - {op: put, collection: cards, uuid: w, data: {account: a}}
+      - {op: delete, collection: accounts, uuid: a}
+      - {op: insert, collection: cards, data: {_key: x, account: a, n: 1}}
+      - {op: insert, collection: cards, data: {_key: w, n: 2}}
+      - {op: insert, collection: accounts, data: {_key: a}}
+    value: {attempts: 1, results: [null, null, x, w, a]}
+  - {query: "FOR c IN cards SORT c._key RETURN [c._key, c.n]", rows: [[w, 2], [x, 1], [z, 0]]}
+
 - name: a-server-without-modes-gets-the-net-writes
   about: Release 0.4 refuses the member mode, and the commit is sent again without it under the same key.
   faults:

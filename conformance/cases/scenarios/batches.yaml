@@ -265,6 +265,18 @@ cases:
   - {call: "${with.op}", args: "${with.args}", value: "${with.value}"}
   wire: {count: {"${with.operation}": 2}}
 
+- name: a-failed-half-fails-only-its-items
+  about: The items of a write request that failed have its error; those of the other requests are done.
+  server:
+    limits: {batch_items_max: 1}
+    faults:
+    - {match: {operation: batchPut}, skip: 1, times: 1, do: {answer: {status: 500, code: internal}}}
+  steps:
+  - call: batch_put
+    args: {items: [["${urn.a}", {n: 1}], ["${urn.b}", {n: 2}]]}
+    value: {ok: [{$$subset: {urn: "${urn.b}"}}], missing: [], failed: [{index: 0, name: "${urn.a}", error: {kind: api, code: internal, status: 500, outcome_unknown: true}}]}
+  wire: {count: {batchPut: 3}}
+
 - name: a-lost-half-without-a-key-is-not-repeated
   about: Without a key, the part of a batch whose answer was lost is not sent again; its items say that their outcome is unknown.
   server:

@@ -143,6 +143,22 @@ cases:
   - {call: get, args: {urn: "${urn.a}"}, value: {n: 1}}
   wire: {count: {batchGet: 2, getEntity: 1}}
 
+- name: a-batch-can-be-cancelled
+  about: Cancelling a batch write ends its request, and sends no other.
+  requires: {modes: [async]}
+  server:
+    nodes: 2
+    faults:
+    - {match: {operation: batchPut}, times: always, do: {stall: before_headers}}
+  steps:
+  - server: {lead: [{shard: shard_001, node: 0}, {shard: shard_002, node: 1}]}
+  - {start: batch_put, args: {items: [["${urn.shard_001.x}", {}], ["${urn.shard_002.x}", {}]]}, ref: x}
+  - {until: {wire: {count: {batchPut: 1}}}, within_ms: 8000}
+  - {cancel: x}
+  - {wait: x, error: {kind: cancelled}, took_ms: {$$lte: 10000}}
+  - {call: get, args: {urn: "${urn.a}"}, value: {n: 1}}
+  wire: {count: {batchPut: 1, getEntity: 1}}
+
 - name: cancelling-what-is-over-does-nothing
   about: A call that has its value keeps it, and the client goes on.
   requires: {modes: [async]}

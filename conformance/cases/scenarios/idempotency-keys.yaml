@@ -154,6 +154,30 @@ cases:
   wire:
     committed: {"${urn.shard_001.a}": 1, "${urn.shard_002.a}": 1}
 
+- name: a-lost-part-of-a-batch-is-repeated-under-its-key
+  about: When the answer to one part is lost, that part is sent again under the same key, and each item is written once.
+  server:
+    limits: {batch_items_max: 1}
+    faults:
+    - {match: {operation: batchPut}, skip: 1, times: 1, do: {close: after_commit}}
+  steps:
+  - {call: batch_put, args: {items: [["${urn.a}", {n: 1}], ["${urn.b}", {n: 2}]]}, value: {$$subset: {ok: {$$len: 2}, failed: []}}}
+  wire:
+    count: {batchPut: 4}
+    committed: {"${urn.a}": 1, "${urn.b}": 1}
+
+- name: an-item-sent-again-has-a-new-key
+  about: Unless the key is the caller's, an item that failed for a passing reason is sent again alone, under another key.
+  server:
+    faults:
+    - {match: {operation: batchPut}, times: 1, do: {items: {1: {status: 503, code: no_leader, retryable: true}}}}
+  steps:
+  - {call: batch_put, args: {items: [["${urn.a}", {n: 1}], ["${urn.b}", {n: 2}]]}, value: {$$subset: {ok: {$$len: 2}, failed: []}}}
+  wire:
+    count: {batchPut: 2}
+    distinct_header: [idempotency-key]
+    committed: {"${urn.a}": 1, "${urn.b}": 1}
+
 - name: a-batch-that-was-sent-twice-keeps-its-key
   about: An item that fails in the second attempt may have been written by the first, so it gets no new key.
   server:

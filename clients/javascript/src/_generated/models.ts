@@ -42,7 +42,9 @@ export type Figures = Record<string, unknown>;
  * defaults and cascades, and a URN may recur; `if_match` refers to the version
  * before the transaction, and the results to that after it. `collapsed` is
  * `simultaneous` for the net writes of steps that are too many to send, and
- * fails with transaction_too_large where their order may matter.
+ * fails with transaction_too_large where their order may matter. `preview`
+ * writes nothing: its items are the entities that `sequential` would leave
+ * removed by a cascade, with their current versions.
  */
 export const TransactionMode = {
   /** `simultaneous`. */
@@ -51,6 +53,8 @@ export const TransactionMode = {
   SEQUENTIAL: "sequential",
   /** `collapsed`. */
   COLLAPSED: "collapsed",
+  /** `preview`. */
+  PREVIEW: "preview",
 } as const;
 
 // prettier-ignore
@@ -60,7 +64,9 @@ export const TransactionMode = {
  * defaults and cascades, and a URN may recur; `if_match` refers to the version
  * before the transaction, and the results to that after it. `collapsed` is
  * `simultaneous` for the net writes of steps that are too many to send, and
- * fails with transaction_too_large where their order may matter.
+ * fails with transaction_too_large where their order may matter. `preview`
+ * writes nothing: its items are the entities that `sequential` would leave
+ * removed by a cascade, with their current versions.
  */
 export type TransactionMode = (typeof TransactionMode)[keyof typeof TransactionMode];
 

@@ -148,7 +148,7 @@ class Attempt:
         with self._call():
             where, document = self._encode((yield from self._keys(collection)), key, data)
             yield from self._require_version(where, if_match)
-            if if_none_match is not None and (yield from self._document(where)) is not None:
+            if if_none_match is not None and (yield from self._is_taken(where)):
                 raise self._precondition_failed(where, "already exists")
             yield from self._validate_patch(where)
             self._buffer.put(where, document)
@@ -163,7 +163,7 @@ class Attempt:
                 where = keys.address(key)
             if where is None:
                 where = keys.address(uuid4())
-            elif (yield from self._document(where)) is not None:
+            elif (yield from self._is_taken(where)):
                 raise duplicate_key(self._precondition_failed(where, "already exists"), collection.name, where.key)
             self._buffer.put(where, document)
             return where.key
@@ -233,13 +233,15 @@ class Attempt:
         try:
             yield from self._send(self._buffer.steps() if mode == "sequential" else operations, key, mode)
         except ApiError as error:
-            if mode is None or error.code != "invalid_body" or "member 'mode'" not in error.detail:
+            if mode is None or not _refuses_modes(error):
                 raise
         else:
             return
         yield from self._send(operations, key)  # a cluster with nodes of release 0.4 takes only the net writes
 
-    def _send(self, operations: list[Operation], key: Mapping[str, str], mode: str | None = None) -> Flow[None]:
+    def _send(
+        self, operations: list[Operation], key: Mapping[str, str], mode: str | None = None
+    ) -> Flow[TransactionResponse]:
         head = b"" if mode is None else b'"mode":"%b",' % mode.encode()
         call = Call(
             _COMMIT,
@@ -258,9 +260,10 @@ class Attempt:
             if (where := self._buffer.address(error.problem.get("urn"))) is None:
                 raise
             raise with_name(error, where) from None
-        count = len(decode_body(reply, TransactionResponse).items)
-        if count != len(operations):
+        response = decode_body(reply, TransactionResponse)
+        if mode != "preview" and (count := len(response.items)) != len(operations):
             raise reply.malformed(f"it has {count} items instead of {len(operations)}")
+        return response
 
     @contextmanager
     def _call(self) -> Generator[None]:
@@ -316,6 +319,20 @@ class Attempt:
             yield from self._read(where.urn)
         return self._buffer.document(where)
 
+    def _is_taken(self, where: Address) -> Flow[bool]:
+        """Whether an entity exists. Only the server knows whether an earlier delete has cascaded to it."""
+        buffer = self._buffer
+        if (yield from self._document(where)) is not None and buffer.may_hide_cascades and buffer.mode != "collapsed":
+            try:
+                for item in (yield from self._send(buffer.steps(), key_header(self.core, None), "preview")).items:
+                    buffer.record_cascade(Urn.parse(str(item.urn)), item.version)
+            except ApiError as error:
+                if not _refuses_modes(error):
+                    self._commit_error = error  # the commit would fail in the same way
+                    raise
+            buffer.may_hide_cascades = False
+        return buffer.document(where) is not None
+
     def _validate_patch(self, where: Address) -> Flow[None]:
         """A patch of a missing entity must fail the transaction even if a later write replaces it."""
         if self._buffer.is_patched(where.urn):
@@ -338,6 +355,10 @@ class Attempt:
         return local_error(
             412, "precondition_failed", "Precondition failed", f"{where.label} {reason}.", version=version
         )
+
+
+def _refuses_modes(error: ApiError) -> bool:
+    return error.code == "invalid_body" and "member 'mode'" in error.detail
 
 
 class RerunPolicy:

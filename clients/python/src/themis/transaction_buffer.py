@@ -42,7 +42,17 @@ class _Write(NamedTuple):
 class TransactionBuffer:
     """The read set and the write set of one attempt. A method that raises changes nothing."""
 
-    __slots__ = ("_bytes", "_depends_on_order", "_has_delete", "_names", "_reads", "_step_bytes", "_steps", "_writes")
+    __slots__ = (
+        "_bytes",
+        "_depends_on_order",
+        "_has_delete",
+        "_names",
+        "_reads",
+        "_step_bytes",
+        "_steps",
+        "_writes",
+        "may_hide_cascades",
+    )
 
     def __init__(self) -> None:
         self._reads: dict[Urn, _Read] = {}
@@ -53,6 +63,8 @@ class TransactionBuffer:
         """The writes as they were made, until they exceed the limits of a request."""
         self._step_bytes = 0
         self._has_delete = False
+        self.may_hide_cascades = False
+        """Whether there was a delete since the server was last asked for the cascades."""
         self._depends_on_order = False
         """Whether cascades or defaults could give the steps another effect than the net writes."""
 
@@ -79,6 +91,13 @@ class TransactionBuffer:
         """Record a read. Of concurrent reads of one entity the first counts, so that reads are repeatable."""
         self._reads.setdefault(urn, _Read(version, document))
 
+    def record_cascade(self, urn: Urn, version: int) -> None:
+        """Record that the steps so far remove an entity, provided that it keeps its version."""
+        self._reads[urn] = _Read(self._reads.get(urn, _Read(version, None)).version, None)
+        if urn in self._writes:
+            self._bytes -= len(self._writes[urn].body)
+            self._writes[urn] = _Write("delete")
+
     def document(self, where: Address) -> bytes | None:
         """A known entity as the transaction sees it. Raises EntityNotFound if it was patched but does not exist."""
         self._remember(where)
@@ -99,6 +118,7 @@ class TransactionBuffer:
     def delete(self, where: Address) -> None:
         """Replace any earlier write of the entity with a delete."""
         self._store(where, _Write("delete"))
+        self.may_hide_cascades = True
 
     def patch(self, where: Address, changes: bytes) -> bool:
         """Add a patch. Returns False if the entity must be read first; raises EntityNotFound."""

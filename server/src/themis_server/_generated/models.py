@@ -273,11 +273,13 @@ OpenapiDocument: TypeAlias = msgspec.Raw
 Figures: TypeAlias = msgspec.Raw
 """Metrics by name, with the unit as the name's suffix. Names may be added at any time."""
 
-TransactionMode: TypeAlias = Literal["simultaneous", "sequential", "collapsed"]
+TransactionMode: TypeAlias = Literal["simultaneous", "sequential", "collapsed", "preview"]
 """With `simultaneous` the order is irrelevant, and deletes cascade after all operations. With `sequential` each
 operation takes effect in turn, with its defaults and cascades, and a URN may recur; `if_match` refers to the
 version before the transaction, and the results to that after it. `collapsed` is `simultaneous` for the net
 writes of steps that are too many to send, and fails with transaction_too_large where their order may matter.
+`preview` writes nothing: its items are the entities that `sequential` would leave removed by a cascade, with
+their current versions.
 """
 
 TransactionOp: TypeAlias = Literal["check", "put", "patch", "delete"]

@@ -14,6 +14,7 @@ from themis_server.cache.entities import EntityCache
 from themis_server.coordinator import failures
 from themis_server.coordinator.fragments import FragmentRunner, Fragments, shards_by_node
 from themis_server.coordinator.locks import HeldLocks, LockManager
+from themis_server.coordinator.query_record import QueryRecord
 from themis_server.coordinator.query_routing import MeasuredRouting, measure, predict
 from themis_server.coordinator.query_transaction import QueryTransaction
 from themis_server.coordinator.query_writer import QueryWriter
@@ -181,7 +182,7 @@ class QueryDataService:
         self.earned_s = 0.0
         """What its writes have added to its time limit."""
         self._writing = asyncio.Lock()
-        self.transaction = QueryTransaction(services.gateway, services.writer, reads.context, request.idempotency_key)
+        self.transaction = QueryTransaction(services.gateway, services.writer, reads.context)
         self._held: HeldLocks | None = None
         self._is_closed = False
         self._children: AsyncIterator[list[Child]] | None = None
@@ -448,14 +449,16 @@ class QueryDataService:
         self.reads.refresh()
 
     async def _swap_record(self, request: RecordSwap) -> bytes:
+        record = self.transaction.record or QueryRecord(self._services.gateway, self._namespace, request.key)
+        self.transaction.record = record
         access, principal = self._services.gateway.access, self.reads.context.principal
         if request.expected is not None:
             await access.require(principal, "writer", self._namespace)
         elif not access.allows(principal, "writer", self._namespace):
             return b""  # only a writer may have the rows of an earlier write again
-        return await self._services.gateway.records.swap(
-            request.key, request.fingerprint, request.expected, request.wanted
-        )
+        if request.expected is None:
+            return await record.read(request.fingerprint)
+        return await record.swap(request.fingerprint, request.expected, request.wanted)
 
     async def _lock(self, request: Lock) -> None:
         if not self._is_closed:  # otherwise the locks would never be released

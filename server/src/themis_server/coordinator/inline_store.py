@@ -339,7 +339,7 @@ class InlineStore:
         if not gateway.access.allows(request.principal, "writer", self.namespace):
             raise NeedsWorker
         context = msgspec.structs.replace(self._reads.context, deadline_s=gateway.deadline_in(request.runtime_s))
-        return QueryTransaction(gateway, self._sources.writer, context, None)
+        return QueryTransaction(gateway, self._sources.writer, context)
 
     @property
     def transaction_limits(self) -> TransactionLimits | None:

@@ -8,6 +8,7 @@ from typing import Final
 
 import msgspec
 
+from themis_server.coordinator.query_record import QueryRecord
 from themis_server.coordinator.query_writer import QueryWriter, refusal_of
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.context import RequestContext
@@ -46,13 +47,13 @@ _LEASE_MS_PER_S: Final = 4000
 class QueryTransaction:
     """The node's side of `query.atomic_executor`. Event loop only."""
 
-    def __init__(self, gateway: Gateway, writer: QueryWriter, context: RequestContext, key: str | None) -> None:
-        """`key` is the query's idempotency key."""
+    def __init__(self, gateway: Gateway, writer: QueryWriter, context: RequestContext) -> None:
         self._gateway = gateway
         self._service = gateway.transaction_service
         self._writer = writer
         self._context = context
-        self._key = key
+        self.record: QueryRecord | None = None
+        """That of the query's idempotency key, which is read before anything is locked or committed."""
         self._locked: Transaction | None = None
         self._schemas: dict[int, int] = {}
         """The revision of the schema whose defaults the query has seen, by collection id."""
@@ -119,7 +120,7 @@ class QueryTransaction:
         keys = [prefixes[number] + uuid for number, uuid in request.keys if request.collections[number].id > 0]
         if not keys:
             return
-        anchor = min(map(entity_placement, keys)) if self._key is None else identity_of(self._key, b"").anchor
+        anchor = min(map(entity_placement, keys)) if self.record is None else identity_of(self.record.name, b"").anchor
         lease_ms = LEASE_MS + int(request.evaluation_s * _LEASE_MS_PER_S)
         self._locked = await self._service.begin_locked(self._bounded_context(), anchor, keys, lease_ms)
         if self._is_closed:
@@ -207,7 +208,9 @@ class QueryTransaction:
             cascades_max=request.cascades_max,
         )
         if receipt is not None:
-            options = options._replace(identity=identity_of(receipt.key, receipt.fingerprint), value=receipt.value)
+            assert self.record is not None
+            identity = identity_of(self.record.name, receipt.fingerprint)
+            options = options._replace(identity=identity, value=self.record.stamped(receipt.value))
         context, when = self._bounded_context(), None if time_limit is None else time_limit.when()
         locked, self._locked = self._locked, None
         if request.is_part or request.is_dry_run:

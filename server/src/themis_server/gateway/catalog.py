@@ -41,6 +41,8 @@ class _Record(msgspec.Struct, frozen=True):
     expires_ms: int
     status: int
     body: str
+    namespace_created_ms: int = 0
+    """The change was made in a namespace that is no younger; 0 if the record holds for any."""
 
 
 class DdlResponse(NamedTuple):
@@ -93,9 +95,16 @@ class CatalogChanges:
         self._drops = drops
 
     async def once(
-        self, key: str | None, request: bytes, change: Callable[[ResponseRecorder], Awaitable[tuple[int, bytes]]]
+        self,
+        key: str | None,
+        request: bytes,
+        change: Callable[[ResponseRecorder], Awaitable[tuple[int, bytes]]],
+        namespace: str = "",
     ) -> DdlResponse:
-        """Apply a change. With an idempotency `key` it is applied at most once; `request` is its fingerprint."""
+        """Apply a change. With an idempotency `key` it is applied at most once; `request` is its fingerprint.
+
+        The key does not outlive a drop of the `namespace`, if one is given.
+        """
         if key is None:
             status, body = await self._with_retries(lambda: change(lambda response: NO_EXTRAS))
             return DdlResponse(status, body, False)
@@ -103,24 +112,42 @@ class CatalogChanges:
         fingerprint = digest(request.hex()).hex()
         now_ms = self._clock.unix_ms()
         known = await self._store.get(path)
-        done = _replayed(known, fingerprint, now_ms)
+        done = await self._replayed(known, fingerprint, now_ms, namespace)
         if done is not None:
             return done
         unchanged = {path: 0 if known is None else known.revision}
 
         def record_response(response: tuple[int, bytes]) -> TransactionExtras:
-            record = _Record(fingerprint, now_ms + self._retention_ms, response[0], response[1].decode())
+            created_ms = (self._created_ms(namespace) or self._clock.unix_ms()) if namespace else 0
+            record = _Record(fingerprint, now_ms + self._retention_ms, response[0], response[1].decode(), created_ms)
             return TransactionExtras(unchanged, (Put(path, msgspec.json.encode(record)),))
 
         try:
             status, body = await self._with_retries(lambda: change(record_response))
         except ThemisServerError as error:
             # A retry that overlaps the first request loses the race against it.
-            done = _replayed(await self._store.get(path), fingerprint, now_ms) if error.code in _LOST_RACE else None
+            known = await self._store.get(path) if error.code in _LOST_RACE else None
+            done = await self._replayed(known, fingerprint, now_ms, namespace)
             if done is None:
                 raise
             return done
         return DdlResponse(status, body, False)
+
+    async def _replayed(self, known: Value | None, fingerprint: str, now_ms: int, namespace: str) -> DdlResponse | None:
+        """Return the recorded response, or None; raises idempotency_key_reused."""
+        if known is None or (record := _decoder.decode(known.data)).expires_ms <= now_ms:
+            return None
+        if record.fingerprint != fingerprint:
+            raise key_reused()
+        if record.namespace_created_ms:
+            await self._freshness.confirm_all()
+            if not 0 < self._created_ms(namespace) <= record.namespace_created_ms:
+                return None
+        return DdlResponse(record.status, record.body.encode(), True)
+
+    def _created_ms(self, namespace: str) -> int:
+        found = self._catalog.namespaces.get(namespace)
+        return 0 if found is None else found.record.created_ms
 
     async def _with_retries(self, change: Callable[[], Awaitable[tuple[int, bytes]]]) -> tuple[int, bytes]:
         """Apply a change, and retry it up to four times after a conflict.
@@ -195,15 +222,3 @@ class CatalogChanges:
 def within_namespace(catalog: Catalog, name: str) -> TransactionExtras:
     """Return what keeps a new graph or saved query from outliving a concurrent drop; raises namespace_not_found."""
     return TransactionExtras({namespace_key(name): catalog.namespace(name).revision}, (Put(marker_key(name), b"{}"),))
-
-
-def _replayed(known: Value | None, fingerprint: str, now_ms: int) -> DdlResponse | None:
-    """Return the recorded response, or None; raises idempotency_key_reused."""
-    if known is None:
-        return None
-    record = _decoder.decode(known.data)
-    if record.expires_ms <= now_ms:
-        return None
-    if record.fingerprint != fingerprint:
-        raise key_reused()
-    return DdlResponse(record.status, record.body.encode(), True)

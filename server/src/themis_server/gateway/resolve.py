@@ -119,6 +119,12 @@ class Resolver:
             collection = await self._look_up(context.principal, name, action)
         return CollectionHandle(context, name, action, collection, revision)
 
+    async def require_creatable(self, context: RequestContext, prefix: str) -> None:
+        """Raise as `resolve` does for a caller who may not create a collection."""
+        namespace = parse_prefix(prefix).namespace
+        await self._access.require(context.principal, _ROLES[Action.CREATE_OR_WRITE], namespace)
+        await self.require_namespace(context.principal, namespace)
+
     async def require_namespace(self, principal: Principal, namespace: str) -> None:
         """Raise namespace_not_found if creating a collection would create its namespace, and the principal may not."""
         if namespace not in self._catalog.namespaces and not self._access.admits(principal, "admin", ALL):

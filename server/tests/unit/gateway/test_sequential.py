@@ -151,3 +151,22 @@ async def test_collapsed_steps_are_refused_where_their_order_may_matter(shop):
         await refused(commit(shop, (PUT, entity, {}), mode="collapsed"), TOO_LARGE)
     await commit(shop, (PUT, "orders/new", {}), (DELETE, "orders/old"), mode="collapsed")
     assert await shop.rows("orders") == {"new": {}}
+
+
+@pytest.mark.parametrize(
+    ("step", "code"),
+    [
+        ((PUT, "orders/new", {"customer": "nobody"}), ErrorCode.FOREIGN_KEY_VIOLATION),
+        ((PUT, "customers/ann", {}, (0,)), ErrorCode.TRANSACTION_CONFLICT),
+        ((PUT, "fresh/b", {}, (7,)), ErrorCode.TRANSACTION_CONFLICT),
+        ((PATCH, "fresh/b", {}), ErrorCode.ENTITY_NOT_FOUND),
+        ((PATCH, "plain/b", {}), ErrorCode.ENTITY_NOT_FOUND),
+    ],
+)
+@pytest.mark.parametrize("mode", ["sequential", "simultaneous"])
+async def test_a_failed_transaction_creates_no_collection(shop, step, code, mode):
+    await order_of_ann(shop, CASCADE)
+    await shop.put("plain/a")
+    with pytest.raises(ThemisServerError) as raised:
+        await commit(shop, (PUT, "fresh/a", {}), step, key="k", mode=mode)
+    assert (raised.value.code, "fresh" in shop.node.catalog.collections["app"]) == (code, False)

@@ -3,19 +3,23 @@
 from __future__ import annotations
 
 import asyncio
+from collections import Counter
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 
+from msgspec.structs import replace
+
 from themis_server._generated.models import TransactionMode
-from themis_server._generated.urn import InvalidUrn, split_urn, uuid_from_bytes, uuid_to_bytes
-from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server._generated.urn import InvalidUrn, parse_prefix, split_urn, uuid_from_bytes, uuid_to_bytes
+from themis_server.errors import ErrorCode, ThemisServerError, entity_not_found
 from themis_server.gateway.batch import SLICE, ItemResult, invalid_urn
 from themis_server.gateway.commands import WriteLimits, outcome_error
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.provenance import Provenance
+from themis_server.gateway.quotas.storage import size_of_write
 from themis_server.gateway.resolve import Action, CollectionHandle, Resolver
 from themis_server.gateway.transactions.foreign_keys.constraint import ForeignKeyConstraint
-from themis_server.gateway.transactions.service import Options, TransactionService, is_conflict
+from themis_server.gateway.transactions.service import Options, Report, TransactionService, is_conflict
 from themis_server.gateway.transactions.transaction import WRITES_MAX, Item, Transaction, too_large
 from themis_server.gateway.write import Applied, EntityWrite
 from themis_server.statemachine.command import Status, WriteOp
@@ -33,6 +37,8 @@ class TransactionItem(NamedTuple):
     name: str = ""
 
 
+_Handles = dict[str, CollectionHandle]
+"""By URN prefix."""
 _Parsed = list[tuple[tuple[str, str], TransactionItem]]
 """Operations with the prefix and the uuid of their URNs."""
 
@@ -61,23 +67,29 @@ class Transactions:
             ThemisServerError: transaction_conflict, transaction_too_large, or the error of the operation that failed,
                 with its `urn`. Nothing was written, unless it is outcome_unknown.
         """
-        is_sequential = mode == "sequential"
         _check_limits(operations, self._service.limits)
-        parsed, provenance = await _parse(operations, may_repeat=is_sequential), Provenance(self._me)
-        handles = await self._resolve(context, parsed)
-        items = [
-            Item(handles[prefix], EntityWrite(op, uuid_to_bytes(uuid), document, expect, name))
-            for (prefix, uuid), (op, _, document, expect, name) in parsed
-            if prefix in handles
-        ]
-        requested = [prefix + uuid for (prefix, uuid), _ in parsed]
+        parsed = await _parse(operations, may_repeat=mode in ("sequential", "preview"))
+        provenance = Provenance(self._me)
+        handles, missing = await self._resolve(context, parsed)
+        if mode == "preview":
+            return await self._preview(context, _items(parsed, handles), provenance), False, provenance
+        write_steps = {"sequential": self._foreign_keys.write_in_order, "collapsed": self._write_collapsed}.get(mode)
+        options = Options(write_steps=write_steps)
+        if missing:
+            await self._check_before_creating(context, parsed, handles, missing, options)
+        for prefix in missing:
+            handles[prefix] = await self._resolver.resolve(context, prefix, Action.CREATE_OR_WRITE)
+        items, requested = _items(parsed, handles), [prefix + uuid for (prefix, uuid), _ in parsed]
         if not items:
             return [ItemResult(urn, 0, None) for urn in requested], False, provenance
-        write_steps = {"sequential": self._foreign_keys.write_in_order, "collapsed": self._write_collapsed}.get(mode)
         # If items were left out, nothing is written, and a retry may have other items: it needs no record.
-        report = await self._service.run(
-            context, items, Options(key if len(items) == len(parsed) else None, write_steps=write_steps), provenance
-        )
+        options = options._replace(idempotency_key=key if len(items) == len(parsed) else None)
+        report = await self._service.run(context, items, options, provenance)
+        by_urn = self._versions(items, report)
+        return [ItemResult(urn, by_urn.get(urn, 0), None) for urn in requested], report.replayed, provenance
+
+    def _versions(self, items: Sequence[Item], report: Report) -> dict[str, int]:
+        """Return the versions by URN, or raise the error of a transaction that failed."""
         urns = [handle.collection.prefix.text + uuid_from_bytes(write.uuid) for handle, write in items]
         failures = [
             error
@@ -90,8 +102,52 @@ class Transactions:
             error.replayed = report.replayed
             raise error
         versions = [result.outcome.version for result in report.results if isinstance(result, Applied)]
-        by_urn = dict(zip(urns, versions, strict=True))
-        return [ItemResult(urn, by_urn.get(urn, 0), None) for urn in requested], report.replayed, provenance
+        return dict(zip(urns, versions, strict=True))
+
+    async def _dry_run(
+        self, context: RequestContext, items: Sequence[Item], options: Options, provenance: Provenance
+    ) -> None:
+        report = await self._service.run(context, items, options._replace(is_dry_run=True), provenance)
+        if report.results:  # only a failure has any
+            self._versions(items, report)
+
+    async def _check_before_creating(
+        self, context: RequestContext, parsed: _Parsed, handles: _Handles, missing: Sequence[str], options: Options
+    ) -> None:
+        """Raise the error that the commit would end with, so that it leaves no empty collection behind."""
+        for prefix in missing:
+            await self._resolver.require_creatable(context, prefix)
+        new = [(entity, one) for entity, one in parsed if entity[0] not in handles]
+        namespaces, sizes = {prefix: parse_prefix(prefix).namespace for prefix in missing}, Counter[str]()
+        for (prefix, _), one in new:
+            sizes[namespaces[prefix]] += size_of_write(one.op, one.document, one.name)
+        try:
+            _check_absent(new)
+            for namespace, size in (+sizes).items():
+                await self._service.quotas.require_room(namespace, size)
+            if items := _items(parsed, handles):
+                await self._dry_run(context, items, options, Provenance(self._me))
+        except ThemisServerError:
+            # The failure may be the effect of an earlier request with the same key. That one has created them all.
+            await self._resolver.await_current()
+            if not all([self._resolver.resolve_cached(context, prefix, Action.WRITE) for prefix in missing]):
+                raise
+
+    async def _preview(
+        self, context: RequestContext, items: Sequence[Item], provenance: Provenance
+    ) -> list[ItemResult]:
+        """Return the entities that the cascades of steps would remove, with their committed versions."""
+        removed: list[ItemResult] = []
+
+        async def replay(transaction: Transaction, steps: Sequence[Item]) -> None:
+            removed[:] = [
+                ItemResult(state.handle.collection.prefix.text + uuid_from_bytes(state.uuid), state.version, None)
+                for state in await self._foreign_keys.cascades_of(transaction, steps)
+            ]
+
+        if any([self._foreign_keys.has_children(handle.collection) for handle, _ in items]):
+            await self._dry_run(context, items, Options(write_steps=replay), provenance)
+        return removed
 
     async def _write_collapsed(self, transaction: Transaction, items: Sequence[Item]) -> None:
         """Buffer the net writes of steps that were too many to send, unless the steps may have had another effect."""
@@ -107,10 +163,10 @@ class Transactions:
                 return
         await transaction.write(items, range(len(items)))
 
-    async def _resolve(self, context: RequestContext, parsed: _Parsed) -> dict[str, CollectionHandle]:
-        """Resolve the collections by URN prefix. Missing ones are left out if the transaction changes nothing.
+    async def _resolve(self, context: RequestContext, parsed: _Parsed) -> tuple[_Handles, list[str]]:
+        """Return the collections that exist, and the URN prefixes of those to create.
 
-        Otherwise they are created even for a check: only a lock keeps an entity absent until the commit.
+        If the transaction changes anything, one is created even for a check: only a lock keeps an entity absent.
         """
         created = {prefix for (prefix, _), operation in parsed if operation.op == WriteOp.PUT}
         required = {
@@ -120,19 +176,46 @@ class Transactions:
         }
         written = {prefix for (prefix, _), operation in parsed if operation.op != WriteOp.CHECK}
         prefixes = {prefix for (prefix, _), _ in parsed}
-        handles: dict[str, CollectionHandle] = {}
-        # Existing collections first, so that a transaction which needs a missing one creates none.
-        for prefix in sorted(prefixes - created):
+        handles: _Handles = {}
+        for prefix in sorted(prefixes):
             try:
                 action = Action.WRITE if prefix in written else Action.READ
-                handles[prefix] = await self._resolver.resolve(context, prefix, action)
+                handle = await self._resolver.resolve(context, prefix, action)
+                handles[prefix] = replace(handle, action=Action.CREATE_OR_WRITE) if prefix in created else handle
             except ThemisServerError as error:
-                if error.code not in _MISSING or prefix in required:
+                if error.code not in _MISSING or prefix in required - created:
                     raise
-        if created or written & handles.keys():
-            for prefix in sorted(prefixes - handles.keys()):
-                handles[prefix] = await self._resolver.resolve(context, prefix, Action.CREATE_OR_WRITE)
-        return handles
+        return handles, sorted(prefixes - handles.keys()) if created or written & handles.keys() else []
+
+
+def _items(parsed: _Parsed, handles: _Handles) -> list[Item]:
+    return [
+        Item(handles[prefix], EntityWrite(op, uuid_to_bytes(uuid), document, expect, name))
+        for (prefix, uuid), (op, _, document, expect, name) in parsed
+        if prefix in handles
+    ]
+
+
+def _check_absent(parsed: _Parsed) -> None:
+    """Raise the error of the first operation that cannot succeed in an empty collection."""
+    present = set[str]()
+    for (prefix, uuid), operation in parsed:
+        urn = prefix + uuid
+        if operation.expect not in (None, (0,)):
+            raise _conflict(f"{parse_prefix(prefix).collection}/{operation.name or uuid} was deleted", urn, 0)
+        if operation.op == WriteOp.PUT:
+            present.add(urn)
+        elif operation.op == WriteOp.DELETE:
+            present.discard(urn)
+        elif operation.op == WriteOp.PATCH and urn not in present:
+            error = entity_not_found(urn)
+            error.fields["urn"] = urn
+            raise error
+
+
+def _conflict(what: str, urn: str, version: int) -> ThemisServerError:
+    detail = f"{what} after the transaction read it; nothing was written, so run the transaction again"
+    return ThemisServerError(ErrorCode.TRANSACTION_CONFLICT, detail, urn=urn, version=version or None)
 
 
 async def _parse(operations: Sequence[TransactionItem], *, may_repeat: bool) -> _Parsed:
@@ -178,12 +261,8 @@ def _error(urn: str, result: Applied | ThemisServerError, limits: WriteLimits) -
         return None
     if is_conflict(outcome):
         change = "was created" if write.expect == (0,) else "was changed" if outcome.version else "was deleted"
-        return ThemisServerError(
-            ErrorCode.TRANSACTION_CONFLICT,
-            f"{collection.name}/{write.name or uuid_from_bytes(write.uuid)} {change} after the transaction read it; "
-            "nothing was written, so run the transaction again",
-            urn=urn,
-            version=outcome.version or None,
+        return _conflict(
+            f"{collection.name}/{write.name or uuid_from_bytes(write.uuid)} {change}", urn, outcome.version
         )
     error = outcome_error(outcome, collection, urn, limits, write)
     if error is not None:

@@ -165,7 +165,7 @@ class TransactionService:
         self._retrier = retrier
         self._router = router
         self.shards = shards
-        self._quotas = quotas
+        self.quotas = quotas
         self._now_s = clock.monotonic_s
         self.limits = commands.limits
         self.driver = Driver(shards, clock)
@@ -230,7 +230,7 @@ class TransactionService:
             return report
 
         try:
-            return await self._quotas.admit(
+            return await self.quotas.admit(
                 sizes, lambda: attempts.run(attempt, partial(self._recover, attempts, request))
             )
         except ThemisServerError as error:
@@ -279,6 +279,7 @@ class TransactionService:
         ):
             raise ThemisServerError(ErrorCode.TRANSACTION_CONFLICT, "a deleted parent has new children")
         if positions and options.is_dry_run:
+            await transaction.check_patches()
             await self._record_failures(transaction, request, provenance)
             return None if request.failures else Report([], False, b"")
         identity = None if is_failed and options.identity is not None else _identity(request)

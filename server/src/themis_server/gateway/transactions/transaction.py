@@ -294,6 +294,13 @@ class Transaction:
         name = write.name or ("" if buffered is None else buffered.name)
         return msgspec.structs.replace(write, op=WriteOp.PUT, document=merged, expect=(version,), name=name)
 
+    async def check_patches(self) -> None:
+        """For a dry run: reject the patches of missing entities, which otherwise only their shards notice."""
+        patched = [key for key, write in self.writes.items() if write.op == WriteOp.PATCH]
+        for key, stored in zip(patched, await self.read(patched), strict=True):
+            if stored is None:
+                self.reject(self._origins[key], Outcome(Status.NOT_FOUND, 0))
+
     def stage(self, write: Write) -> None:
         """Buffer a constraint's own write or check, as it is. If its precondition fails, the attempt is repeated.
 

@@ -54,6 +54,8 @@ class _Record(msgspec.Struct, frozen=True, array_like=True):
     batches: Sequence[Batch] = ()
     owner: int = 0
     result: Result | None = None
+    namespace_created_ms: int = 0
+    """Set by the node, since the query may create its namespace; 0 if unknown."""
 
 
 class SupersededError(Exception):
@@ -62,6 +64,16 @@ class SupersededError(Exception):
 
 _encode: Final = msgspec.msgpack.Encoder().encode
 _decode: Final = msgspec.msgpack.Decoder(_Record).decode
+
+
+def with_namespace(record: bytes, created_ms: int) -> bytes:
+    """Return a stored record that names the identity of its query's namespace."""
+    return _encode(msgspec.structs.replace(_decode(record), namespace_created_ms=created_ms))
+
+
+def namespace_of(record: bytes) -> int:
+    """Return what `with_namespace` has set, or 0."""
+    return _decode(record).namespace_created_ms if record else 0
 
 
 def compress_rows(json: Iterable[bytes]) -> bytes | None:

@@ -31,6 +31,7 @@ from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.gateway.transactions.foreign_keys.children import IndexNotReady, candidates
 from themis_server.gateway.transactions.foreign_keys.sequential import SequentialWriter
+from themis_server.gateway.transactions.steps import EntityState
 from themis_server.gateway.transactions.transaction import Item, Retry, RowChange, Transaction
 from themis_server.gateway.validation import validate_patch
 from themis_server.gateway.write import EntityWrite
@@ -70,6 +71,18 @@ class ForeignKeyConstraint:
         keys = self._catalog.foreign_keys
         handle = partial(_child_handle, self._catalog, keys, transaction)
         await self._run(transaction, SequentialWriter(keys, self._shards, transaction, handle).write(items))
+
+    async def cascades_of(self, transaction: Transaction, items: Sequence[Item]) -> list[EntityState]:
+        """Return the entities that the steps of a sequential transaction leave removed by a cascade."""
+        keys = self._catalog.foreign_keys
+        handle = partial(_child_handle, self._catalog, keys, transaction)
+        removed: list[EntityState] = []
+
+        async def replay() -> None:
+            removed.extend(await SequentialWriter(keys, self._shards, transaction, handle).cascades(items))
+
+        await self._run(transaction, replay())
+        return removed
 
     def has_children(self, collection: Collection) -> bool:
         """Whether a foreign key refers to a collection."""

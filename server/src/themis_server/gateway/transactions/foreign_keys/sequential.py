@@ -76,15 +76,28 @@ class SequentialWriter:
         }
         others = [at for at in range(len(items)) if at not in steps]
         await transaction.write([items[at] for at in others], others)
-        found = await transaction.read([item.entity_key for item in steps.values()])
-        for item, stored in zip(steps.values(), found, strict=True):
-            self._committed[item.entity_key] = _CommittedEntity(item.handle, item.write.uuid, stored)
+        await self._read(steps)
         try:
             await self._write_steps(steps)
         except ThemisServerError as error:
             if error.code != ErrorCode.TRANSACTION_TOO_LARGE:
                 raise
             transaction.reject(min(steps), violations.with_cascades(error) if self._loaded else error)
+
+    async def cascades(self, items: Sequence[Item]) -> list[EntityState]:
+        """Return the entities that items leave removed by a cascade, up to the first that fails. Buffers no write."""
+        steps = dict(enumerate(items))
+        await self._read(steps)
+        return [
+            state
+            for entity_key, state in (await self._replay(steps)).states.items()
+            if state.document is None and state.origin is not None and steps[state.origin].entity_key != entity_key
+        ]
+
+    async def _read(self, steps: Mapping[int, Item]) -> None:
+        found = await self._transaction.read([item.entity_key for item in steps.values()])
+        for item, stored in zip(steps.values(), found, strict=True):
+            self._committed[item.entity_key] = _CommittedEntity(item.handle, item.write.uuid, stored)
 
     async def _write_steps(self, steps: Mapping[int, Item]) -> None:
         transaction, replay = self._transaction, await self._replay(steps)

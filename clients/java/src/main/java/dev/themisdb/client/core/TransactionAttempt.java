@@ -10,6 +10,7 @@ import dev.themisdb.client.errors.TransactionEndedException;
 import dev.themisdb.client.generated.CollectionSchema;
 import dev.themisdb.client.generated.Operation;
 import dev.themisdb.client.generated.TransactionResponse;
+import dev.themisdb.client.generated.TransactionResult;
 import dev.themisdb.client.placement.TokenTable;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ public final class TransactionAttempt {
 
   // Rejections of what a commit writes, which may have been computed from inconsistent reads.
   private static final Set<Integer> DATA_STATUSES = Set.of(404, 409, 422);
+  private static final String PREVIEW = "preview";
 
   /** The attempts whose functions this thread is running. */
   private static final ThreadLocal<List<TransactionAttempt>> ENCLOSING =
@@ -181,14 +183,33 @@ public final class TransactionAttempt {
     return Step.recovering(
         () -> send(isSequential ? buffer.steps() : operations, key, mode),
         error -> {
-          if (error instanceof ApiException api
-              && api.code().equals("invalid_body")
-              && api.detail().contains("member 'mode'")) {
+          if (refusesModes(error)) {
             // A cluster with nodes of release 0.4 takes only the net writes.
             return send(operations, key, null);
           }
           throw error;
         });
+  }
+
+  /** Asks the server what the deletes so far have cascaded to, and tells the buffer. */
+  Step<Boolean> previewCascades() {
+    return Step.recovering(
+        () -> send(buffer.steps(), newKey(), PREVIEW),
+        error -> {
+          if (refusesModes(error)) {
+            buffer.recordCascades(List.of());
+            return Step.done(true);
+          }
+          // The commit would fail in the same way.
+          commitError = error;
+          throw error;
+        });
+  }
+
+  private static boolean refusesModes(Throwable error) {
+    return error instanceof ApiException api
+        && api.code().equals("invalid_body")
+        && api.detail().contains("member 'mode'");
   }
 
   private Step<Boolean> send(
@@ -218,8 +239,11 @@ public final class TransactionAttempt {
             })
         .map(
             answer -> {
-              int count = answer.decoded(TransactionResponse.class).items().size();
-              if (count != entries.size()) {
+              List<TransactionResult> items = answer.decoded(TransactionResponse.class).items();
+              int count = items.size();
+              if (PREVIEW.equals(mode)) {
+                buffer.recordCascades(items);
+              } else if (count != entries.size()) {
                 throw answer.malformed("it has " + count + " items instead of " + entries.size());
               }
               return true;

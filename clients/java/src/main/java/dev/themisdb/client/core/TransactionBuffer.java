@@ -3,6 +3,7 @@ package dev.themisdb.client.core;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.Urn;
 import dev.themisdb.client.errors.ApiException;
+import dev.themisdb.client.generated.TransactionResult;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,6 +51,7 @@ final class TransactionBuffer {
 
   private long stepBytes;
   private boolean hasDelete;
+  private boolean mayHideCascades;
 
   /** Whether cascades or defaults could give the steps another effect than the net writes. */
   private boolean dependsOnOrder;
@@ -120,6 +122,23 @@ final class TransactionBuffer {
   /** Replaces any earlier write of the entity with a delete. */
   synchronized void delete(Address address) {
     store(address, new Write(Op.DELETE, NO_BODY, null), null);
+    mayHideCascades = true;
+  }
+
+  /** Whether there was a delete since cascades were last recorded, and the steps can be sent. */
+  synchronized boolean needsPreview() {
+    return mayHideCascades && !"collapsed".equals(mode());
+  }
+
+  /** Records that the steps so far remove entities, provided that they keep their versions. */
+  synchronized void recordCascades(List<TransactionResult> removed) {
+    for (TransactionResult item : removed) {
+      Urn urn = Urn.parse(item.urn());
+      reads.put(urn, new Read(wasRead(urn) ? version(urn) : item.version(), null));
+      Write write = writes.replace(urn, new Write(Op.DELETE, NO_BODY, null));
+      bytes -= write == null ? 0 : write.body.json().length;
+    }
+    mayHideCascades = false;
   }
 
   /** Adds a patch; false if the entity must be read first. Throws EntityNotFoundException. */

@@ -237,7 +237,7 @@ public final class TransactionFlows {
 
   private Step<String> create(Address address, Json.Encoded document) {
     String key = SystemAttributes.keyOf(address);
-    return document(address)
+    return afterCascades(address)
         .map(
             found -> {
               if (found.isPresent()) {
@@ -300,6 +300,16 @@ public final class TransactionFlows {
         : read(address.urn()).map(done -> known(address));
   }
 
+  /** Only the server knows whether an earlier delete has cascaded to an entity. */
+  private Step<Optional<ObjectNode>> afterCascades(Address address) {
+    return document(address)
+        .then(
+            found ->
+                found.isPresent() && buffer.needsPreview()
+                    ? attempt.previewCascades().map(done -> known(address))
+                    : Step.done(found));
+  }
+
   /** A patch of a missing entity must fail the transaction even if a later write replaces it. */
   private Step<Boolean> validatePatch(Address address) {
     return buffer.isPatched(address.urn()) ? document(address).map(found -> true) : Step.done(true);
@@ -314,7 +324,7 @@ public final class TransactionFlows {
     Urn urn = address.urn();
     Step<Boolean> versioned = match == null || buffer.wasRead(urn) ? Step.done(true) : read(urn);
     return versioned
-        .then(done -> document(address))
+        .then(done -> options.ifAbsent() ? afterCascades(address) : document(address))
         .map(
             found -> {
               if (found.isPresent() ? options.ifAbsent() : match != null) {

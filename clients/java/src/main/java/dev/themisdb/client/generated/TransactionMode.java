@@ -10,7 +10,9 @@ import com.fasterxml.jackson.annotation.JsonValue;
  * {@code sequential} each operation takes effect in turn, with its defaults and cascades, and a URN
  * may recur; {@code if_match} refers to the version before the transaction, and the results to that
  * after it. {@code collapsed} is {@code simultaneous} for the net writes of steps that are too many
- * to send, and fails with transaction_too_large where their order may matter.
+ * to send, and fails with transaction_too_large where their order may matter. {@code preview}
+ * writes nothing: its items are the entities that {@code sequential} would leave removed by a
+ * cascade, with their current versions.
  */
 public enum TransactionMode {
   /** {@code simultaneous}. */
@@ -20,7 +22,10 @@ public enum TransactionMode {
   SEQUENTIAL("sequential"),
 
   /** {@code collapsed}. */
-  COLLAPSED("collapsed");
+  COLLAPSED("collapsed"),
+
+  /** {@code preview}. */
+  PREVIEW("preview");
 
   private final String wire;
 

@@ -1,0 +1,48 @@
+"""Stores the journal of a query's idempotency key, for one namespace and not for later ones of its name.
+
+A record cannot be deleted. So that of a dropped namespace serves as a pointer, to a name that is derived from it.
+"""
+
+from __future__ import annotations
+
+from themis_server.gateway.facade import Gateway
+from themis_server.query.execution.journal import namespace_of, with_namespace
+
+
+class QueryRecord:
+    """One request's access to the record. Event loop only; methods raise `ThemisServerError`."""
+
+    def __init__(self, gateway: Gateway, namespace: str, key: str) -> None:
+        self._gateway = gateway
+        self._namespace = namespace
+        self.name = key
+        """Of the record; final after the first read."""
+        self._written: dict[bytes, bytes] = {}
+        """The worker's last value, and how it was stored."""
+
+    def stamped(self, value: bytes) -> bytes:
+        """Return a value as it is stored."""
+        return with_namespace(value, self._created_ms())
+
+    async def read(self, fingerprint: bytes) -> bytes:
+        """Return the value; empty if there is none."""
+        records = self._gateway.records
+        while created_ms := namespace_of(found := await records.swap(self.name, fingerprint, None, b"")):
+            await self._gateway.catalog_sync.confirm_all()
+            if created_ms == self._created_ms():
+                break
+            await records.swap(self.name, fingerprint, found, found)  # renews it: it must last as long as the next
+            self.name += f"\n{created_ms}"
+        return found
+
+    async def swap(self, fingerprint: bytes, expected: bytes, wanted: bytes) -> bytes:
+        """Set the value if it is the expected one; return the value afterwards."""
+        stored = self.stamped(wanted)
+        found = await self._gateway.records.swap(self.name, fingerprint, self._written.get(expected, expected), stored)
+        if found != stored:
+            return found
+        self._written = {wanted: stored}
+        return wanted
+
+    def _created_ms(self) -> int:
+        return self._gateway.access.namespace_id(self._namespace).created_ms
