@@ -133,7 +133,7 @@ def _rename(catalog: Catalog, staged: Collection, definition: CollectionDefiniti
         return _Change(compares, operations)
     unchanged, drops = catalog.drop_operations([old])
     operations += [operation for operation in drops if operation.key != key]
-    return _Change(compares | unchanged, operations, [old.id, *[index.claims for index in old.unique]])
+    return _Change(compares | unchanged, operations, [old.id, *old.hidden_ids])
 
 
 def _put(key: str, record: msgspec.Struct) -> Put:

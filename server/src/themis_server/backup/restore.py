@@ -32,7 +32,7 @@ from themis_server.gateway.features import Feature
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import Collection, TransactionExtras
-from themis_server.metadata.catalog_records import CollectionOptions, CollectionRecord, Uniqueness
+from themis_server.metadata.catalog_records import CollectionOptions, CollectionRecord
 from themis_server.metadata.store import Delete, MetadataStore, Put, Value
 from themis_server.security.rights import SYSTEM
 
@@ -223,8 +223,7 @@ class Restorer:
                 effect = "still rejects new duplicates" if index.failure is None else "enforces nothing"
                 notes.append(f"{definition.label} is restored whole, but {failure.detail}; until then it {effect}")
             if index.failure is None:
-                is_claiming = index.uniqueness not in (None, Uniqueness.HOLDS)
-                fractions.append(built.get(index.number, 0.0) / (2 if is_claiming else 1))
+                fractions.append(built.get(index.number, 0.0) / (1 if index.is_built else 2))
         return fractions
 
     def _collection(self, number: int) -> Collection:

@@ -31,6 +31,7 @@ from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.gateway.routing.trace import untraced
 from themis_server.gateway.series import executor
 from themis_server.gateway.snapshots.manager import Lease
+from themis_server.indexes.secondary.routes import RoutedMatches
 from themis_server.metadata import releases
 from themis_server.metadata.catalog_records import NamespaceId
 from themis_server.observability.log import get_logger
@@ -65,6 +66,7 @@ from themis_server.worker.messages import (
     Request,
     ReserveSpill,
     Ring,
+    RoutedLookupRequest,
     RoutingRequest,
     ShardsRequest,
     SnapshotInfo,
@@ -203,6 +205,7 @@ class QueryDataService:
             FindSearchIndex: self._find_index,
             FindEntries: self._find_entries,
             Fetch: self._fetch,
+            RoutedLookupRequest: self._routed_lookup,
             CountEntities: self._count,
             RoutingRequest: self._predict_routing,
             ReadPoints: self._points,
@@ -408,6 +411,9 @@ class QueryDataService:
 
     async def _fetch(self, request: Fetch) -> list[bytes | None]:
         return await self.reads.fetch(request.collection, request.uuids)
+
+    async def _routed_lookup(self, request: RoutedLookupRequest) -> RoutedMatches | None:
+        return await self._services.gateway.routed.lookup(self.reads, request.collection, request.lookup)
 
     async def _count(self, request: CountEntities) -> int:
         if not request.is_estimate:

@@ -18,12 +18,21 @@ import msgspec
 
 from themis_server.clock import Clock
 from themis_server.coordinator.inline_reader import ReadBudget
-from themis_server.coordinator.inline_store import InlineSources, InlineStore, NeedsFetch, Prefetched, ViewOutdated
+from themis_server.coordinator.inline_store import (
+    ROUTED_LOOKUPS_MAX,
+    InlineSources,
+    InlineStore,
+    LookupRequired,
+    NeedsFetch,
+    Prefetched,
+    ViewOutdated,
+)
 from themis_server.coordinator.request import QueryRequest
 from themis_server.coordinator.statements import InlineHistory, StatementCache
 from themis_server.coordinator.time_slice import SliceExpired, TimeSlice
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.read_session import BarrierRequired, ReadSession
+from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
 from themis_server.metadata.schema_calls import InlineCostError
 from themis_server.observability.log import get_logger
 from themis_server.query.atomic_executor import StagedCommit
@@ -63,6 +72,7 @@ _log = get_logger(__name__).limited()
 
 Barrier = Callable[[ReadSession, QueryRequest], Awaitable[bool]]
 """Runs a read barrier on the local replicas of a query's shards; returns whether all have passed it."""
+_LookedUp = dict[tuple[int, RoutedLookup], RoutedMatches | None]
 
 
 class _Attempt(NamedTuple):
@@ -118,9 +128,10 @@ class InlineExecutor:
             return None
         prefetched: Prefetched = {}
         commits, deadline_s = 0, self._clock.monotonic_s() + request.runtime_s
+        looked_up: _LookedUp = {}
         for _ in range(_ATTEMPTS_MAX):
             try:
-                attempt = self._attempt(request, reads, prefetched, history)
+                attempt = await self._attempt_with_lookups(request, reads, prefetched, looked_up, history)
             except NeedsFetch as missing:
                 if await _prefetch(missing, reads, prefetched):
                     continue
@@ -149,6 +160,7 @@ class InlineExecutor:
                 return _rows(attempt, with_revisions(attempt.evaluation.json, commit.prefix, versions))
             reads.refresh()
             prefetched.clear()
+            looked_up.clear()
             commits += 1
             left_s = deadline_s - self._clock.monotonic_s()
             if status is not CommitStatus.CONFLICT or commits == _COMMITS_MAX or left_s <= 0:
@@ -157,8 +169,34 @@ class InlineExecutor:
         history.record_failure()
         return None
 
+    async def _attempt_with_lookups(
+        self,
+        request: QueryRequest,
+        reads: ReadSession,
+        prefetched: Prefetched,
+        looked_up: _LookedUp,
+        history: InlineHistory,
+    ) -> _Attempt:
+        """Make an attempt, again after each routed lookup that it has to wait for."""
+        while True:
+            try:
+                return self._attempt(request, reads, prefetched, looked_up, history)
+            except LookupRequired as required:
+                collection, lookup = required.collection, required.lookup
+            if len(looked_up) > ROUTED_LOOKUPS_MAX:
+                raise NeedsWorker
+            found = await self._sources.gateway.routed.lookup(reads, collection, lookup)
+            looked_up[collection.id, lookup] = found
+            if found is not None and lookup.route.is_unique:  # a write reads its document again
+                prefetched.update({(collection.id, uuid): stored for uuid, stored in found.pairs})
+
     def _attempt(
-        self, request: QueryRequest, reads: ReadSession, prefetched: Prefetched, history: InlineHistory
+        self,
+        request: QueryRequest,
+        reads: ReadSession,
+        prefetched: Prefetched,
+        looked_up: _LookedUp,
+        history: InlineHistory,
     ) -> _Attempt:
         statement = Statement(
             request.text,
@@ -170,7 +208,13 @@ class InlineExecutor:
         )
         clock, time_slice = self._clock, self._time_slice
         store = InlineStore(
-            self._sources, request, reads, prefetched, ReadBudget(time_slice), prefers_barrier=history.needs_barrier
+            self._sources,
+            request,
+            reads,
+            prefetched,
+            ReadBudget(time_slice),
+            prefers_barrier=history.needs_barrier,
+            looked_up=looked_up,
         )
         run = Run(
             store,

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
-from functools import cached_property
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import cached_property, partial
 from itertools import chain, islice
 from typing import Final, NamedTuple, NoReturn
 
@@ -22,6 +22,7 @@ from themis_server.gateway.read_session import BarrierRequired, LocalRead, ReadS
 from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.indexes.fulltext.inverted_index import Field, field_names
 from themis_server.indexes.secondary.entries import EntrySpan, IndexRanges, ScanOrder, Span
+from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches, follow_claim
 from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.store import (
     Collection,
@@ -48,6 +49,8 @@ from themis_server.worker.secondary_indexes import IndexReader
 _UUID: Final = slice(-16, None)
 _SINGLE_READS_MAX: Final = 3
 """For more keys, guarding all shards once is cheaper than guarding each read."""
+ROUTED_LOOKUPS_MAX: Final = 4
+"""The same for lookups in unique and global indexes."""
 _CACHED_MATCHES_MAX: Final = 64
 _SEARCH_PAGE_MAX: Final = 256
 _POSTINGS_MAX: Final = 50_000
@@ -64,6 +67,15 @@ class NeedsFetch(Exception):
         super().__init__()
         self.collection = collection
         self.uuids = uuids
+
+
+class LookupRequired(Exception):
+    """The query makes a routed lookup that cannot be served without waiting."""
+
+    def __init__(self, collection: Collection, lookup: RoutedLookup) -> None:
+        super().__init__()
+        self.collection = collection
+        self.lookup = lookup
 
 
 class ViewOutdated(Exception):
@@ -98,7 +110,7 @@ class _View:
 class InlineStore:
     """A `query.store.WritingStore` for one attempt, apart from the commit.
 
-    Raises `NeedsWorker`, `NeedsFetch`, `BarrierRequired` and `ViewOutdated`.
+    Raises `NeedsWorker`, `NeedsFetch`, `LookupRequired`, `BarrierRequired` and `ViewOutdated`.
     """
 
     fragment_count = 1
@@ -113,6 +125,7 @@ class InlineStore:
         budget: ReadBudget,
         *,
         prefers_barrier: bool,
+        looked_up: Mapping[tuple[int, RoutedLookup], RoutedMatches | None] = {},
     ) -> None:
         self.namespace = request.namespace
         self._sources = sources
@@ -124,6 +137,8 @@ class InlineStore:
         self._view: _View | None = None
         """Set once the reader has passed the guard."""
         self._single_reads = 0
+        self._looked_up = looked_up
+        self._routed_lookups = 0
         self._prefers_barrier = prefers_barrier
 
     def close(self) -> None:
@@ -185,6 +200,9 @@ class InlineStore:
             if found is not None:
                 return self._budget.values(found)
             self._open_view_to_fetch(collection, uuids)
+        return self._fetch_in_view(collection, uuids)
+
+    def _fetch_in_view(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
         view, shard_map = self._view_of(collection), self._reads.shard_map
         owners = [shard_map.owner(placement_key(collection.id, uuid)) for uuid in uuids]
         groups = list(map(shard_map.groups.__getitem__, owners))
@@ -276,6 +294,33 @@ class InlineStore:
     ) -> Iterator[Iterable[Pair] | None] | None:
         """Read the entities of a span in entry order; None: scan instead."""
         return self._view_of(collection).indexes.scan_ordered(collection.id, index, span, order)
+
+    def routed_lookup(self, collection: Collection, lookup: RoutedLookup) -> RoutedMatches | None:
+        """Read a unique or global index. In a view of all shards, the local indexes are as cheap as copies."""
+        self._routed_lookups += 1
+        if self._looked_up and (collection.id, lookup) in self._looked_up:
+            if (found := self._looked_up[collection.id, lookup]) is not None:
+                self._budget.pairs(found.pairs)
+            return found
+        if not (hidden := self._sources.gateway.routed.hidden_id(self._reads, collection.id, lookup.route)):
+            return None
+        if self._routed_lookups > ROUTED_LOOKUPS_MAX and self._reads.has_local_replicas:
+            self._view_of(collection)
+        if lookup.route.is_unique:
+            read = partial(self._fetch_now, collection)
+            if found := follow_claim(lookup, hidden, collection.id, collection.namespace, read):
+                return found
+        elif self._view is not None:
+            return None
+        raise LookupRequired(collection, lookup)
+
+    def _fetch_now(self, owner: Collection, number: int, uuids: Sequence[bytes]) -> Sequence[bytes | None] | None:
+        """Read entities of a collection or of its claims; None if that needs another node."""
+        collection = msgspec.structs.replace(owner, id=number)
+        if self._view is not None:
+            return self._fetch_in_view(collection, uuids)
+        found = self._reads.fetch_local(collection, uuids)
+        return None if found is None else self._budget.values(found)
 
     # Search indexes
 

@@ -21,6 +21,7 @@ from themis_server.gateway.read_session import ReadSession
 from themis_server.gateway.records import Records
 from themis_server.gateway.resolve import Action, CollectionHandle, CollectionName, Resolver
 from themis_server.gateway.retry import Retrier
+from themis_server.gateway.routed_reads import RoutedReader
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.scan import Scanner
 from themis_server.gateway.schemas import SchemaMonitor
@@ -29,6 +30,7 @@ from themis_server.gateway.snapshots.manager import Snapshots
 from themis_server.gateway.transactions.constraint_inspector import ConstraintInspector
 from themis_server.gateway.transactions.foreign_keys.constraint import ForeignKeyConstraint
 from themis_server.gateway.transactions.foreign_keys.validation import ReferenceValidator
+from themis_server.gateway.transactions.global_indexes.constraint import GlobalIndexConstraint
 from themis_server.gateway.transactions.operations import Transactions
 from themis_server.gateway.transactions.recovery import TransactionRecovery
 from themis_server.gateway.transactions.service import TransactionService
@@ -85,7 +87,8 @@ class Gateway:
         self.feeds = FeedReader(resolver, router, shards, clock)
         self.schemas = SchemaMonitor(shards)
         self.unique = UniqueConstraint(AliasFinder(catalog_sync.catalog, shards))
-        service.constraints.append(self.unique)  # last: it must see the changes that other constraints add
+        service.constraints += [self.unique, GlobalIndexConstraint()]  # they must see the changes of cascades
+        self.routed = RoutedReader(catalog_sync.catalog, shards, self.unique)
 
     def context(self, consistency: Consistency = STRONG, principal: Principal = NOBODY) -> RequestContext:
         """Return the context of a request that begins now."""

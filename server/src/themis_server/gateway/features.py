@@ -33,6 +33,7 @@ class Feature(Enum):
     FOREIGN_KEYS = "foreign keys and graphs with integrity", "0.4"
     TRANSACTIONS = "transactions", "0.4"
     TRANSACTION_MODES = "modes of transactions", "0.5"
+    GLOBAL_INDEXES = "global indexes", "0.5"
     UNIQUE_INDEXES = "unique indexes", "0.4"
     RESHARDING = "new shards and rebalancing", "0.4"
     ACCESS = "users and access control", "0.4"

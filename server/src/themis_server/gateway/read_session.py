@@ -9,6 +9,7 @@ In a colocated namespace "all shards" are the one that owns its slot.
 
 from __future__ import annotations
 
+import copy
 from collections.abc import Container, Sequence
 from functools import lru_cache
 from operator import attrgetter
@@ -114,6 +115,20 @@ class ReadSession:
         self.provenance = Provenance(shards.routing.me)
         """Which replicas served the query, and the versions for the client's session token."""
         self.trace = RoutingTrace(self.provenance)
+        self.may_ask_leaders = requested.snapshot is None
+        """Whether a weaker level may still be served by strong reads, where those need fewer shards."""
+
+    @property
+    def is_strong(self) -> bool:
+        """Whether its reads are strong."""
+        return self._is_strong
+
+    def latest(self) -> ReadSession:
+        """Return a session of the same query whose reads include every write acknowledged so far."""
+        other = copy.copy(self)
+        other.session, other._synced, other._awaited_intents = {}, set(), set()
+        other.refresh()
+        return other
 
     def placements(self) -> list[Placement]:
         """Return the shards that its scans read."""
@@ -438,8 +453,11 @@ def _key(found: catalog.Collection) -> tuple[str, ...]:
 
 
 def query_collection(found: catalog.Collection, *, finds_rows: bool = True) -> Collection:
-    """Return a collection as queries know it; `finds_rows`: by its primary key, where that leads to all rows."""
+    """Return a collection as queries know it; `finds_rows`: by its routes, and by a primary key that all rows have."""
     schema = found.schema
     row = schema.primary_key if finds_rows and schema is not None and schema.all_conform else ()
     model, has_schema = found.record.model, schema is not None and schema.is_enforced
-    return _collection(found.id, found.name, found.namespace, model, found.indexes, _key(found), row, has_schema)
+    routes = found.routes if finds_rows else ()
+    return _collection(
+        found.id, found.name, found.namespace, model, found.indexes, _key(found), row, has_schema, routes
+    )

@@ -1,6 +1,6 @@
 """Rebuilds unique indexes and reports violated constraints after a recovery from quorum loss.
 
-Recovered shards resume from different moments, or empty, so a document may have lost its claims or its parent.
+Recovered shards resume from different moments, or empty, so a document may have lost its claims, copies or parent.
 `themis-server recover apply` leaves a marker on every survivor. A node with that marker accepts no new unique value
 until the catalog has scheduled the rebuilds, and reports findings until every constraint holds.
 """
@@ -81,19 +81,19 @@ class ConstraintRecovery:
     async def _schedule(self, marker: _Marker) -> None:
         await self._catalog.confirm_all()
         if not marker.is_scheduled:
-            for collection, index in list(self._unique_indexes()):
+            for collection, index in list(self._indexes()):
                 if index.recovery != marker.plan_id:  # else another survivor was first
                     await indexes.rebuild(self._catalog, collection, index, marker.plan_id, lambda _: NO_EXTRAS)
-                    await self._remove_dropped([index.claims])
+                    await self._remove_dropped(index.hidden_ids)
             self._local.save(_MARKER, msgspec.json.encode(_Marker(marker.plan_id, is_scheduled=True)))
         self._gateway.unique.is_recovering = False
 
     async def _check(self) -> ConstraintReport:
-        is_checking = any(index.is_rebuilding for _, index in self._unique_indexes())
+        is_checking = any(index.recovery and not index.is_built for _, index in self._indexes())
         violations = [
             f"the unique index {index.name} of {collection.namespace}/{collection.name} is violated: its description "
             "lists the documents; change or delete them, then create the index again"
-            for collection, index in self._unique_indexes()
+            for collection, index in self._indexes()
             if index.violation is not None
         ]
         for number, revision in sorted(self._catalog.foreign_keys.definitions()):
@@ -110,5 +110,10 @@ class ConstraintRecovery:
                 )
         return ConstraintReport(is_checking, tuple(violations))
 
-    def _unique_indexes(self) -> Iterator[tuple[Collection, IndexRecord]]:
-        return ((collection, index) for collection in self._catalog.by_id.values() for index in collection.unique)
+    def _indexes(self) -> Iterator[tuple[Collection, IndexRecord]]:
+        return (
+            (collection, index)
+            for collection in self._catalog.by_id.values()
+            for index in indexes.indexes_of(self._catalog, collection)
+            if index.hidden_ids
+        )

@@ -26,6 +26,7 @@ import msgspec
 from themis_server._generated.urn import UrnPrefix
 from themis_server.errors import ErrorCode, ThemisServerError, model_mismatch, namespace_not_found
 from themis_server.indexes.secondary.entries import Index
+from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.metadata import access
 from themis_server.metadata.catalog_barrier import CATCH_UP_S, CHANGED, CatalogBarrier
 from themis_server.metadata.catalog_records import (
@@ -74,6 +75,19 @@ class Collection(NamedTuple):
     """None if it never had one."""
     unique: tuple[IndexRecord, ...] = ()
     """The unique indexes whose claims writers must maintain."""
+    global_indexes: tuple[IndexRecord, ...] = ()
+    """Those whose copies they must maintain."""
+    routes: tuple[IndexRoute, ...] = ()
+
+    @property
+    def hidden_ids(self) -> list[int]:
+        """The collection ids of its claims and copies."""
+        return [index.claims for index in self.unique] + [index.copies for index in self.global_indexes]
+
+    def copies_of(self, index: IndexRecord) -> Collection:
+        """Return the hidden collection of a global index's copies, with its local index."""
+        local = msgspec.structs.replace(index.index, stored=())
+        return self._replace(id=index.copies, indexes=(local,), unique=(), global_indexes=(), routes=())
 
     @property
     def prefix(self) -> UrnPrefix:
@@ -285,7 +299,10 @@ class Catalog:
         records = [] if found is None else [index for index in found.record.indexes if index.failure is None]
         unique = tuple([index for index in records if index.claims])
         return collection._replace(
-            indexes=tuple([index.index for index in records if not index.is_search]), unique=unique
+            indexes=tuple([index.index for index in records if not index.is_search]),
+            unique=unique,
+            global_indexes=tuple([index for index in records if index.copies]),
+            routes=tuple([route for index in records for route in index.routes]),
         )
 
     def _cache_collection(self, collection: Collection) -> None:
@@ -541,7 +558,7 @@ def begin_removal(collection_id: int) -> Put:
 
 
 def _stored_ids(collections: Iterable[Collection]) -> list[int]:
-    return [number for one in collections for number in (one.id, *[index.claims for index in one.unique])]
+    return [number for one in collections for number in (one.id, *one.hidden_ids)]
 
 
 def namespace_key(name: str) -> str:

@@ -8,6 +8,8 @@ from typing import Any, NamedTuple
 import msgspec
 
 from themis_server.indexes.secondary.entries import Index
+from themis_server.indexes.secondary.routes import IndexRoute
+from themis_server.storage.placement import slot_of
 
 GEO = "geo"
 """The type name of a geospatial index."""
@@ -92,6 +94,16 @@ class Uniqueness(StrEnum):
     """The index has no entries and no claims, and enforces nothing."""
 
 
+class CopyState(StrEnum):
+    """The state of the copies of a global index (see `gateway.transactions.global_indexes`)."""
+
+    DELETE_ONLY = "delete_only"
+    """Writers delete the copies of the documents that they change, and make none."""
+    BACKFILL = "backfill"
+    """Writers maintain copies, and the builder copies the existing documents."""
+    READY = "ready"
+
+
 class Duplicate(msgspec.Struct, frozen=True):
     """A value of each field of an index, and the keys of documents that share them."""
 
@@ -127,14 +139,36 @@ class IndexRecord(msgspec.Struct, frozen=True):
     dimensions: int = 0
     analyzer: str = ""
     recovery: str = ""
-    """The id of the recovery plan after which a unique index was last rebuilt."""
+    """The id of the recovery plan after which its claims and copies were last rebuilt."""
     violation: BuildFailure | None = None
     """The duplicates that this rebuild found. Unlike a failed index, it goes on rejecting new ones."""
+    is_global: bool = False
+    copies: int = 0
+    """The collection id of a global index's copies; 0 if it has none, as in a colocated namespace."""
+    copy_state: CopyState | None = None
+
+    @property
+    def hidden_ids(self) -> list[int]:
+        """The collection ids of its claims and copies."""
+        return [number for number in (self.claims, self.copies) if number]
+
+    @property
+    def is_built(self) -> bool:
+        """Whether its claims and copies are complete, if it has any."""
+        return self.uniqueness in (None, Uniqueness.HOLDS) and self.copy_state in (None, CopyState.READY)
+
+    @property
+    def routes(self) -> list[IndexRoute]:
+        """How queries can use it without reading every shard. A duplicate has no claim."""
+        routes = [IndexRoute(self.index, is_unique=False)] if self.copy_state == CopyState.READY else []
+        if self.uniqueness == Uniqueness.HOLDS and self.violation is None and slot_of(self.claims) is None:
+            routes.append(IndexRoute(self.index, is_unique=True))
+        return routes
 
     @property
     def is_rebuilding(self) -> bool:
         """Whether writers rely on its uniqueness, but its claims are incomplete."""
-        return bool(self.recovery) and self.uniqueness != Uniqueness.HOLDS
+        return bool(self.recovery) and self.uniqueness not in (None, Uniqueness.HOLDS)
 
     @property
     def is_search(self) -> bool:

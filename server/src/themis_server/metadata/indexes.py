@@ -17,14 +17,17 @@ from themis_server.metadata.catalog import (
     collection_key,
     indexes_key,
 )
-from themis_server.metadata.catalog_records import BuildFailure, IndexesRecord, IndexRecord, Uniqueness
+from themis_server.metadata.catalog_records import BuildFailure, CopyState, IndexesRecord, IndexRecord, Uniqueness
 from themis_server.metadata.store import Put
 from themis_server.storage.placement import (
+    prefix_placed,
     slot_of,
 )
 
 INDEXES_MAX: Final = 64
 """Per collection; each index adds to the cost of a write."""
+GLOBAL_INDEXES_MAX: Final = 8
+"""Per collection; a transaction holds that many copies of each document in memory."""
 _RESTORE: Final = "restore"
 """In place of a recovery's id: a restored index also stays in force if its rows have duplicates."""
 
@@ -53,7 +56,7 @@ def find_identical(catalog: Catalog, collection: Collection, definition: IndexRe
         if index.name == definition.name and index.failure is None:
             if _definition(index) == _definition(definition):
                 return index
-            kind = "an index" if index.uniqueness is None else "a unique index"
+            kind = "a unique index" if index.uniqueness else "a global index" if index.is_global else "an index"
             raise ThemisServerError(
                 ErrorCode.INDEX_EXISTS,
                 f"collection {collection.name!r} already has {kind} {index.name!r}, on {', '.join(index.fields)}; "
@@ -63,12 +66,36 @@ def find_identical(catalog: Catalog, collection: Collection, definition: IndexRe
 
 
 def _definition(index: IndexRecord) -> IndexRecord:
-    return msgspec.structs.replace(_unbuilt(index, 0), number=0, created_ms=0)
+    return msgspec.structs.replace(_unbuilt(index), number=0, created_ms=0)
 
 
-def _unbuilt(index: IndexRecord, claims: int, recovery: str = "") -> IndexRecord:
+def _unbuilt(index: IndexRecord, recovery: str = "") -> IndexRecord:
     uniqueness = index.uniqueness and Uniqueness.RELEASING
-    return msgspec.structs.replace(index, uniqueness=uniqueness, claims=claims, recovery=recovery, violation=None)
+    return msgspec.structs.replace(_without_ids(index), uniqueness=uniqueness, recovery=recovery, violation=None)
+
+
+def _without_ids(index: IndexRecord) -> IndexRecord:
+    return msgspec.structs.replace(index, claims=0, copies=0, copy_state=None)
+
+
+async def _with_ids(
+    catalog: Catalog, collection: Collection, unbuilt: Sequence[IndexRecord]
+) -> tuple[list[IndexRecord], TransactionExtras]:
+    """Give indexes the ids for their claims and copies; also return what reserves those.
+
+    A colocated collection needs no copies: its local index is in one shard.
+    """
+    slot, found = slot_of(collection.id), list(unbuilt)
+    unique = [at for at, one in enumerate(found) if one.uniqueness is not None and one.failure is None]
+    copied = [at for at, one in enumerate(found) if one.is_global and one.failure is None and slot is None]
+    if not unique and not copied:
+        return found, NO_EXTRAS
+    taken = await catalog.ids.take(slot, len(unique) + len(copied))
+    for number, at in enumerate(unique, taken.first):
+        found[at] = msgspec.structs.replace(found[at], claims=number)
+    for number, at in enumerate(copied, taken.first + len(unique)):
+        found[at] = msgspec.structs.replace(found[at], copies=prefix_placed(number), copy_state=CopyState.DELETE_ONLY)
+    return found, TransactionExtras(taken.compares, taken.puts)
 
 
 async def create(
@@ -86,15 +113,16 @@ async def create(
     record = IndexesRecord() if cached is None else cached.record
     kept = [index for index in record.indexes if index.name != definition.name or index.failure is None]
     require_room(kept)
-    index = msgspec.structs.replace(definition, number=record.next_number)
-    compares, puts = _unchanged(catalog, collection), []
-    if index.uniqueness is not None:
-        taken = await catalog.ids.take(slot_of(collection.id))
-        index, puts = msgspec.structs.replace(index, claims=taken.first), list(taken.puts)
-        compares |= taken.compares
+    if definition.is_global and sum([one.is_global and one.failure is None for one in kept]) >= GLOBAL_INDEXES_MAX:
+        detail = f"a collection has at most {GLOBAL_INDEXES_MAX} global indexes; drop one, or use scope local"
+        raise ThemisServerError(ErrorCode.INDEX_LIMIT, detail, limit=GLOBAL_INDEXES_MAX)
+    compares = _unchanged(catalog, collection)
+    (index,), ids = await _with_ids(
+        catalog, collection, [msgspec.structs.replace(definition, number=record.next_number)]
+    )
     # The index goes first: a node that has seen part of this revision must not pass its write fence without it.
     stored = _put(collection, IndexesRecord(record.next_number + 1, (*kept, index)))
-    await catalog.commit(compares, [stored, *puts], extras(index))
+    await catalog.commit({**compares, **ids.compares}, [stored, *ids.puts], extras(index))
     return index
 
 
@@ -108,16 +136,11 @@ def require_room(existing: Sequence[IndexRecord]) -> None:
 
 async def recreate(catalog: Catalog, collection: Collection, record: IndexesRecord) -> None:
     """Give a collection without indexes those from a backup. They keep their numbers, which foreign keys refer to."""
-    unique = [index for index in record.indexes if index.uniqueness is not None and index.failure is None]
-    taken = await catalog.ids.take(slot_of(collection.id), len(unique))
-    claims, created = taken.first, []
+    unbuilt = []
     for index in record.indexes:
-        if index not in unique:
-            created.append(msgspec.structs.replace(index, claims=0))
-        else:
-            was_enforced = index.uniqueness == Uniqueness.HOLDS or index.is_rebuilding
-            created.append(_unbuilt(index, claims, _RESTORE if was_enforced else ""))
-            claims += 1
+        was_enforced = index.uniqueness == Uniqueness.HOLDS or index.is_rebuilding
+        unbuilt.append(_without_ids(index) if index.failure else _unbuilt(index, _RESTORE if was_enforced else ""))
+    created, taken = await _with_ids(catalog, collection, unbuilt)
     compares = {indexes_key(collection): 0, collection_key(collection): collection.revision, **taken.compares}
     puts = [_put(collection, IndexesRecord(record.next_number, tuple(created))), *taken.puts]
     await catalog.commit(compares, puts, NO_EXTRAS)
@@ -130,17 +153,15 @@ async def rebuild(
     recovery: str,
     extras: Callable[[IndexRecord], TransactionExtras],
 ) -> IndexRecord:
-    """Drop the claims of a unique index, and have them built again. Its entries stay, so queries go on using it.
+    """Drop the claims and copies of an index, and have them built again. Queries go on using its local entries.
 
     Raises:
         ThemisServerError: metadata_conflict if the catalog was modified concurrently.
     """
-    taken = await catalog.ids.take(slot_of(collection.id))
+    (rebuilt,), counter = await _with_ids(catalog, collection, [_unbuilt(index, recovery)])
     if index not in indexes_of(catalog, collection):
         detail = f"the index {index.name!r} was modified concurrently; nothing was changed"
         raise ThemisServerError(ErrorCode.METADATA_CONFLICT, detail, retry_after_s=0)
-    rebuilt = _unbuilt(index, taken.first, recovery)
-    counter = TransactionExtras(taken.compares, taken.puts)
     await _replace(catalog, collection, index, rebuilt, counter.joined(extras(rebuilt)))
     return rebuilt
 
@@ -149,18 +170,25 @@ async def drop(catalog: Catalog, collection: Collection, name: str, extras: Tran
     """Drop an index; return the collection ids whose data is to be removed. Raises index_not_found."""
     dropped = get_index(catalog, collection, name)
     await _replace(catalog, collection, dropped, None, extras)
-    return [dropped.claims] if dropped.claims else []
+    return dropped.hidden_ids
 
 
 async def advance(
     catalog: Catalog, collection: Collection, index: IndexRecord, state: Uniqueness, failure: BuildFailure | None = None
 ) -> None:
-    """Move a unique index to its next state, unless it has left the one given. `FAILED` drops its claims."""
+    """Move a unique index to its next state, unless it has left the one given. `FAILED` drops its hidden data."""
     if index in indexes_of(catalog, collection):
         if state == Uniqueness.FAILED:
-            advanced = msgspec.structs.replace(index, uniqueness=state, claims=0, failure=failure)
+            advanced = msgspec.structs.replace(_without_ids(index), uniqueness=state, failure=failure)
         else:
             advanced = msgspec.structs.replace(index, uniqueness=state, violation=failure)
+        await _replace(catalog, catalog.by_id.get(collection.id, collection), index, advanced, NO_EXTRAS)
+
+
+async def advance_copies(catalog: Catalog, collection: Collection, index: IndexRecord, state: CopyState) -> None:
+    """Move a global index to its next state, unless it has left the one given."""
+    if index in indexes_of(catalog, collection):
+        advanced = msgspec.structs.replace(index, copy_state=state)
         await _replace(catalog, catalog.by_id.get(collection.id, collection), index, advanced, NO_EXTRAS)
 
 
@@ -170,8 +198,7 @@ async def _replace(
     record = catalog.indexes[collection.id].record
     replaced = [new if index.number == old.number else index for index in record.indexes]
     puts = [_put(collection, IndexesRecord(record.next_number, tuple(filter(None, replaced))))]
-    if old.claims and (new is None or new.claims != old.claims):
-        puts.append(begin_removal(old.claims))
+    puts += [begin_removal(number) for number in old.hidden_ids if new is None or number not in new.hidden_ids]
     await catalog.commit(_unchanged(catalog, collection), puts, extras)
 
 

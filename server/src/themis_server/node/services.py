@@ -79,6 +79,8 @@ from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import PointWriter
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.snapshots.manager import Snapshots
+from themis_server.gateway.transactions import index_builds
+from themis_server.gateway.transactions.global_indexes.builder import GlobalIndexBuilder
 from themis_server.gateway.transactions.unique.builder import UniqueIndexBuilder
 from themis_server.indexes.fulltext import analyzers
 from themis_server.maintenance.constraint_recovery import ConstraintRecovery
@@ -215,6 +217,7 @@ def build_services(components: Components) -> Services:
     unique = UniqueIndexBuilder(
         components.catalog, gateway.transaction_service, gateway.scanner, changes.remove_dropped
     )
+    copies = GlobalIndexBuilder(components.catalog, gateway.transaction_service, gateway.scanner)
     constraints = ConstraintRecovery(gateway, components.local, changes.remove_dropped)
     components.status.constraints = lambda: constraints.report
     rules = DocumentRules(limits.json_depth_max, limits.strict_json)
@@ -287,7 +290,7 @@ def build_services(components: Components) -> Services:
             auto_create_collections=config.catalog.auto_create_collections,
             strict_json=limits.strict_json,
         ),
-        IndexHandlers(gateway, changes, verifier, unique, search_status, clock, strict_json=limits.strict_json),
+        IndexHandlers(gateway, changes, verifier, unique, copies, search_status, clock, strict_json=limits.strict_json),
         SchemaHandlers(gateway, changes, clock, strict_json=limits.strict_json),
         SystemHandlers(components.topology, components.standing, components.why_not_ready, components.instruments),
         admin,
@@ -362,7 +365,12 @@ def build_services(components: Components) -> Services:
         "drop-retention": partial(retention.run, changes.finish_drops),
         "import-sweep": imports.sweep,
         "import-namespaces": imports.follow_namespaces,
-        "unique-indexes": partial(unique.run, lambda: components.coordinator() == me),
+        "index-builds": partial(
+            index_builds.run,
+            components.catalog,
+            [unique.run_once, copies.run_once],
+            lambda: components.coordinator() == me,
+        ),
         "constraint-recovery": constraints.run_once,
         "intent-recovery": gateway.transaction_recovery.resolve_intents,
         "transaction-expiry": gateway.transaction_recovery.expire_records,

@@ -9,6 +9,7 @@ from typing import Final
 import msgspec
 
 from themis_server.indexes.secondary.entries import Index, parse_field
+from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.query.codegen.projection import Projection, projections_of, variable_uses
 from themis_server.query.execution.profiling import Profiler
 from themis_server.query.optimizer.scans import following_conditions
@@ -39,6 +40,7 @@ from themis_server.query.planner.steps import (
     Variable,
     Window,
 )
+from themis_server.query.planner.upsert_index import upsert_index
 from themis_server.query.printer import to_aql
 from themis_server.query.routing import PredictedRouting
 from themis_server.query.store import Collection
@@ -200,7 +202,11 @@ class _Explainer:
             case Collect(groups):
                 return (min(rows, max(rows**0.5, 1)) if groups else 1), ""
             case Modify():
-                return rows, "after reading all input rows"
+                chosen = upsert_index(step.collection, [example.path for example in step.examples])
+                using = (
+                    f"; using {chosen.definition.name}{_route_note(chosen.route)}" if chosen and chosen.route else ""
+                )
+                return rows, f"after reading all input rows{using}"
         return rows, ""
 
     def _selectivity(self, condition: Node) -> float:
@@ -226,14 +232,17 @@ class _Explainer:
             return rows * min(count, first), f"geo {note}, nearest first"
         if step.index_range is not None:
             index, ranges = step.index_range.index, (step.index_range, *step.index_range.union)
+            route = _route_note(step.index_range.route, is_covered=step.index_range.is_covered)
             if step.index_range.limit is not None:
-                return rows * min(count, step.index_range.limit), f"ordered index scan using {index.name}{columns}"
+                return rows * min(
+                    count, step.index_range.limit
+                ), f"ordered index scan using {index.name}{route}{columns}"
             selectivity = min(sum(map(_range_selectivity, ranges)), 1)
             indexes = dict.fromkeys([one.index for one in ranges])
             names = " and ".join([f"{one.name} ({', '.join(one.fields)})" for one in indexes])
             if step.index_range.counted is not None:
-                return rows * max(count * selectivity, min(count, 1)), f"index-only count using {names}"
-            note = f"index {'union' if step.index_range.union else 'range scan'} using {names}{columns}"
+                return rows * max(count * selectivity, min(count, 1)), f"index-only count using {names}{route}"
+            note = f"index {'union' if step.index_range.union else 'range scan'} using {names}{route}{columns}"
             if columns and not projection.entity and len(indexes) == 1 and index.covers(projection.fields):
                 note += ", covering index"
             if alternatives := " or ".join([alternative.index.name for alternative in step.index_range.alternatives]):
@@ -270,6 +279,8 @@ class _Explainer:
             [index.name for source in step.edge_sources for index in (source.from_index, source.to_index) if index]
         )
         how = f"using index {' and '.join(names)} for small searches" if names else "loaded once"
+        if any(source.from_route or source.to_route for source in step.edge_sources):
+            how += ", global index lookup in 1 shard per vertex"
         return f"graph search over {_plural(edges, 'edge')}, {how}"
 
     def _describe(self, step: Step) -> tuple[str, str]:
@@ -339,6 +350,14 @@ class _Explainer:
 
     def _text(self, node: Node) -> str:
         return to_aql(_as_tree(node))
+
+
+def _route_note(route: IndexRoute | None, *, is_covered: bool = False) -> str:
+    if route is None:
+        return ""
+    if route.is_unique:
+        return ", unique index lookup in 2 shards"
+    return ", global index lookup in 1 shard" + ("" if route.shards(is_covered=is_covered) else ", then key lookups")
 
 
 def _range_selectivity(within: IndexRange) -> float:

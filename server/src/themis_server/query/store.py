@@ -15,6 +15,7 @@ import numpy.typing as npt
 
 from themis_server.indexes.columnar.packed_references import PackedReferences
 from themis_server.indexes.secondary.entries import Index, IndexRanges, ScanOrder, Span
+from themis_server.indexes.secondary.routes import IndexRoute, RoutedLookup, RoutedMatches
 from themis_server.query.constraints import Child, Constraints, Requirements
 from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.timeseries.fills import Fill
@@ -38,6 +39,7 @@ class Collection(msgspec.Struct, frozen=True):
     """The attributes from which the keys of all documents, old and new, are derived."""
     has_schema: bool = False
     """Whether writes are validated, and may get defaults."""
+    routes: tuple[IndexRoute, ...] = ()
 
 
 class Graph(msgspec.Struct, frozen=True):
@@ -409,6 +411,10 @@ class Store(Protocol):
         one batch. If that would be too large, None is yielded and the scan ends. Returns None if the index cannot be
         used.
         """
+        ...
+
+    def routed_lookup(self, collection: Collection, lookup: RoutedLookup) -> RoutedMatches | None:
+        """Read a unique or global index in the shards that the values select; None: read it in all shards."""
         ...
 
     def vector_search(

@@ -65,6 +65,9 @@ class IndexBuilder:
 
 async def _step(replica: Replica, collection: Collection, revision: int, sizes: StepSizes) -> bool:
     """Advance a collection's indexes in one shard by one step; return whether there was anything to do."""
+    for index in collection.global_indexes:
+        if await _step(replica, collection.copies_of(index), revision, sizes):
+            return True
     layout = replica.indexes(collection.id)
     if layout.revision < revision:
         command = SetIndexes(collection.id, revision, collection.namespace, collection.indexes)

@@ -12,6 +12,7 @@ import msgspec
 
 from themis_server.indexes.formats import IndexKind
 from themis_server.indexes.secondary.entries import Span
+from themis_server.indexes.secondary.routes import RoutedLookup
 from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.routing import Target
 from themis_server.query.run import WARNINGS_MAX
@@ -420,6 +421,14 @@ class ReportProgress(msgspec.Struct, array_like=True, frozen=True, tag=33):
     rows: int
 
 
+class RoutedLookupRequest(msgspec.Struct, array_like=True, frozen=True, tag=61):
+    """Look up a unique or global index: `RoutedMatches | None`."""
+
+    number: int
+    collection: Collection
+    lookup: RoutedLookup
+
+
 class FindEntries(msgspec.Struct, array_like=True, frozen=True, tag=34):
     """Look up an index in remote shards: `bytes | None`, the concatenated uuids.
 
@@ -522,6 +531,7 @@ Request = (
     | Gather
     | FindEntries
     | Fetch
+    | RoutedLookupRequest
     | CountEntities
     | RoutingRequest
     | ShardsRequest

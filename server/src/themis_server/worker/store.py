@@ -20,6 +20,7 @@ import msgspec
 from themis_server.indexes.formats import IndexKind
 from themis_server.indexes.fulltext.inverted_index import Field, field_names
 from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Span
+from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
 from themis_server.indexes.segments import Part
 from themis_server.indexes.vector.vector_segment import vector_name
 from themis_server.query.constraints import Child, Constraints, Requirements
@@ -68,6 +69,7 @@ from themis_server.worker.messages import (
     ShardsRequest,
 )
 from themis_server.worker.neighbor_search import NeighborSearch
+from themis_server.worker.routed_lookups import RoutedLookups
 from themis_server.worker.search_indexes import SearchIndexProvider
 from themis_server.worker.snapshot import Snapshot
 from themis_server.worker.write_messages import (
@@ -195,6 +197,7 @@ class NodeStore:
         self._backoff = Backoff(runtime_s)
         self._runtime_per_write_s = runtime_per_write_s
         self._fetches = 0
+        self._routed = RoutedLookups(channel)
         self.namespace = namespace
         self.fragment_count = fragment_count
         self.has_all_data = has_all_data
@@ -386,6 +389,11 @@ class NodeStore:
         if snapshot is None:
             return None
         return snapshot.indexes.scan_ordered(collection.id, index, span, order)
+
+    def routed_lookup(self, collection: Collection, lookup: RoutedLookup) -> RoutedMatches | None:
+        """Read a unique or global index, in the snapshot if the query already has one or makes many lookups."""
+        is_local = self.has_all_data and (self._has_snapshot or self._routed.requests >= _FETCHES_PER_SNAPSHOT)
+        return self._routed.lookup(collection, lookup, self._complete_snapshot(collection) if is_local else None)
 
     def vector_search(
         self, collection: Collection, query: VectorQuery

@@ -14,11 +14,13 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.resolve import Action
+from themis_server.gateway.transactions import index_builds
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.gateway.transactions.unique import builder, constraint
-from themis_server.gateway.transactions.unique.claims import VALUES_MAX, IndexClaims, holder_of
+from themis_server.gateway.transactions.unique.claims import VALUES_MAX, IndexClaims
 from themis_server.gateway.transactions.unique.verifier import verify_claims
+from themis_server.indexes.secondary.routes import holder_of
 from themis_server.maintenance.expiry import ExpiryWriter
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
@@ -433,7 +435,7 @@ async def churn(cluster, seed, *, contested):
 @pytest.mark.parametrize("seed", range(2))
 async def test_claims_equal_values_after_a_build_and_writes_from_all_nodes(seed, monkeypatch):
     monkeypatch.setattr(builder, "STEP_DOCUMENTS", 5)
-    monkeypatch.setattr(builder, "_RETRY_S", 0)
+    monkeypatch.setattr(index_builds, "_RETRY_S", 0)
     async with InProcessCluster() as cluster:
         assert await churn(cluster, seed, contested=15) > 0
 
@@ -465,7 +467,7 @@ async def test_the_checks_catch_a_writer_that_does_not_validate_the_absence_of_a
 async def test_the_model_catches_writers_that_never_release(monkeypatch):
     stage = Transaction.stage
     monkeypatch.setattr(Transaction, "stage", lambda self, write: write.op == DELETE or stage(self, write))
-    monkeypatch.setattr(builder, "_RETRY_S", 0)
+    monkeypatch.setattr(index_builds, "_RETRY_S", 0)
     async with InProcessCluster() as cluster:
         with pytest.raises(AssertionError, match="claims and values differ"):
             await churn(cluster, 0, contested=5)

@@ -19,6 +19,7 @@ from themis_server.indexes.derived_files import PLAINTEXT_FILES
 from themis_server.indexes.fulltext.inverted_index import Field, TextFormat, field_names
 from themis_server.indexes.secondary.entries import EntryExtractor, Index, IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.key_encoding import ordering_prefix
+from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.indexes.segments import Part
 from themis_server.indexes.vector.ranking import Measure, Ranking, nulls, pages
 from themis_server.indexes.vector.vector_segment import VectorFormat, vector_name
@@ -75,6 +76,7 @@ class MemoryStore:
         self.stored: dict[str, dict[bytes, bytes]] = {}
         self.models: dict[str, str] = {}
         self.indexes: dict[str, tuple[Index, ...]] = {}
+        self.routes: dict[str, tuple[IndexRoute, ...]] = {}
         self.graphs: dict[str, Graph] = {}
         self.version = 0
         self.has_columns = False
@@ -130,6 +132,7 @@ class MemoryStore:
             self.models[name],
             self.indexes.get(name, ()),
             row_key=self.row_keys.get(name, ()),
+            routes=self.routes.get(name, ()),
         )
 
     def collections(self) -> Sequence[Collection]:

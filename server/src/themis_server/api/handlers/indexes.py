@@ -28,13 +28,15 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
+from themis_server.gateway.transactions.global_indexes.builder import GlobalIndexBuilder
+from themis_server.gateway.transactions.global_indexes.verifier import verify_copies
 from themis_server.gateway.transactions.unique.builder import UniqueIndexBuilder
 from themis_server.gateway.transactions.unique.claims import IndexClaims
 from themis_server.gateway.transactions.unique.verifier import verify_claims
 from themis_server.indexes.secondary.entries import FIELDS_MAX, InvalidField, parse_field
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import Collection, TransactionExtras
-from themis_server.metadata.catalog_records import GEO, IndexRecord, Uniqueness
+from themis_server.metadata.catalog_records import GEO, CopyState, IndexRecord, Uniqueness
 from themis_server.metadata.foreign_key_changes import check_index_drop
 from themis_server.shard.ttl import TTL
 
@@ -56,6 +58,7 @@ class IndexHandlers:
         changes: CatalogChanges,
         verifier: IndexVerifier,
         unique: UniqueIndexBuilder,
+        copies: GlobalIndexBuilder,
         search_status: SearchIndexStatus,
         clock: Clock,
         *,
@@ -66,6 +69,7 @@ class IndexHandlers:
         self._changes = changes
         self._verifier = verifier
         self._unique = unique
+        self._copies = copies
         self._search_status = search_status
         self._clock = clock
         self._strict_json = strict_json
@@ -100,6 +104,8 @@ class IndexHandlers:
             fraction = entries.get(index.number, 0.0)
             if index.uniqueness is not None:
                 fraction = min(fraction, await self._unique.progress(handle, index))
+            if index.copies:
+                fraction = min(fraction, await self._copies.progress(handle, index))
             described.append(_index_model(index, fraction))
         return described
 
@@ -125,6 +131,9 @@ class IndexHandlers:
             )
         dimensions, analyzer = search_options(body, kind)
         stored = () if body.stored is msgspec.UNSET else _validate_stored(body.stored, kind)
+        if is_global := body.scope == "global":
+            _check_global(kind, fields)
+            self._gateway.require(Feature.GLOBAL_INDEXES)
         if dimensions or analyzer:
             self._gateway.require(Feature.SEARCH_INDEXES)
         self._gateway.require(Feature.UNIQUE_INDEXES if is_unique else Feature.INDEXES)
@@ -132,9 +141,10 @@ class IndexHandlers:
         async def create(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER, principal=call.principal)
             collection = handle.collection
-            if is_unique and collection.record.model == SERIES_MODEL:
-                detail = "a time series collection cannot have a unique index: it generates its own documents"
-                raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/unique")
+            if (is_unique or is_global) and collection.record.model == SERIES_MODEL:
+                which, pointer = ("unique", "/unique") if is_unique else ("global", "/scope")
+                detail = f"a time series collection cannot have a {which} index: it generates its own documents"
+                raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=pointer)
             requested = IndexRecord(
                 number=0,
                 name=_name_of(fields) if body.name is msgspec.UNSET else body.name,
@@ -147,6 +157,7 @@ class IndexHandlers:
                 uniqueness=Uniqueness.RELEASING if is_unique else None,
                 dimensions=dimensions,
                 analyzer=analyzer,
+                is_global=is_global,
             )
             existing = indexes.find_identical(self._catalog, collection, requested)
 
@@ -159,7 +170,7 @@ class IndexHandlers:
                 return 202, _encode(*await self._describe(handle, [existing]))
             else:
                 created = await indexes.rebuild(self._catalog, collection, existing, existing.recovery, extras)
-                await self._changes.remove_dropped([existing.claims])
+                await self._changes.remove_dropped(existing.hidden_ids)
             return 202, _encode(_index_model(created, 0.0))
 
         return await run_idempotent(self._changes, call, raw, create)
@@ -202,6 +213,7 @@ class IndexHandlers:
             raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="index")
         reports = await call.cancel_on_disconnect(self._verifier.verify(collection.id, index.number))
         claims = await call.cancel_on_disconnect(self._verify_claims(collection, index))
+        copies = await call.cancel_on_disconnect(self._verify_copies(collection, index))
         nodes = [
             models.IndexOnNode(
                 node_id=node_id,
@@ -219,8 +231,11 @@ class IndexHandlers:
             200,
             _encode(
                 models.IndexVerified(
-                    sound=not any(part.lacking or part.surplus for part in [*nodes, claims] if part is not None),
+                    sound=not any(
+                        part.lacking or part.surplus for part in [*nodes, claims, copies] if part is not None
+                    ),
                     claims=claims,
+                    copies=copies,
                     nodes=nodes,
                     missing=[node_id for node_id, found in reports.items() if found is None],
                 )
@@ -234,6 +249,29 @@ class IndexHandlers:
             found = await verify_claims(snapshot, IndexClaims(collection, index))
         urns = [f"{collection.prefix.text}{uuid_from_bytes(uuid)}" for uuid in found.uuids]
         return models.IndexClaims(values=found.values, lacking=found.lacking, surplus=found.surplus, urns=urns)
+
+    async def _verify_copies(self, collection: Collection, index: IndexRecord) -> models.IndexCopies | None:
+        if index.copy_state != CopyState.READY:
+            return None
+        async with self._gateway.snapshots.open() as snapshot:
+            found = await verify_copies(snapshot, collection, index)
+        # A copy is found only through its entry in the local index of the copies.
+        entries = list(filter(None, (await self._verifier.verify(index.copies, index.number)).values()))
+        return models.IndexCopies(
+            documents=found.documents,
+            lacking=found.lacking + sum([node.missing for node in entries]),
+            surplus=found.surplus + sum([node.surplus for node in entries]),
+            urns=[f"{collection.prefix.text}{uuid_from_bytes(uuid)}" for uuid in found.uuids],
+        )
+
+
+def _check_global(kind: str, fields: Sequence[str]) -> None:
+    if kind != _PERSISTENT:
+        detail = f"an index of type {kind} cannot be global; use scope local, or type persistent"
+        raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/scope")
+    if _has_star(fields):
+        detail = "a global index cannot have a field with [*]; use scope local, or store the elements as documents"
+        raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/scope")
 
 
 def _validate_fields(fields: Sequence[str]) -> tuple[str, ...]:
@@ -304,6 +342,7 @@ def _index_model(index: IndexRecord, fraction: float) -> models.Index:
         fields=list(index.fields),
         sparse=index.sparse,
         unique=index.uniqueness is not None,
+        scope="global" if index.is_global else "local",
         stored=list(index.stored) or None,
         state="ready" if fraction == 1 else "building",
         progress=round(fraction, 4) if fraction < 1 else 1.0,

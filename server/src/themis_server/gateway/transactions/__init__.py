@@ -12,6 +12,8 @@ idempotency key only after it is recorded there. The protocol: docs/internals/tr
     operations     transactions that a client describes by URNs
     recovery       the background jobs that resolve abandoned intents and delete old records
     unique/        unique indexes
+    global_indexes/  global indexes
+    index_builds   the loop that builds both
     foreign_keys/  references between documents: checks, cascades, validation
     constraint_inspector  predicts what constraints require of the writes of a large query
 """

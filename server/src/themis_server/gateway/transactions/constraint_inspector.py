@@ -18,7 +18,8 @@ from themis_server.gateway.transactions.foreign_keys.children import IndexNotRea
 from themis_server.gateway.transactions.service import TransactionService
 from themis_server.gateway.transactions.transaction import RowChange
 from themis_server.gateway.transactions.unique.aliases import AliasFinder
-from themis_server.gateway.transactions.unique.claims import IndexClaims, Value, holder_of, parse
+from themis_server.gateway.transactions.unique.claims import IndexClaims, Value, parse
+from themis_server.indexes.secondary.routes import holder_of
 from themis_server.metadata.catalog_records import Uniqueness
 from themis_server.metadata.foreign_keys import ForeignKey, InvalidReference, Reference
 from themis_server.metadata.schemas import OnDelete

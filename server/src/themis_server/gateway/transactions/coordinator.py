@@ -119,6 +119,11 @@ class Coordinator:
         return {shard: _resolve(self.transaction, shard, committed) for shard in participants}
 
     @property
+    def has_participants(self) -> bool:
+        """Whether any shard may hold an intent, which names the home shard."""
+        return bool(self._participants)
+
+    @property
     def is_aborted(self) -> bool:
         """Whether the transaction is certain never to commit."""
         return self.phase is Phase.ABORTED

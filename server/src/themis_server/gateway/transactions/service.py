@@ -298,7 +298,9 @@ class TransactionService:
 
         replayed, outcomes = False, reported(dict[bytes, Outcome]())
         if transaction.writes or identity is not None or transaction.failures:
-            committed = None if transaction.failures else await transaction.commit(receipt_of)
+            committed = (
+                None if transaction.failures else await transaction.commit(receipt_of, has_receipt=identity is not None)
+            )
             if committed is None:
                 await self._record_failures(transaction, request, provenance)
                 return None

@@ -18,6 +18,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.commands import CommandBuilder, rules_too_old
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.edge_endpoints import with_normalized_ends
+from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.resolve import CollectionHandle
 from themis_server.gateway.routing.router import Router
@@ -88,6 +89,16 @@ class RowChange(NamedTuple):
     after: bytes | None
     origin: int
     """The position of the requested item that caused it."""
+    is_renamed: bool = False
+    """Whether `name` differs from the committed one."""
+
+
+class DerivedWrite(NamedTuple):
+    """An unconditional write of hidden data, which does not count against the limits of the transaction."""
+
+    write: Write
+    complete: Callable[[Mapping[bytes, Outcome]], Write] | None = None
+    """Set if `write` is a draft: returns the final one, given the outcomes of all other writes."""
 
 
 class Constraint(Protocol):
@@ -160,6 +171,7 @@ class Transaction:
         self.provenance = Provenance(environment.shards.routing.me)
         self.writes: dict[bytes, Write] = {}
         """What will be committed."""
+        self.derived: list[DerivedWrite] = []
         self.changes: dict[bytes, RowChange] = {}
         """The changes in collections with constraints."""
         self.cascaded: set[bytes] = set()
@@ -271,9 +283,10 @@ class Transaction:
         if is_covered and op != WriteOp.CHECK:
             stored = self._stored[key]
             before = None if stored is None else values.document_of(stored)
-            name = write.name or ("" if stored is None else values.name_of(stored))
+            old_name = "" if stored is None else values.name_of(stored)
+            name = write.name or old_name
             after = None if op == WriteOp.DELETE else write.document
-            self.changes[key] = RowChange(collection, uuid, name, before, after, origin)
+            self.changes[key] = RowChange(collection, uuid, name, before, after, origin, name != old_name)
 
     async def _conditional(self, collection: Collection, write: Write) -> Write | Outcome:
         """Evaluate a write against what was read. Return it conditional on that version, or its failure."""
@@ -327,17 +340,23 @@ class Transaction:
     # Committing
 
     async def commit(
-        self, receipt_of: Callable[[Mapping[bytes, Outcome | int]], Receipt | None]
+        self, receipt_of: Callable[[Mapping[bytes, Outcome | int]], Receipt | None], *, has_receipt: bool = True
     ) -> tuple[StepResult, dict[bytes, Outcome]] | None:
         """Commit the buffered writes. Return the home shard's result and each outcome; None if there are `failures`.
 
-        `receipt_of` is given each write's outcome, or its position among the writes of the home shard.
+        `receipt_of` is given each write's outcome, or its position among the writes of the home shard. Without a
+        receipt, any shard can be the home shard.
         """
         coordinator, driver = self.coordinator, self._environment.driver
-        size = sum([len(write.document) + len(write.name) + _ENTRY_BYTES for write in self.writes.values()])
+        size = sum(map(_size, self.writes.values()))
         if size > (size_max := 2 * self._limits.atomic_bytes_max + _HEAD_BYTES):
             raise too_large(f"writes {size} bytes with those of its constraints", size_max)
-        coordinator.lease_ms += int(len(self.writes) * _LEASE_MS_PER_ENTITY) + size // _LEASE_BYTES_PER_MS
+        size += sum([_size(one.write) for one in self.derived])
+        count = len(self.writes) + len(self.derived)
+        coordinator.lease_ms += int(count * _LEASE_MS_PER_ENTITY) + size // _LEASE_BYTES_PER_MS
+        derives_last = size > size_max or any([one.complete for one in self.derived])
+        if derives_last and not has_receipt and not coordinator.has_participants:
+            coordinator.home = self._environment.group_of(self.derived[-1].write.placement)  # saves a round
         outcomes: dict[bytes, Outcome] = {}
         writes: Iterable[Write] = self.writes.values()
         if (placeholders := self.placeholders) is not None:
@@ -346,6 +365,14 @@ class Transaction:
                 if not await self._prepare(self._write_sets(early), outcomes):
                     return None
             writes = [placeholders.fill(write, outcomes) for write in writes if write.entity_key not in outcomes]
+        if derives_last:  # a shard assigns a version when it prepares a write
+            if not await self._prepare(self._write_sets(writes), outcomes):
+                return None
+            *earlier, writes = _chunks(await self._completed(outcomes), self._limits.atomic_bytes_max)
+            for chunk in earlier:
+                await self._prepare(self._write_sets(chunk), outcomes)
+        elif self.derived:
+            writes = [*writes, *[one.write for one in self.derived]]
         write_sets = self._write_sets(writes)
         at_home = write_sets.pop(coordinator.home, None) or self._write_set(())
         if write_sets and not await self._prepare(write_sets, outcomes):
@@ -356,6 +383,16 @@ class Transaction:
         if result.status == StepStatus.COMMITTED:
             outcomes.update(zip(_keys(at_home), result.outcomes, strict=True))
         return None if self.failures else (result, outcomes)
+
+    async def _completed(self, outcomes: Mapping[bytes, Outcome]) -> Iterable[Write]:
+        """Return the final derived writes; of two to one entity, the later."""
+        completed, pacer = {}, Pacer()
+        for draft, complete in self.derived:
+            if pacer.is_due(draft.document):
+                await asyncio.sleep(0)
+            write = draft if complete is None else complete(outcomes)
+            completed[write.entity_key] = write
+        return completed.values()
 
     async def _prepare(self, write_sets: Mapping[int, WriteSet], outcomes: dict[bytes, Outcome]) -> bool:
         """Prepare writes and add their outcomes; False if there are `failures`."""
@@ -415,6 +452,22 @@ class Transaction:
             else:
                 self.reject(self._origins[key], outcome)
         return contended
+
+
+def _size(write: Write) -> int:
+    return len(write.document) + len(write.name) + _ENTRY_BYTES
+
+
+def _chunks(writes: Iterable[Write], bytes_max: int) -> list[list[Write]]:
+    chunks: list[list[Write]] = [[]]
+    size = 0
+    for write in writes:
+        size += _size(write)
+        if size > bytes_max and chunks[-1]:
+            chunks.append([])
+            size = _size(write)
+        chunks[-1].append(write)
+    return chunks
 
 
 def _keys(write_set: WriteSet) -> list[bytes]:

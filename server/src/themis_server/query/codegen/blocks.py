@@ -418,6 +418,7 @@ class BlockWriter:
         write = self.write
         self.read(index_range, in_loop=False)
         index = write.constant(index_range.index)
+        index += f", {write.constant(index_range.route)}, is_covered={index_range.is_covered}"
         found = write.once(f"IndexScanner(run, {collection}, {read}, {index}, is_joined={bool(step.build_keys)})")
         if index_range.limit is not None:
             self._sort_buffer = write.name("r")

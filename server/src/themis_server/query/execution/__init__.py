@@ -2,6 +2,7 @@
 
 scan              full scans and key lookups
 index_scan        secondary index scans
+routed_scan       lookups in unique and global indexes
 geo_search        geospatial index scans
 vector_search     nearest-neighbor scans
 fulltext_search   inverted index scans

@@ -7,6 +7,8 @@ from functools import partial
 from itertools import chain, islice, repeat, starmap
 from typing import Any, Final
 
+from msgspec.structs import replace
+
 from themis_server.indexes.secondary.entries import (
     OVERFLOW_SPAN,
     Index,
@@ -19,8 +21,10 @@ from themis_server.indexes.secondary.entries import (
     value_at,
 )
 from themis_server.indexes.secondary.key_encoding import encode_sortable
+from themis_server.indexes.secondary.routes import IndexRoute, Needs
 from themis_server.query.execution.documents import FieldReader
 from themis_server.query.execution.numeric_strings import check_ordering, excluded_mismatch, mismatches
+from themis_server.query.execution.routed_scan import ordered_batches, routed
 from themis_server.query.execution.scan import Read, scan_pages
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
@@ -38,6 +42,8 @@ _REMOTE_PROBES_MIN: Final = 4
 _REMOTE_PROBE_COST: Final = 1000
 """The same when part of the index is on other nodes."""
 _TYPE_SAMPLE_MAX: Final = 100
+_SELECTIVE_MATCHES_MAX: Final = 1000
+"""A routed lookup with more matches gives way to alternative indexes."""
 
 Lookup = tuple[Index, Sequence[Sequence[Any]], tuple[Any] | None, tuple[Any] | None]
 """An index, the allowed values of its leading fields, and inclusive bounds on the next."""
@@ -46,8 +52,20 @@ Lookup = tuple[Index, Sequence[Sequence[Any]], tuple[Any] | None, tuple[Any] | N
 class IndexScanner:
     """Reads a collection through an index. A result of None tells the caller to scan instead."""
 
-    def __init__(self, run: Run, collection: Collection, read: Read, index: Index, *, is_joined: bool) -> None:
-        """`is_joined`: the caller's fallback is a hash table, which is built only once."""
+    def __init__(
+        self,
+        run: Run,
+        collection: Collection,
+        read: Read,
+        index: Index,
+        route: IndexRoute | None = None,
+        *,
+        is_joined: bool,
+        is_covered: bool = False,
+    ) -> None:
+        """`is_joined`: the caller's fallback is a hash table, which is built only once. See `IndexRange`."""
+        self._route = route
+        self._needs: Needs = "covered" if is_covered else "documents"
         self._run = run
         self._collection = collection
         self._read = read
@@ -58,7 +76,7 @@ class IndexScanner:
         self._checked: set[tuple[int, int]] = set()
         self._probes = 0
         self._probes_min, self._probe_cost = _PROBES_MIN, _PROBE_COST
-        if not run.store.has_all_data:
+        if not run.store.has_all_data and route is None:
             self._probes_min, self._probe_cost = _REMOTE_PROBES_MIN, _REMOTE_PROBE_COST
         self._probes_max = self._probes_min if is_joined else None
 
@@ -70,6 +88,9 @@ class IndexScanner:
         """
         if self._is_over_budget():
             return None
+        if self._route is not None and (pairs := self._scan_routed(candidates)) is not None:
+            self._run.stats.documents_looked_up += len(pairs)
+            return iter(self._read(pairs) if pairs else ())
         usable = [(union, ranges) for union in candidates if (ranges := _ranges(union)) is not None]
         for fraction in _SELECTIVITY_STEPS if len(usable) > 1 else (SELECTIVITY_MAX,):
             for union, ranges in usable:
@@ -77,6 +98,28 @@ class IndexScanner:
                 if pages is not None and all(starmap(self._check_types, union)):
                     return chain.from_iterable(map(self._read, count_lookups(self._run, pages)))
         return None
+
+    def _scan_routed(self, candidates: Sequence[Sequence[Lookup]]) -> list[Pair] | None:
+        (first,) = candidates[0]
+        if (lookup := routed(self._route, first[1], _spans(*first), self._needs)) is None:
+            return None
+        if len(candidates) > 1:
+            lookup = replace(lookup, matches_max=_SELECTIVE_MATCHES_MAX)
+        found = self._run.store.routed_lookup(self._collection, lookup)
+        return found.pairs if found is not None and self._check_types(*first) else None
+
+    def _count_entries(self, equal: Sequence[Sequence[Any]], ranges: Sequence[Span]) -> int | None:
+        store, lookup = self._run.store, routed(self._route, equal, ranges, "count")
+        found = None if lookup is None else store.routed_lookup(self._collection, lookup)
+        return store.index_count(self._collection, self._index.number, ranges) if found is None else found.count
+
+    def _sample(
+        self, index: Index, equal: Sequence[Sequence[Any]], ranges: list[Span]
+    ) -> Iterable[Sequence[Pair]] | None:
+        store, lookup = self._run.store, routed(self._route, equal, ranges, "covered") if index == self._index else None
+        if lookup is not None and (found := store.routed_lookup(self._collection, lookup)) is not None:
+            return [found.pairs]
+        return store.index_scan(self._collection, index.number, ranges, SELECTIVITY_MAX)
 
     def _pages(self, first: Index, ranges: dict[int, list[Span]], fraction: float) -> Iterator[Sequence[Pair]] | None:
         store, read = self._run.store, self._read
@@ -102,7 +145,7 @@ class IndexScanner:
         doubtful = [OVERFLOW_SPAN] if any(parse_field(field).each for field in index.fields) else []
         for mismatch in mismatches(low, high):
             doubtful += _spans(index, equal, (mismatch.low,), (mismatch.high,)) or ()
-        count_entries = partial(self._run.store.index_count, self._collection, index.number)
+        count_entries = partial(self._count_entries, equal)
         if (doubtful and count_entries(doubtful) != 0) or (count := count_entries(ranges)) is None:
             return None
         self.is_counting = True
@@ -120,11 +163,7 @@ class IndexScanner:
         if mismatch is None:
             return True
         ranges = _spans(index, equal, (mismatch.low,), (mismatch.high,))
-        pages = (
-            None
-            if ranges is None
-            else self._run.store.index_scan(self._collection, index.number, ranges, SELECTIVITY_MAX)
-        )
+        pages = None if ranges is None else self._sample(index, equal, ranges)
         if pages is None:
             return False
         self._checked.add(field)
@@ -153,7 +192,11 @@ class IndexScanner:
         fixed_bytes = sum([len(encode_sortable(value)) for (value,) in equal])
         # The range includes a bound that the filter may exclude.
         order = ScanOrder(fixed_bytes, fields, descends, count + ((high if descends else low) is not None))
-        pages = run.store.ordered_index_scan(collection, self._index.number, ranges[0], order)
+        unrouted = partial(run.store.ordered_index_scan, collection, self._index.number, ranges[0], order)
+        if (lookup := routed(self._route, equal, ranges, self._needs)) is None:
+            pages = unrouted()
+        else:
+            pages = ordered_batches(run.store, collection, replace(lookup, order=order), unrouted)
         if pages is None or not self._check_types(self._index, equal, low, high):
             return None
         first = next(pages, ())

@@ -16,6 +16,7 @@ from typing import Final
 from msgspec.structs import replace
 
 from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Span
+from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
 from themis_server.query.constraints import KnownViolations
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.overlay import Overlay
@@ -294,6 +295,21 @@ class TrackingStore:
         if batches is None:
             return None
         return (None if batch is None else self._track_batch(collection, batch) for batch in batches)
+
+    def routed_lookup(self, collection: Collection, lookup: RoutedLookup) -> RoutedMatches | None:
+        """Read a unique or global index in the shards that the values select."""
+        if not self._is_written(collection):
+            return self._store.routed_lookup(collection, lookup)
+        overlay = self._overlay(collection.name)
+        if lookup.needs == "count" or (self._is_altered(collection) and (overlay is None or lookup.order is not None)):
+            return None
+        if (found := self._store.routed_lookup(collection, replace(lookup, needs="documents"))) is None:
+            return None
+        pairs = found.pairs
+        if overlay is not None:
+            others = [pair for pair in pairs if pair[0] not in overlay.images]
+            pairs = overlay.index_scan(lookup.route.index, lookup.spans) + others
+        return RoutedMatches([pair for page in self._track(collection, [pairs]) for pair in page], found.has_more)
 
     def vector_search(self, collection: Collection, query: VectorQuery) -> Iterator[Iterable[Pair]] | None:
         """Read entities in order of vector similarity."""

@@ -11,11 +11,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
-from itertools import takewhile
 from typing import Any, NamedTuple
 
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.indexes.secondary.entries import Field, Index, parse_field
 from themis_server.query.errors import QueryError
 from themis_server.query.execution.access import attribute
 from themis_server.query.execution.index_scan import IndexScanner
@@ -25,11 +23,12 @@ from themis_server.query.execution.tracking_store import TrackingStore
 from themis_server.query.execution.write_log import BATCH_MAX
 from themis_server.query.execution.writer import Conflict, Document, PendingWrite, Writer
 from themis_server.query.planner.steps import ModifyOptions
+from themis_server.query.planner.upsert_index import UpsertIndex, upsert_index
 from themis_server.query.run import Run
 from themis_server.query.store import Collection, Refusal
 from themis_server.query.values.arrays import key_of
 from themis_server.storage.pages import Pair
-from themis_server.storage.references import EDGE_ENDPOINTS
+from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference
 
 Path = tuple[str, ...]
 
@@ -63,7 +62,8 @@ class Upserter(Writer):
         self._paths = paths
         self._replaces = replaces
         self._key_at = paths.index(("_key",)) if ("_key",) in paths else None
-        self._index = _IndexLookup.over(run, self.collection, paths)
+        chosen = upsert_index(self.collection, paths)
+        self._index = None if chosen is None else _IndexLookup(run, self.collection, chosen)
         self._hash_index: dict[Any, dict[str, None]] | None = None
         self._values: dict[str, Any] = {}
         self._batch: dict[str, tuple[PendingWrite, _Upsert]] = {}
@@ -278,36 +278,27 @@ class Upserter(Writer):
 class _IndexLookup:
     """Finds the candidates for an example through a secondary index."""
 
-    def __init__(self, run: Run, collection: Collection, index: Index, positions: Sequence[int]) -> None:
-        self._scanner = IndexScanner(run, collection, as_stored, index, is_joined=not run.store.has_all_data)
-        self._index = index
-        self._positions = positions
+    def __init__(self, run: Run, collection: Collection, chosen: UpsertIndex) -> None:
+        self._index, positions, route = chosen
+        self._scanner = IndexScanner(
+            run, collection, as_stored, self._index, route, is_joined=not run.store.has_all_data
+        )
+        self._positions = [
+            (at, field in EDGE_ENDPOINTS) for at, field in zip(positions, self._index.fields, strict=False)
+        ]
         assert isinstance(run.store, TrackingStore)
         self._store = run.store
 
-    @classmethod
-    def over(cls, run: Run, collection: Collection, paths: Sequence[Path]) -> _IndexLookup | None:
-        """Choose the index whose longest prefix is among the paths; None if there is none."""
-        if ("_key",) in paths:
-            return None
-        best: tuple[Index, list[int]] | None = None
-        for index in collection.indexes:
-            fields = [] if index.is_geo else [parse_field(field) for field in index.fields]
-            prefix = list(takewhile(lambda field: field.names in paths and _is_plain(field), fields))
-            if prefix and (best is None or len(prefix) > len(best[1])):
-                best = index, [paths.index(field.names) for field in prefix]
-        return None if best is None else cls(run, collection, *best)
-
     def candidates(self, values: Sequence[Any]) -> list[Pair] | None:
         """Return the candidates for an example; None if the index is unusable or not selective."""
+        equal = [[self._endpoint(values[at]) if is_endpoint else values[at]] for at, is_endpoint in self._positions]
         with self._store.untracked():
-            pairs = self._scanner.scan([[(self._index, [[values[at]] for at in self._positions], None, None)]])
+            pairs = self._scanner.scan([[(self._index, equal, None, None)]])
             return None if pairs is None else list(pairs)
 
-
-def _is_plain(field: Field) -> bool:
-    """Whether an index stores a field's values unchanged."""
-    return not field.each and field.names[0] not in EDGE_ENDPOINTS
+    def _endpoint(self, value: Any) -> Any:
+        """Return `_from` or `_to` as indexes have it."""
+        return (value.__class__ is str and canonical_reference(value, self._store.namespace)) or value
 
 
 def _key_of(values: list[Any]) -> Any:

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, Final
 
 from themis_server.indexes.secondary.entries import Index, IndexCondition, equality_spans, spans
+from themis_server.indexes.secondary.routes import Needs, RoutedLookup, routing_key
 from themis_server.query.execution.documents import DocumentReader, FieldReader
 from themis_server.query.graph.adjacency import Directions, Hop
 from themis_server.query.graph.edge_documents import EdgeProjection, SizedDocument
@@ -35,6 +36,7 @@ class IndexedEdges:
         self._run = run
         self._collection = along.collection
         self._indexes = {True: along.from_index, False: along.to_index}
+        self._routes = {True: along.from_route, False: along.to_route}
         names = [*EDGE_ENDPOINTS]
         self._weight = 1.0 if weighing is None else weighing.default
         self._weight_column: int | None = None
@@ -58,6 +60,8 @@ class IndexedEdges:
         can_stream = len(index.fields) == 1 and self._run.store.has_all_data
         for batch in growing_batches(vertices):
             missing = [vertex for vertex in dict.fromkeys(batch) if vertex not in cached]
+            if missing and self._look_up_routed(missing, outbound):
+                missing = []
             if len(missing) > (1 if can_stream else 0):
                 are_few = self._look_up(index, missing, outbound)
                 if not are_few and not can_stream:
@@ -82,6 +86,26 @@ class IndexedEdges:
         documents = DocumentReader(self._collection)
         make = documents.text if projection == "text" else documents.whole
         return zip([make(uuid, stored) for uuid, stored in pairs], sizes, strict=True)
+
+    def _look_up_routed(self, vertices: Sequence[str], outbound: bool) -> bool:
+        """Read the edges of vertices from a global index; return False if there is none, or it cannot serve that."""
+        if (route := self._routes[outbound]) is None:
+            return False
+        keys = tuple([key for vertex in vertices if (key := routing_key([vertex])) is not None])
+        ranges = tuple([span for vertex in vertices for span in equality_spans(route.index, vertex) or ()])
+        if not len(keys) == len(ranges) == len(vertices):
+            return False
+        used = self._projection or ()
+        needs: Needs = (
+            "covered" if isinstance(used, tuple) and route.covers([*self._fields.names, *used]) else "documents"
+        )
+        if (found := self._run.store.routed_lookup(self._collection, RoutedLookup(route, keys, ranges, needs))) is None:
+            return False
+        hops: dict[str, list[Hop]] = {vertex: [] for vertex in vertices}
+        if found.pairs:
+            self._add_page(found.pairs, hops, outbound)
+        self._hops[outbound].update(hops)
+        return True
 
     def _look_up(self, index: Index, vertices: Sequence[str], outbound: bool) -> bool:
         """Read the edges of several vertices in one lookup; return False if there are too many."""

@@ -98,6 +98,8 @@ class _GraphOperator:
             _ignores_parallel_edges(step),
         )
         used = outputs.edges if outputs.edge or "edges" in outputs.path else None
+        if self._by_index and (along.from_route or along.to_route):  # the cache would need every shard
+            return DirectedSource(IndexedEdges(self._run, along, weighing, projection=used), along.direction)
         cached = self._run.shared(
             (CachedEdges, collection, weighing, used, distinct),
             partial(_cached_edges, self._run, collection, weighing, projection=used, distinct=distinct),

@@ -7,6 +7,7 @@ and fragmentation after them. The examples in the rules' docstrings are EXPLAIN 
     key_lookup           primary key lookups
     index_selection      range scans, unions, ordered scans and counts of secondary indexes
     index_order          sorts that stream from an index
+    index_routing        lookups in unique and global indexes that read few shards
     geo_index            geospatial index scans
     edge_index           edge indexes for graph searches
     vector_search        nearest-neighbor search
@@ -36,6 +37,7 @@ from themis_server.query.optimizer.geo_index import select_geo_index, select_geo
 from themis_server.query.optimizer.group_projection import project_groups
 from themis_server.query.optimizer.hash_join import add_semi_joins, filter_build_side, select_hash_join
 from themis_server.query.optimizer.index_order import select_index_order
+from themis_server.query.optimizer.index_routing import route_index_lookups
 from themis_server.query.optimizer.index_selection import select_index, select_index_count, select_ordered_index
 from themis_server.query.optimizer.join_ordering import LARGEST_FIRST
 from themis_server.query.optimizer.key_lookup import select_key_lookup
@@ -76,6 +78,7 @@ RULES: Final = (
     Rule("nearest-places-first", select_geo_nearest),
     Rule("nearest-first", select_vector_search),
     Rule("search-by-words", select_fulltext_search),
+    Rule("route-by-index", route_index_lookups),
     Rule("count-without-reading", count_from_statistics),
     Rule("count-by-index", select_index_count),
     Rule("change-by-key", modify_by_key),
@@ -87,8 +90,10 @@ READ_USED_ATTRIBUTES: Final = "read-used-attributes"
 RUN_AT_THE_DATA: Final = "run-at-the-data"
 """Distributed execution, which applies to the entire plan (see `fragmentation`)."""
 
-NEED_LOCAL_FILES: Final = frozenset({"first-by-index", "sort-by-index", "nearest-first", "search-by-words"})
-"""Rules whose access paths exist only in the node's present files, and so not in a snapshot of all shards."""
+NEED_LOCAL_FILES: Final = frozenset(
+    {"first-by-index", "sort-by-index", "nearest-first", "search-by-words", "route-by-index"}
+)
+"""Rules whose access paths exist only in the present state, and so not in a snapshot of all shards."""
 
 RULE_NAMES: Final = frozenset({LARGEST_FIRST, READ_USED_ATTRIBUTES, RUN_AT_THE_DATA, *[rule.name for rule in RULES]})
 

@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-
 import msgspec
 
-from themis_server.indexes.secondary.entries import Index
+from themis_server.indexes.secondary.entries import Index, parse_field
 from themis_server.query.planner.steps import EdgeSource, GraphSearch, PathSearch, Step
+from themis_server.query.store import Collection
 from themis_server.storage.references import EDGE_ENDPOINTS
 
 Steps = tuple[Step, ...]
@@ -41,7 +40,7 @@ def _with_edge_indexes(step: GraphSearch) -> GraphSearch:
 
 def _with_indexes(source: EdgeSource, *, both: bool) -> EdgeSource:
     """Attach the indexes that a search needs; a path search proceeds from `both` ends."""
-    from_index, to_index = [_index_over(end, source.collection.indexes) for end in EDGE_ENDPOINTS]
+    from_index, to_index = [_index_over(end, source.collection) for end in EDGE_ENDPOINTS]
     needs_from, needs_to = both or source.direction != "INBOUND", both or source.direction != "OUTBOUND"
     if (needs_from and from_index is None) or (needs_to and to_index is None):
         return source
@@ -50,11 +49,15 @@ def _with_indexes(source: EdgeSource, *, both: bool) -> EdgeSource:
     )
 
 
-def _index_over(end: str, indexes: Sequence[Index]) -> Index | None:
-    """Return the narrowest index that contains every edge by this endpoint."""
+def _index_over(end: str, collection: Collection) -> Index | None:
+    """Return the narrowest index that contains every edge by this endpoint; a global one if possible."""
     candidates = [
         index
-        for index in indexes
-        if not index.is_geo and index.fields[0] == end and (len(index.fields) == 1 or not index.sparse)
+        for index in collection.indexes
+        if not index.is_geo
+        and index.fields[0] == end
+        and (len(index.fields) == 1 or not index.sparse)
+        and not any(parse_field(field).each for field in index.fields)
     ]
-    return min(candidates, key=lambda index: len(index.fields), default=None)
+    global_indexes = [route.index for route in collection.routes if not route.is_unique]
+    return min(candidates, key=lambda index: (index not in global_indexes, len(index.fields)), default=None)

@@ -20,6 +20,7 @@ from themis_server.query.planner.steps import (
     Filter,
     Gather,
     Group,
+    IndexRange,
     Limit,
     Result,
     Scan,
@@ -53,11 +54,13 @@ def split_plan(block: Block) -> Block:
           COLLECT c = c AGGREGATE n = COUNT(n)        about 2 rows
           RETURN [c, n]                               about 2 rows
 
-    Does not apply unless the plan starts with a scan that is not a key lookup. The fragment ends before a subquery or
+    Does not apply unless the plan starts with a scan of all shards. The fragment ends before a subquery or
     impure step. `planning` also skips it on a single node, for writes, and for ranked searches if all data is local.
     """  # noqa: E501
     steps = block.steps
     if not (isinstance(steps[0], Scan) and steps[0].key is None and not steps[0].build_keys):
+        return block
+    if isinstance(steps[0].index_range, IndexRange) and steps[0].index_range.route is not None:
         return block
     # The hash tables of later joins are not available in the fragment, and its order would be lost.
     steps = (msgspec.structs.replace(steps[0], semi_joins=(), order=None), *steps[1:])

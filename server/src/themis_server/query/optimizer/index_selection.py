@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from functools import partial
 from itertools import takewhile
 from operator import eq
 from typing import Final, NamedTuple
@@ -10,6 +11,7 @@ from typing import Final, NamedTuple
 import msgspec
 
 from themis_server.indexes.secondary.entries import Field, Index, parse_field
+from themis_server.indexes.secondary.routes import IndexRoute, best_route, route_rank
 from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.query.optimizer.scans import following_conditions, rewrite_scans
 from themis_server.query.planner.analysis import conjuncts, is_infallible, is_pure, used_variables
@@ -51,8 +53,8 @@ class _Constraint(NamedTuple):
 def select_index(steps: Steps, is_nested: bool) -> Steps:
     """Index selection: scan the range of an index that matches equalities on a prefix and a range on the next field.
 
-    The index that matches most fields wins; up to three alternatives are compared at run time. A disjunction is the
-    union of a range for each operand. The filters remain.
+    An index that can be routed wins, then the one that matches most fields; up to three alternatives are compared at
+    run time. A disjunction is the union of a range for each operand. The filters remain.
 
     Query:
         FOR i IN items FILTER i.price < 5 RETURN i
@@ -74,11 +76,11 @@ def select_index(steps: Steps, is_nested: bool) -> Steps:
         if scan.key is not None or not scan.collection.indexes:
             return scan
         conditions = _conditions(steps, at)
-        candidates = list(_distinct(_matches(scan, conditions)))
+        candidates = list(_distinct(sorted(_matches(scan, conditions), key=partial(_routed_rank, scan), reverse=True)))
         candidates += [union for one in conditions if (union := _match_union(scan, one, conditions)) is not None]
         if not candidates:
             return scan
-        best, *alternatives = sorted(candidates, key=_rank, reverse=True)
+        best, *alternatives = sorted(candidates, key=partial(_routed_rank, scan), reverse=True)
         return msgspec.structs.replace(
             scan, index_range=msgspec.structs.replace(best, alternatives=tuple(alternatives[:_ALTERNATIVES_MAX]))
         )
@@ -117,11 +119,15 @@ def select_ordered_index(steps: Steps, is_nested: bool) -> Steps:
         return steps
     if is_nested and (chosen is None or not chosen.equal):
         return steps
+    route = None if chosen is None else route_of(scan, chosen)
+    if route is not None and route.is_unique:
+        return steps
     descending = sort.keys[0].descending
     sorted_by = [_field(key.value, scan.variable) if key.descending == descending else None for key in sort.keys]
     constraints = _constraints(_conditions(steps, 0), scan.variable)
     best: IndexRange | None = None
-    for index in _ordered_indexes(scan):
+    global_indexes = [one.index for one in scan.collection.routes if not one.is_unique]
+    for index in _ordered_indexes(scan) if route is None else global_indexes:
         fields = [parse_field(field) for field in index.fields]
         if index.sparse or any(field.each for field in fields):
             continue
@@ -170,6 +176,8 @@ def select_index_count(steps: Steps, is_nested: bool) -> Steps:
     def rewrite(at: int, scan: Scan) -> Scan:
         within, later = scan.index_range, steps[at + 1 + len(list(following_conditions(steps, at))) :]
         if not isinstance(within, IndexRange) or within.limit is not None or within.union:
+            return scan
+        if within.route is not None and within.route.is_unique:
             return scan
         if any(isinstance(step, Limit) or scan.variable.id in used_variables(step) for step in later):
             return scan
@@ -283,6 +291,18 @@ def _match_index(index: Index, constraints: Mapping[Field, _Constraint]) -> Inde
 def _index_range(index: Index, equal: list[tuple[Node, bool]], bounds: _Constraint) -> IndexRange:
     values, is_list = zip(*equal, strict=True) if equal else ((), ())
     return IndexRange(index=index, equal=values, is_list=is_list, low=bounds.low, high=bounds.high)
+
+
+def route_of(scan: Scan, within: IndexRange) -> IndexRoute | None:
+    """Return the route by which a range can be read, if any."""
+    index = within.index
+    if within.union or (index.sparse and len(within.equal) + (within.low is not None) < len(index.fields)):
+        return None
+    return best_route(scan.collection.routes, index, (*within.is_list, True).index(True))
+
+
+def _routed_rank(scan: Scan, index_range: IndexRange) -> tuple[int, ...]:
+    return route_rank(route_of(scan, index_range)), *_rank(index_range)
 
 
 def _rank(index_range: IndexRange) -> tuple[int, int, int]:

@@ -11,12 +11,14 @@ from themis_server.query.planner.steps import (
     CollectionName,
     Gather,
     GraphSearch,
+    IndexRange,
     Modify,
     Parameter,
     Scan,
     Unnest,
     Variable,
 )
+from themis_server.query.planner.upsert_index import upsert_index
 from themis_server.query.store import Collection
 from themis_server.query.tree import Attribute, Call, Expansion, Literal, Match, Node
 from themis_server.query.walk import children
@@ -90,10 +92,14 @@ def _in_children(parent: Node, *, repeats: bool) -> Iterator[DataAccess]:
 
 
 def _finds_one(scan: Scan) -> bool:
+    if isinstance(within := scan.index_range, IndexRange) and within.route is not None:
+        return within.route.is_unique
     return scan.key is not None and _is_scalar(scan.key)
 
 
 def _scan_shards(scan: Scan) -> int | None:
+    if isinstance(within := scan.index_range, IndexRange) and within.route is not None:
+        return within.route.shards(is_covered=within.is_covered)
     return 1 if _finds_one(scan) else None
 
 
@@ -101,6 +107,9 @@ def _write_shards(step: Modify, scanned: dict[int, Collection]) -> int | None:
     if step.kind == "upsert":
         if step.matching is not None:
             return 1
+        chosen = upsert_index(step.collection, [example.path for example in step.examples])
+        if chosen is not None and chosen.route is not None:
+            return 2 if chosen.route.shards(is_covered=False) else None
         # The inserted document may have another key than the example.
         return 2 if any(example.path == ("_key",) for example in step.examples) else None
     target = step.key.of if isinstance(step.key, Attribute) and step.key.name == "_key" else step.key

@@ -8,6 +8,7 @@ from __future__ import annotations
 from typing import Literal as OneOf
 
 from themis_server.indexes.secondary.entries import Index
+from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.query.store import Collection
 from themis_server.query.tree import Node
 
@@ -71,6 +72,9 @@ class IndexRange(Node, frozen=True):
     """For a disjunction, the ranges of its further operands."""
     counted: tuple[bool, bool] | None = None
     """Set if only the number of matches is needed: whether `low` and `high` themselves are excluded."""
+    route: IndexRoute | None = None
+    is_covered: bool = False
+    """With `route`: whether it covers all that is used of the documents."""
 
 
 class IndexOrder(Node, frozen=True):
@@ -169,6 +173,9 @@ class EdgeSource(Node, frozen=True):
     """The index for a vertex's outgoing edges, if one exists and the search needs it."""
     to_index: Index | None = None
     """The same for incoming edges."""
+    from_route: IndexRoute | None = None
+    """Set if `from_index` is global."""
+    to_route: IndexRoute | None = None
 
 
 class EdgeWeight(Node, frozen=True):

@@ -12,6 +12,7 @@ import pytest
 
 from server.tests.unit.query.helpers import NOW_MS, ClusterStore
 from server.tests.unit.query.memory_store import MemoryStore
+from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.query.codegen import projection
 from themis_server.query.engine import Statement, explain
 from themis_server.query.optimizer import READ_USED_ATTRIBUTES, RULE_NAMES, RULES, RUN_AT_THE_DATA
@@ -35,6 +36,9 @@ def example_store(rule: str) -> MemoryStore:
     store.index("items", "price")
     store.index("shops", "at", is_geo=True)
     store.index("knows", "_from")
+    store.create("members", [{"_key": "k"}])
+    store.index("members", "email")
+    store.routes["members"] = (IndexRoute(store.indexes["members"][0], is_unique=True),)
     return store
 
 

@@ -23,7 +23,8 @@ from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.service import TransactionService
 from themis_server.gateway.transactions.unique.aliases import AliasFinder, is_within
-from themis_server.gateway.transactions.unique.claims import IndexClaims, holder_of
+from themis_server.gateway.transactions.unique.claims import IndexClaims
+from themis_server.indexes.secondary.routes import holder_of
 from themis_server.metadata import schema_calls
 from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.metadata.foreign_keys import ForeignKey, InvalidReference, Reference

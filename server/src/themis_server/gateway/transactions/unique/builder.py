@@ -12,7 +12,6 @@ Source: Rae et al., "Online, Asynchronous Schema Change in F1", 2013.
 
 from __future__ import annotations
 
-import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 from functools import partial
 from typing import Final
@@ -23,39 +22,26 @@ from themis_server.errors import ThemisServerError
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.resolve import Action, CollectionHandle
 from themis_server.gateway.scan import Scanner
+from themis_server.gateway.transactions import index_builds
+from themis_server.gateway.transactions.index_builds import CURSOR_UUID
 from themis_server.gateway.transactions.service import TransactionService
 from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.gateway.transactions.unique.aliases import AliasFinder, read_claims
-from themis_server.gateway.transactions.unique.claims import (
-    Holder,
-    IndexClaims,
-    Value,
-    conditional_write,
-    holder_of,
-    parse,
-)
+from themis_server.gateway.transactions.unique.claims import IndexClaims, Value, conditional_write, parse
+from themis_server.indexes.secondary.routes import Holder, holder_of
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.metadata.catalog_records import BuildFailure, Duplicate, IndexRecord, Uniqueness
-from themis_server.observability.confidential import describe_error
-from themis_server.observability.log import get_logger
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 from themis_server.storage.placement import (
     placement_key,
 )
 
-CURSOR_UUID: Final = b"\xff" * 16
-"""The cursor is stored among the claims, and is removed with them."""
 DUPLICATES_MAX: Final = 10
 """A failed build reports this many values, with as many keys each."""
 STEP_DOCUMENTS: Final = 250
 _STEP_VALUES: Final = 2000
-_POLL_S: Final = 0.1
-_RETRY_S: Final = 0.5
-_PROGRESS_MAX: Final = 0.9999
-
-_log = get_logger(__name__).limited(burst=3, interval_s=60.0)
 
 
 class _Cursor(msgspec.Struct):
@@ -101,16 +87,6 @@ class UniqueIndexBuilder:
         self._fenced: set[int] = set()
         """The claim ids of the builds whose state `CLAIMING` this node has fenced."""
 
-    async def run(self, is_responsible: Callable[[], bool]) -> None:
-        """Run build steps whenever this node is responsible for them, until canceled."""
-        idle_revision = -1
-        while True:
-            revision = self._catalog.revision
-            if revision == idle_revision or not is_responsible():
-                await asyncio.sleep(_POLL_S)
-            elif not await self.run_once():
-                idle_revision = revision
-
     async def run_once(self) -> bool:
         """Advance each unfinished build by one step; return whether there was any. A failed step is left for later."""
         builds = [
@@ -119,24 +95,13 @@ class UniqueIndexBuilder:
             for index in collection.unique
             if index.uniqueness != Uniqueness.HOLDS
         ]
-        for collection_id, number in builds:
-            try:
-                await self._step(collection_id, number)
-            except ThemisServerError as error:
-                _log.warning("index.build.delayed", collection=collection_id, index=number, why=describe_error(error))
-                await asyncio.sleep(_RETRY_S)
-        return bool(builds)
+        return await index_builds.step_each(builds, self._step)
 
     async def progress(self, handle: CollectionHandle, index: IndexRecord) -> float:
         """Return the fraction of a collection whose values are claimed: 1 only if uniqueness holds."""
         if index.uniqueness != Uniqueness.CLAIMING:
             return float(index.uniqueness == Uniqueness.HOLDS)
-        # The cursor has the last uuid, and a page needs no transaction.
-        claims = msgspec.structs.replace(handle, collection=handle.collection._replace(id=index.claims))
-        page = await self._scanner.page(claims, CURSOR_UUID[:-1] + b"\xfe", 1)
-        cursor = _cursor_of(page.entities[0][1] if page.entities else None)
-        counts, _ = await self._scanner.count(handle)
-        return min(cursor.documents / max(sum(counts.values()), 1), _PROGRESS_MAX)
+        return await index_builds.progress(self._scanner, handle, index.claims, lambda one: _cursor_of(one).documents)
 
     async def _step(self, collection_id: int, number: int) -> None:
         collection, revision = self._catalog.by_id.get(collection_id), self._catalog.revision
@@ -217,7 +182,9 @@ class UniqueIndexBuilder:
             await indexes.advance(self._catalog, collection, index, Uniqueness.HOLDS, failure)
             return
         await indexes.advance(self._catalog, collection, index, Uniqueness.FAILED, failure)
-        await self._remove_dropped([index.claims])
+        current = self._catalog.by_id.get(collection.id)
+        if current is None or index.claims not in current.hidden_ids:  # else the build of its copies has changed it
+            await self._remove_dropped(index.hidden_ids)
 
 
 def _cursor_of(stored: bytes | None) -> _Cursor:

@@ -12,7 +12,6 @@ from typing import Any, Final, NamedTuple
 import msgspec
 import orjson
 
-from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.secondary.digests import digest_of
 from themis_server.indexes.secondary.entries import ENTRIES_MAX, EntryExtractor
@@ -27,18 +26,6 @@ VALUES_MAX: Final = ENTRIES_MAX
 """Of one document in one unique index; only `[*]` gives it more than one."""
 SHOWN_CHARACTERS_MAX: Final = 256
 """Errors cut longer values, because they are stored in idempotency records and in the catalog."""
-
-
-class Holder(msgspec.Struct, frozen=True, omit_defaults=True, gc=False):
-    """The content of a claim: the document that has the value. Stored."""
-
-    uuid: bytes
-    name: str = ""
-
-    @property
-    def key(self) -> str:
-        """The document's key as its writer gave it."""
-        return self.name or uuid_from_bytes(self.uuid)
 
 
 class Value(NamedTuple):
@@ -57,7 +44,6 @@ class Value(NamedTuple):
 
 
 _encode: Final = msgspec.json.Encoder().encode
-_decode_holder: Final = msgspec.json.Decoder(Holder).decode
 
 
 class IndexClaims:
@@ -131,11 +117,6 @@ class IndexClaims:
 def parse(document: bytes | None) -> dict[str, Any] | None:
     """Decode a document, if there is one."""
     return None if document is None else orjson.loads(document)
-
-
-def holder_of(stored: bytes | None) -> Holder | None:
-    """Return the holder in the stored form of a claim."""
-    return None if stored is None else _decode_holder(values.document_of(stored))
 
 
 def conditional_write(op: WriteOp, entity_key: bytes, stored: bytes | None, content: object = None) -> Write:

@@ -9,14 +9,8 @@ from typing import Final, NamedTuple
 from themis_server.errors import ThemisServerError, not_ready
 from themis_server.gateway.transactions.transaction import RowChange, Transaction, too_large
 from themis_server.gateway.transactions.unique.aliases import AliasFinder, read_claims
-from themis_server.gateway.transactions.unique.claims import (
-    Holder,
-    IndexClaims,
-    Value,
-    conditional_write,
-    holder_of,
-    parse,
-)
+from themis_server.gateway.transactions.unique.claims import IndexClaims, Value, conditional_write, parse
+from themis_server.indexes.secondary.routes import Holder, holder_of
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.catalog_records import Uniqueness
 from themis_server.statemachine.command import WriteOp
@@ -39,7 +33,7 @@ class _Delta(NamedTuple):
 
 
 class UniqueConstraint:
-    """The `Constraint` of all unique indexes. It must be the last one, to see the changes that the others add."""
+    """The `Constraint` of all unique indexes. It must follow those that add changes."""
 
     def __init__(self, aliases: AliasFinder) -> None:
         self._aliases = aliases

@@ -1,0 +1,8 @@
+"""Global indexes: a hidden copy of each document (`indexes.secondary.copies`), written in the document's transaction.
+
+Invariants: a copy agrees with its document; once an index is ready, every document has its copy.
+
+    constraint    keeps the copies in step with every write
+    builder       copies the documents that existed before the index
+    verifier      compares the copies with the documents
+"""

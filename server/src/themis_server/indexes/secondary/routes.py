@@ -1,0 +1,152 @@
+"""Routed lookups: index reads that go only to the shards which their values select.
+
+    unique index    the value's claim, then the document that holds it: two shards
+    global index    the copies of the documents with one value in the first field: one shard
+
+Every such index is also a local index, which serves whatever cannot be routed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from functools import lru_cache
+from typing import Any, Final, Literal
+
+import msgspec
+import orjson
+
+from themis_server._generated.urn import uuid_from_bytes
+from themis_server.indexes.secondary.digests import digest_of
+from themis_server.indexes.secondary.entries import EntryExtractor, Index, ScanOrder, Span
+from themis_server.storage import attributes, values
+from themis_server.storage.pages import Pair
+
+MATCHES_MAX: Final = 10_000
+"""The most copies that one lookup reads in a shard."""
+_NUMBER_LIMIT: Final = 1 << 63
+_DEPTH_MAX: Final = 16
+
+Needs = Literal["documents", "covered", "count"]
+"""What a query uses of the matches; `covered`: only what `IndexRoute.covers`."""
+
+
+class Holder(msgspec.Struct, frozen=True, omit_defaults=True, gc=False):
+    """The content of a claim: the document that has the value. Stored."""
+
+    uuid: bytes
+    name: str = ""
+
+    @property
+    def key(self) -> str:
+        """The document's key as its writer gave it."""
+        return self.name or uuid_from_bytes(self.uuid)
+
+
+class IndexRoute(msgspec.Struct, frozen=True, array_like=True, cache_hash=True):
+    """The complete claims or copies of an index. It lacks their collection id, because tenants share plans."""
+
+    index: Index
+    is_unique: bool
+
+    @property
+    def key_fields(self) -> int:
+        """How many leading fields need one value each."""
+        return len(self.index.fields) if self.is_unique else 1
+
+    def shards(self, *, is_covered: bool) -> int | None:
+        """Return how many shards a lookup reads; None if it needs those of all its matches."""
+        return 2 if self.is_unique else 1 if is_covered or not self.index.stored else None
+
+    def covers(self, names: Sequence[str]) -> bool:
+        """Whether even a partial copy has these attributes."""
+        return {"_key", "_id", *self.index.attributes}.issuperset(names)
+
+
+class RoutedLookup(msgspec.Struct, frozen=True, array_like=True):
+    """A read of some spans of an index, each with the `routing_key` of its values."""
+
+    route: IndexRoute
+    keys: tuple[bytes, ...]
+    spans: tuple[Span, ...]
+    needs: Needs = "documents"
+    order: ScanOrder | None = None
+    """If set, only the first `wanted` matches and their ties are read."""
+    matches_max: int = MATCHES_MAX
+
+
+class RoutedMatches(msgspec.Struct, frozen=True, array_like=True):
+    """The documents, in scan order; or only their `count`."""
+
+    pairs: list[Pair]
+    has_more: bool = False
+    count: int = 0
+    claims: int = 0
+    """The collection id of the claims that were read."""
+
+
+_decode_holder: Final = msgspec.json.Decoder(Holder).decode
+
+
+def best_route(routes: Sequence[IndexRoute], index: Index, fields: int) -> IndexRoute | None:
+    """Return the route for a lookup with one value in each of the first `fields` of an index, if there is one."""
+    usable = [route for route in routes if route.index == index and route.key_fields <= fields]
+    return max(usable, key=route_rank, default=None)
+
+
+def route_rank(route: IndexRoute | None) -> int:
+    """Return how much a route is preferred. A unique value has one match at most."""
+    return 0 if route is None else 2 if route.is_unique else 1
+
+
+def holder_of(stored: bytes | None) -> Holder | None:
+    """Return the holder in the stored form of a claim."""
+    return None if stored is None else _decode_holder(values.document_of(stored))
+
+
+def routing_key(parts: Sequence[Any]) -> bytes | None:
+    """Return the digest of values in a query; None if an equal value in a document may have another."""
+    try:
+        return digest_of(parts) if all([part.__class__ is str or _is_exact(part, 0) for part in parts]) else None
+    except UnicodeEncodeError:
+        return None
+
+
+def _is_exact(value: Any, depth: int) -> bool:
+    """Writers round integers beyond 64 bits, and queries do not."""
+    kind = value.__class__
+    if kind is list or kind is dict:
+        members = value if kind is list else value.values()
+        return depth < _DEPTH_MAX and all([_is_exact(member, depth + 1) for member in members])
+    return (kind is not int and kind is not float) or bool(-_NUMBER_LIMIT < value < _NUMBER_LIMIT)
+
+
+def follow_claim(
+    lookup: RoutedLookup,
+    claims: int,
+    collection: int,
+    namespace: str,
+    read: Callable[[int, Sequence[bytes]], Sequence[bytes | None] | None],
+) -> RoutedMatches | None:
+    """Read a claim and its holder without waiting; None if `read` cannot, or if the value has moved in between."""
+    (key,), route = lookup.keys, lookup.route
+    if (claim := read(claims, [key])) is None:
+        return None
+    if (holder := holder_of(claim[0])) is None:
+        return RoutedMatches([])
+    found = read(collection, [holder.uuid])
+    if found is None or (stored := found[0]) is None or key not in value_digests(route, namespace)(stored):
+        return None
+    return RoutedMatches([(holder.uuid, stored)])
+
+
+@lru_cache(1024)
+def value_digests(route: IndexRoute, namespace: str) -> Callable[[bytes], list[bytes]]:
+    """Return a function that gives the digest of each value that a stored document has in an index."""
+    names, field_values = route.index.attributes, EntryExtractor(route.index, namespace).field_values
+    texts = attributes.text_reader(names).row
+
+    def digests(stored: bytes) -> list[bytes]:
+        document = dict(zip(names, map(orjson.loads, texts(stored)), strict=True))
+        return list(map(digest_of, field_values(document) or ()))
+
+    return digests

@@ -1,0 +1,56 @@
+"""Routes lookups in unique and global indexes to the shards that their values select."""
+
+from __future__ import annotations
+
+import msgspec
+
+from themis_server.indexes.secondary.entries import Index
+from themis_server.indexes.secondary.routes import IndexRoute
+from themis_server.query.codegen.projection import variable_uses
+from themis_server.query.optimizer.index_selection import route_of
+from themis_server.query.optimizer.scans import Steps, rewrite_scans
+from themis_server.query.planner.steps import EdgeSource, GraphSearch, IndexRange, Scan
+
+
+def route_index_lookups(steps: Steps, is_nested: bool) -> Steps:
+    """Shard pruning: read a unique index in two shards and a global index in one, instead of in all.
+
+    Query:
+        FOR m IN members FILTER m.email == "a@b.c" RETURN m
+
+    Before:
+        FOR m IN members             about 1 row; index range scan using email (email)
+          FILTER m.email == "a@b.c"  about 1 row
+          RETURN m                   about 1 row
+
+    After:
+        FOR m IN members             about 1 row; index range scan using email (email), unique index lookup in 2 shards
+          FILTER m.email == "a@b.c"  about 1 row
+          RETURN m                   about 1 row
+
+    Does not apply without an equality on every field of a unique index, or on the first of a global one. IN and OR are
+    not routed: a document that changes from one of their values to another could be missed.
+    """
+
+    def rewrite(at: int, scan: Scan) -> Scan:
+        within = scan.index_range
+        if not isinstance(within, IndexRange) or (route := route_of(scan, within)) is None:
+            return scan
+        uses = [use for step in steps[at:] for use in variable_uses(step) if use.variable == scan.variable.id]
+        is_covered = route.covers([use.attribute or "" for use in uses])
+        routed = msgspec.structs.replace(within, route=route, is_covered=is_covered)
+        return msgspec.structs.replace(scan, index_range=routed)
+
+    return tuple([_with_routes(one) if isinstance(one, GraphSearch) else one for one in rewrite_scans(steps, rewrite)])
+
+
+def _with_routes(search: GraphSearch) -> GraphSearch:
+    sources = [
+        msgspec.structs.replace(one, from_route=_global(one, one.from_index), to_route=_global(one, one.to_index))
+        for one in search.edge_sources
+    ]
+    return msgspec.structs.replace(search, edge_sources=tuple(sources))
+
+
+def _global(source: EdgeSource, index: Index | None) -> IndexRoute | None:
+    return next((route for route in source.collection.routes if route.index == index and not route.is_unique), None)
